@@ -181,5 +181,6 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
             .SelectMany(type => type.Assembly.GetTypes())
             .Select(type => type.GetProperty("Descriptor", BindingFlags.Public | BindingFlags.Static)?.GetValue(null))
             .OfType<ServiceDescriptor>()
+            .Where(service => service.File.Package != "vectron.worker.v1") // Workers serve it, not the driver.
             .DistinctBy(service => service.FullName);
 }

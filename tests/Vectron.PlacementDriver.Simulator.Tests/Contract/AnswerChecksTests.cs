@@ -135,6 +135,8 @@ public sealed class AnswerChecksTests
     [InlineData("ready without leader")]
     [InlineData("leader forgotten")]
     [InlineData("address of another worker")]
+    [InlineData("address of a stranger")]
+    [InlineData("no address")]
     [InlineData("replica twice")]
     [InlineData("other distance")]
     public void CollectionStatus_Wrong_Broken(string what)
@@ -158,6 +160,12 @@ public sealed class AnswerChecksTests
             case "address of another worker":
                 shard.ReplicaGrpcAddresses[0] = "g2:1";
                 break;
+            case "address of a stranger":
+                shard.ReplicaGrpcAddresses[2] = "g9:1";
+                break;
+            case "no address":
+                shard.ReplicaGrpcAddresses.Clear();
+                break;
             case "replica twice":
                 shard.Replicas[2] = 1;
                 break;
@@ -169,6 +177,19 @@ public sealed class AnswerChecksTests
         scene.Tell(ContractScene.StatusRequest(), status);
 
         scene.BrokenChecks.Should().Equal("collection-status");
+    }
+
+    [Fact]
+    public void CollectionStatus_RoutesLeaveOutTheLeader_NothingBroken()
+    {
+        var scene = ContractScene.WithLedDocs();
+        var status = ContractScene.Status();
+        status.Shards[0].ReplicaGrpcAddresses.RemoveAt(0);
+        status.Shards[0].LeaderGrpcAddress = "g2:1";
+
+        scene.Tell(ContractScene.StatusRequest(), status);
+
+        scene.Breaches.Should().BeEmpty();
     }
 
     [Fact]

@@ -8,7 +8,7 @@ internal sealed class CollectionStatusCheck : IContractCheck
     public string Name => "collection-status";
 
     public string Sentence =>
-        "A collection's status shows it as created, with replicas that are registered workers at their addresses.";
+        "A collection's status shows it as created, with replicas that are registered workers, and routes that lead to them.";
 
     public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
     {
@@ -48,11 +48,18 @@ internal sealed class CollectionStatusCheck : IContractCheck
             yield return $"has replicas [{string.Join(", ", shard.Replicas)}]";
         }
 
-        var addresses = shard.Replicas.Select(id => AddressOf(id, cluster)).ToArray();
-        if (!addresses.SequenceEqual(shard.ReplicaGrpcAddresses))
+        if (shard.Replicas.FirstOrDefault(id => !cluster.Workers.ContainsKey(id)) is > 0 and var stranger)
         {
-            yield return $"has addresses [{string.Join(", ", shard.ReplicaGrpcAddresses)}], "
-                + $"its replicas' are [{string.Join(", ", addresses)}]";
+            yield return $"has a replica on worker {stranger}, which never registered";
+        }
+
+        // Gateways search at any listed address, so the driver leaves out members that should not be asked.
+        var listed = shard.ReplicaGrpcAddresses;
+        var members = shard.Replicas.Select(id => AddressOf(id, cluster)).ToArray();
+        var searchers = cluster.Workers.Values.Where(worker => worker.SearchOnly).Select(worker => worker.GrpcAddress);
+        if (!listed.Any(members.Contains) || listed.Distinct().Count() != listed.Count || listed.Except(members).Except(searchers).Any())
+        {
+            yield return $"has addresses [{string.Join(", ", listed)}], its replicas' are [{string.Join(", ", members)}]";
         }
     }
 
@@ -64,7 +71,8 @@ internal sealed class CollectionStatusCheck : IContractCheck
         }
 
         if (shard.LeaderId != 0 && AddressOf(shard.LeaderId, cluster) is var address
-            && address != shard.LeaderGrpcAddress)
+            && address != shard.LeaderGrpcAddress
+            && !shard.ReplicaGrpcAddresses.Contains(shard.LeaderGrpcAddress))
         {
             yield return $"has leader {shard.LeaderId} at '{shard.LeaderGrpcAddress}', registered is '{address}'";
         }
