@@ -1,14 +1,30 @@
 #!/usr/bin/env bash
-# The released program, built from the history: the commit that tests/released-commit names. Each is built once and kept in artifacts/released.
-#   released.sh program        builds the node's program and says in which folder it is
-#   released.sh record [TEST]  has it record what it does, says and offers into the golden files of Compatibility.Tests: all,
-#                              or those of the tests whose names contain TEST
+# The released programs, built from the history. tests/released-commits has a line for each, oldest first: commit and feature level.
+# Each is built once and kept in artifacts/released. RELEASE is one of these commits; the default is the newest.
+#   released.sh commit [RELEASE]   prints its commit
+#   released.sh level [RELEASE]    prints its feature level
+#   released.sh program [RELEASE]  builds the node's program and prints its folder
+#   released.sh record [TEST]      has the newest release record what it does, says and offers into the golden files of
+#                                  Compatibility.Tests: all, or those of the tests whose names contain TEST
 set -euo pipefail
 cd "$(dirname "$0")/.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 MSBUILDDISABLENODEREUSE=1
 root=$PWD
-commit=$(git rev-parse --verify --quiet "$(cat tests/released-commit)^{commit}") ||
-  { echo "the released commit $(cat tests/released-commit) is not in this clone: git fetch --unshallow" >&2; exit 1; }
+case ${1:-} in
+  commit | level | program) wanted=${2:-} ;;
+  record) wanted= ;;
+  *) sed -n '2,8s/^# \{0,1\}//p' tests/released.sh; exit 2 ;;
+esac
+line=$(awk -v wanted="$wanted" 'wanted == "" || $1 "" == wanted "" { found = $0 } END { print found }' tests/released-commits)
+[ -n "$line" ] || { echo "'$wanted' is not a release: use one of $(cut -d ' ' -f 1 tests/released-commits | xargs)" >&2; exit 2; }
+read -r release level <<<"$line"
+case $1 in
+  commit) echo "$release"; exit ;;
+  level) echo "$level"; exit ;;
+esac
+
+commit=$(git rev-parse --verify --quiet "$release^{commit}") ||
+  { echo "the released commit $release is not in this clone: git fetch --unshallow" >&2; exit 1; }
 folder=$root/artifacts/released/$commit
 mkdir -p "$folder"
 exec 9>"$folder/lock"
@@ -21,7 +37,7 @@ source_of_release() {
   mv "$folder/source.new" "$folder/source"
 }
 
-case ${1:-} in
+case $1 in
   program)
     if [ ! -d "$folder/program" ]; then
       source_of_release
@@ -39,9 +55,7 @@ case ${1:-} in
     rm -rf "${folder:?}/source/$tests" && mkdir -p "$folder/source/$tests"
     tar -c --exclude=bin --exclude=obj --exclude=Upgrades "$tests" | tar -x -C "$folder/source"
     cp tests/released-names.cs "$folder/source/$tests/ReleasedNames.cs"
-    # The first release has no feature levels.
-    [ -d "$folder/source/src/Vectron.PlacementDriver.Domain/Upgrades" ] || sed -i \
-      -e '/Domain\.Upgrades/d; s/FeatureLevels\.Newest/1/; s/state\.FeatureLevel, //; s/StateHash\.Of(state)\.Hash/SnapshotCodec.Hash(state)/' "$folder/source/$tests/Histories/LeveledFormat.cs"
+    cp tests/released-commits "$folder/source/tests/"
     cat >"$folder/source/src/Directory.Build.targets" <<'END'
 <Project>
   <ItemGroup>
@@ -52,5 +66,4 @@ END
     cd "$folder/source"
     VECTRON_GOLDEN_DIR=$root/$tests/Golden dotnet test "$tests" -p:RunAnalyzers=false --filter "FullyQualifiedName~${2:-Compatibility}&Category!=Long"
     ;;
-  *) sed -n '2,6s/^# \{0,1\}//p' "$0"; exit 2 ;;
 esac

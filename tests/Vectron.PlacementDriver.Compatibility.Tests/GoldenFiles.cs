@@ -1,7 +1,7 @@
 namespace Vectron.PlacementDriver.Compatibility.Tests;
 
 /// <summary>
-/// What the released program did, said and offered. Recorded by a build of the released commit, never by this one:
+/// What the released programs did, said and offered. Recorded by a build of the released commit, never by this one:
 /// <c>tests/released.sh record</c> runs these tests there, with VECTRON_GOLDEN_DIR naming the folder to write to.
 /// </summary>
 internal static class GoldenFiles

@@ -6,17 +6,14 @@ using Vectron.PlacementDriver.Replication.Offline;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Data;
 
-/// <summary>What the released program stored: the directory of a node that was killed under load, and a backup.</summary>
+/// <summary>What a release stored: the directory of a node that was killed under load, and a backup.</summary>
 internal static class ReleasedData
 {
-    /// <summary>The backup.</summary>
-    public static string BackupFile => Path.Combine(AppContext.BaseDirectory, "Golden", "data", "backup.jsonl");
-
     /// <summary>A fresh copy of the node's directory, inside a folder that the caller deletes.</summary>
-    public static async Task<string> CopyDirectoryAsync()
+    public static async Task<string> CopyDirectoryAsync(Release release)
     {
         var folder = Directory.CreateTempSubdirectory("vectron-pd-released-").FullName;
-        var packed = new GZipStream(File.OpenRead(Path.Combine(AppContext.BaseDirectory, "Golden", "data", "node-1.tar.gz")), CompressionMode.Decompress);
+        var packed = new GZipStream(File.OpenRead(release.PathOf("data/node-1.tar.gz")), CompressionMode.Decompress);
         await using (packed)
         {
             await TarFile.ExtractToDirectoryAsync(packed, folder, overwriteFiles: false);
@@ -26,15 +23,15 @@ internal static class ReleasedData
     }
 
     /// <summary>The state that the directory or the backup holds.</summary>
-    public static async Task<PlacementSnapshot> ReadAsync(bool backup)
+    public static async Task<PlacementSnapshot> ReadAsync(Release release, bool backup)
     {
         if (backup)
         {
-            await using var file = File.OpenRead(BackupFile);
+            await using var file = File.OpenRead(release.PathOf("data/backup.jsonl"));
             return SnapshotCodec.Read(file);
         }
 
-        var folder = await CopyDirectoryAsync();
+        var folder = await CopyDirectoryAsync(release);
         try
         {
             return (await OfflineDirectory.ReadAsync(folder, index: null, withUncommitted: false, CancellationToken.None)).State;

@@ -5,39 +5,17 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Data;
 
-/// <summary>A node starts on the directory that one of the released program left when it was killed.</summary>
-public sealed class ReleasedDirectoryTests : IAsyncLifetime
+/// <summary>A node starts on the directory that a node of a release left when it was killed.</summary>
+public sealed class ReleasedDirectoryTests
 {
-    private string folder = "";
-    private DriverProcess node = null!;
-
-    public async Task InitializeAsync()
+    [Theory]
+    [MemberData(nameof(Release.Commits), MemberType = typeof(Release))]
+    public async Task Node_OnAReleasedDirectory_ServesItsStateAndGoesOn(string commit)
     {
-        folder = await ReleasedData.CopyDirectoryAsync();
-        node = NodeOn(folder);
-        try
-        {
-            node.Start();
-            await node.WaitUntilReadyAsync();
-        }
-        catch
-        {
-            // Nobody disposes what did not begin.
-            await DisposeAsync();
-            throw;
-        }
-    }
-
-    public async Task DisposeAsync()
-    {
-        await node.DisposeAsync();
-        Directory.Delete(folder, recursive: true);
-    }
-
-    [Fact]
-    public async Task Node_OnAReleasedDirectory_ServesItsStateAndGoesOn()
-    {
-        var stored = await ReleasedData.ReadAsync(backup: false);
+        // The released program took this backup right after a start on the same directory.
+        var stored = await ReleasedData.ReadAsync(Release.Of(commit), backup: true);
+        await using var released = await ReleasedNode.StartAsync(Release.Of(commit));
+        var node = released.Process;
 
         (await node.CollectionsAsync()).Should().BeEquivalentTo(stored.Collections.Keys);
         (await node.Client.ListWorkersAsync(new ListWorkersRequest())).Workers.Select(worker => worker.GrpcAddress)
@@ -46,48 +24,72 @@ public sealed class ReleasedDirectoryTests : IAsyncLifetime
             .WorkerId.Should().Be($"{stored.NextWorkerId}", "ids go on where they were");
     }
 
-    [Fact]
-    public Task Metrics_OfTheRelease_AreStillMeasured() => ShouldOfferReleasedMetricsAsync();
-
-    [Fact]
-    public async Task Node_RestartedAtTheNewLevel_ConvertsTheLogAndKeepsEverything()
+    [Theory]
+    [MemberData(nameof(Release.Commits), MemberType = typeof(Release))]
+    public async Task Metrics_OfARelease_AreStillMeasured(string commit)
     {
+        await using var released = await ReleasedNode.StartAsync(Release.Of(commit));
+
+        var offered = await DescribeMetricsAsync(released.Process);
+
+        SurfaceFile.ShouldStillOffer(Release.Of(commit), "metrics", offered);
+    }
+
+    [Theory]
+    [MemberData(nameof(Release.Commits), MemberType = typeof(Release))]
+    public async Task Node_RestartedAtTheNewestLevel_HasTheNewestFormatsAndKeepsEverything(string commit)
+    {
+        await using var released = await ReleasedNode.StartAsync(Release.Of(commit), "-snapshot-interval", "100");
+        var node = released.Process;
         var collections = await node.CollectionsAsync();
         List<string> workers = [];
         await Eventually.TrueAsync(
             async () =>
             {
-                workers.Add($"new-{workers.Count}:7201");
-                _ = await node.Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = $"new-{workers.Count}:6201", RaftAddress = workers[^1] });
-                return Directory.EnumerateFiles(Path.Combine(folder, "node-1", "snapshots"), "*.snapshot")
-                    .Any(path => File.ReadAllText(path).Contains($"{{\"version\":{FeatureLevels.SegmentLog},", StringComparison.Ordinal));
+                for (var i = 0; i < 10; i++)
+                {
+                    workers.Add($"new-{workers.Count}:7201");
+                    _ = await node.Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = $"new-{workers.Count}:6201", RaftAddress = workers[^1] });
+                }
+
+                return HasSnapshotOfLevel(released.NodeDirectory, FeatureLevels.Newest);
             },
-            () => "a snapshot of the new level should be written");
+            () => "a snapshot of the newest level should be written");
 
         await node.KillAsync();
         node.Start();
         await node.WaitUntilReadyAsync();
 
-        Directory.GetDirectories(Path.Combine(folder, "node-1")).Select(Path.GetFileName).Should().Contain("log").And.NotContain("wal");
+        Directory.GetDirectories(released.NodeDirectory).Select(Path.GetFileName).Should().Contain("log").And.NotContain("wal");
         (await node.CollectionsAsync()).Should().BeEquivalentTo(collections);
         (await node.Client.ListWorkersAsync(new ListWorkersRequest())).Workers.Select(worker => worker.RaftAddress).Should().Contain(workers);
-        await ShouldOfferReleasedMetricsAsync();
+        var offered = await DescribeMetricsAsync(node);
+        if (!GoldenFiles.Recording)
+        {
+            SurfaceFile.ShouldStillOffer(Release.Of(commit), "metrics", offered);
+        }
+    }
+
+    private static bool HasSnapshotOfLevel(string nodeDirectory, int level)
+    {
+        try
+        {
+            return Directory.EnumerateFiles(Path.Combine(nodeDirectory, "snapshots"), "*.snapshot")
+                .Any(path => File.ReadAllText(path).Contains($"{{\"version\":{level},", StringComparison.Ordinal));
+        }
+        catch (FileNotFoundException)
+        {
+            // The node has just replaced that snapshot.
+            return false;
+        }
     }
 
     // A histogram is exported only after its first measurement, so the node has to read and write first.
-    private async Task ShouldOfferReleasedMetricsAsync()
+    private static async Task<IEnumerable<(string Name, string Is)>> DescribeMetricsAsync(DriverProcess node)
     {
         _ = await node.CollectionsAsync();
         _ = await node.Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "last:6201", RaftAddress = "last:7201" });
         using var http = new HttpClient();
-        SurfaceFile.ShouldStillOffer("metrics", MetricsSurface.Describe(await http.GetStringAsync(new Uri($"http://{node.Addresses.Http}/metrics"))));
-    }
-
-    private static DriverProcess NodeOn(string directory)
-    {
-        var addresses = new NodeAddresses($"127.0.0.1:{FreePorts.Take()}", $"127.0.0.1:{FreePorts.Take()}", $"127.0.0.1:{FreePorts.Take()}");
-        return new DriverProcess(1, addresses, [
-            "-initial-members", $"1:{addresses.Raft}", "-data-dir", directory,
-            "-grpc-addr", addresses.Grpc, "-raft-addr", addresses.Raft, "-http-addr", addresses.Http]);
+        return MetricsSurface.Describe(await http.GetStringAsync(new Uri($"http://{node.Addresses.Http}/metrics")));
     }
 }

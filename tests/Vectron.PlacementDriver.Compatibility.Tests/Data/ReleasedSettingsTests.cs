@@ -6,15 +6,15 @@ using Vectron.PlacementDriver.Server.Settings;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Data;
 
-/// <summary>The files that operators of the released program wrote by its manual are read as they were.</summary>
+/// <summary>The files that operators of a release wrote by its manual are read as they were.</summary>
 public sealed class ReleasedSettingsTests
 {
-    private static readonly string Folder = Path.Combine(AppContext.BaseDirectory, "Golden", "data");
-
-    [Fact]
-    public void AppSettings_OfTheReleasedManual_GiveTheSameOptions()
+    [Theory]
+    [MemberData(nameof(Release.Commits), MemberType = typeof(Release))]
+    public void AppSettings_OfTheReleasedManual_GiveTheSameOptions(string commit)
     {
-        var file = new ConfigurationBuilder().AddJsonFile(Path.Combine(Folder, "appsettings.json")).Build();
+        var release = Release.Of(commit);
+        var file = new ConfigurationBuilder().AddJsonFile(release.PathOf("data/appsettings.json")).Build();
         var values = SettingValues.Merge(new Dictionary<string, string>(), _ => null, file.GetSection(NodeSettings.Section));
         var errors = new SettingErrors();
 
@@ -22,10 +22,12 @@ public sealed class ReleasedSettingsTests
 
         errors.Any.Should().BeFalse(errors.ToString());
         values.UnknownKeys.Should().BeEmpty();
-        var path = GoldenFiles.PathOf("data/appsettings.options.json");
+        var path = release.PathOf("data/appsettings.options.json");
         if (GoldenFiles.Recording)
         {
-            File.WriteAllText(path, options!.ToJsonString(new JsonSerializerOptions { WriteIndented = true }) + "\n");
+            // This default grows with every release.
+            _ = options!.AsObject().Remove(nameof(PlacementDriverOptions.MaxFeatureLevel));
+            File.WriteAllText(path, options.ToJsonString(new JsonSerializerOptions { WriteIndented = true }) + "\n");
             return;
         }
 
@@ -33,12 +35,14 @@ public sealed class ReleasedSettingsTests
     }
 
     [Theory]
-    [InlineData("tom-token", "operator/tom")]
-    [InlineData("edge-token", "gateway/edge")]
-    public void Tokens_OfTheReleasedManual_NameTheSameCallers(string token, string caller)
+    [MemberData(nameof(Release.Commits), MemberType = typeof(Release))]
+    public void Tokens_OfTheReleasedManual_NameTheSameCallers(string commit)
     {
-        var file = Path.Combine(Folder, "tokens");
+        var file = Release.Of(commit).PathOf("data/tokens");
 
-        TokenList.Parse(file, File.ReadAllText(file)).Authenticate(token).Identity!.ToString().Should().Be(caller);
+        var tokens = TokenList.Parse(file, File.ReadAllText(file));
+
+        tokens.Authenticate("tom-token").Identity!.ToString().Should().Be("operator/tom");
+        tokens.Authenticate("edge-token").Identity!.ToString().Should().Be("gateway/edge");
     }
 }

@@ -10,22 +10,37 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Data;
 
-/// <summary>What the released program stored is all there: this build answers every question about it as that one did.</summary>
+/// <summary>What a release stored is all there: this build answers every question about it as that one did.</summary>
 public sealed class ReleasedStateTests
 {
     private static readonly JsonSerializerOptions Readable = new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    [Theory]
-    [InlineData("node-1", false)]
-    [InlineData("backup", true)]
-    public async Task Answers_FromStoredState_AreThoseOfTheReleasedProgram(string name, bool backup)
+    /// <summary>The data directory and the backup of each release.</summary>
+    public static TheoryData<string, bool> Stores
     {
-        var state = await ReleasedData.ReadAsync(backup);
+        get
+        {
+            var stores = new TheoryData<string, bool>();
+            foreach (var release in Release.Checked)
+            {
+                stores.Add(release.Commit, false);
+                stores.Add(release.Commit, true);
+            }
+
+            return stores;
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Stores))]
+    public async Task Answers_FromStoredState_AreThoseOfTheReleasedProgram(string commit, bool backup)
+    {
+        var state = await ReleasedData.ReadAsync(Release.Of(commit), backup);
         await using var server = await ServeAsync(state);
 
         var answers = await new ReadCalls(server.Channel.CreateCallInvoker(), Subjects(state)).AskAllAsync();
 
-        var path = GoldenFiles.PathOf($"data/{name}.answers.json");
+        var path = Release.Of(commit).PathOf(backup ? "data/backup.answers.json" : "data/node-1.answers.json");
         if (GoldenFiles.Recording)
         {
             await File.WriteAllTextAsync(path, answers.ToJsonString(Readable) + "\n");
@@ -37,13 +52,12 @@ public sealed class ReleasedStateTests
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Write_RepeatedUnderItsKey_IsAnsweredFromTheStoredOutcome(bool backup)
+    [MemberData(nameof(Stores))]
+    public async Task Write_RepeatedUnderItsKey_IsAnsweredFromTheStoredOutcome(string commit, bool backup)
     {
-        var state = await ReleasedData.ReadAsync(backup);
+        var state = await ReleasedData.ReadAsync(Release.Of(commit), backup);
         await using var server = await ServeAsync(state);
-        var request = new CreateCollectionRequest { Name = "kept", Dimension = 7, Distance = "dot" };
+        var request = new CreateCollectionRequest { Name = "kept", Dimension = state.Collections["kept"].Dimension, Distance = "dot" };
         var key = state.Idempotency.ByKey.Single(record => record.Value.UnixMs == state.Collections["kept"].CreatedUnixMs).Key;
 
         await server.Placement.CreateCollectionAsync(request, new Metadata { { "idempotency-key", key } });

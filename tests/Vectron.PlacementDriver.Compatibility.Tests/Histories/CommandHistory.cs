@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Histories;
 internal sealed record CommandHistory(string Name, IReadOnlyList<(long Index, string Json)> Entries)
 {
     /// <summary>The same in a cluster whose first entry raises the feature level.</summary>
-    public CommandHistory At(int level) => level == 1 ? this : this with
+    public CommandHistory At(int level) => this with
     {
         Entries =
         [

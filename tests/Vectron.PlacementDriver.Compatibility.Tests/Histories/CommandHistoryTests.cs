@@ -10,9 +10,7 @@ public sealed class CommandHistoryTests
         "Nodes of this build and of the released one would tell each other's states apart, and the minority would be quarantined. " +
         "Take the change back, or let it begin at a new feature level.";
 
-    /// <summary>The levels whose effects a release has recorded; while one records, all that it supports.</summary>
-    public static TheoryData<int> ReleasedLevels =>
-        [.. Enumerable.Range(1, LeveledFormat.Newest).Where(level => GoldenFiles.Recording || File.Exists(EffectsOf(level)))];
+    public static TheoryData<int> ReleasedLevels => [.. Release.Checked.Select(release => release.FeatureLevel).Distinct()];
 
     [Theory]
     [MemberData(nameof(ReleasedLevels))]
@@ -34,10 +32,8 @@ public sealed class CommandHistoryTests
 
     private static string EffectsOf(int level) => GoldenFiles.PathOf($"histories/level-{level}.effects.gz");
 
-    // What was possible at earlier levels still is. A level with commands of its own has a file of histories for them.
-    private static IEnumerable<CommandHistory> Histories(int level) => Enumerable.Range(1, level)
-        .Select(since => GoldenFiles.PathOf($"histories/level-{since}.entries.gz"))
-        .Where(File.Exists)
-        .SelectMany(CommandHistory.ReadAll)
-        .Select(history => history.At(level));
+    // Each level has a file of histories that raise the level themselves. Those of earlier levels are played at this level too.
+    private static IEnumerable<CommandHistory> Histories(int level) => Enumerable.Range(1, level).SelectMany(since =>
+        CommandHistory.ReadAll(GoldenFiles.PathOf($"histories/level-{since}.entries.gz"))
+            .Select(history => since == level ? history : history.At(level)));
 }

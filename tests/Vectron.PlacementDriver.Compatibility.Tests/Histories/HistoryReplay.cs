@@ -17,14 +17,14 @@ internal sealed class HistoryReplay
     public string[] Seen { get; private set; } = StateLines.Of(PlacementSnapshot.Empty);
 
     /// <summary>The hash of the state by which nodes are compared.</summary>
-    public string Hash => LeveledFormat.Hash(machine.Current);
+    public string Hash => StateHash.Of(machine.Current).Hash;
 
     /// <summary>Applies an entry and returns its outcomes as JSON.</summary>
     public string Apply(long index, string entry)
     {
         var batch = CommandBatchCodec.Read(new ReadOnlySequence<byte>(Encoding.UTF8.GetBytes(entry)));
         var outcomes = new ArrayBufferWriter<byte>();
-        LeveledFormat.Write(machine.Apply(batch, index), machine.Current, outcomes);
+        CommandBatchCodec.WriteOutcomes(machine.Apply(batch, index), machine.Current.FeatureLevel, outcomes);
         return Encoding.UTF8.GetString(outcomes.WrittenSpan);
     }
 

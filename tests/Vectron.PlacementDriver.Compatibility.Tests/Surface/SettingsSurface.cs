@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Server.Settings;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
@@ -10,7 +11,8 @@ internal static class SettingsSurface
     /// <summary>The settings of a node under their three names.</summary>
     public static IEnumerable<(string Name, string Is)> DescribeNode() => NodeSettings.All.SelectMany(setting =>
     {
-        var value = $"{(setting.IsSwitch ? "switch" : "value")}, by default '{setting.Default}'";
+        var isNewestLevel = setting == NodeSettings.MaxFeatureLevel && setting.Default == $"{FeatureLevels.Newest}";
+        var value = $"{(setting.IsSwitch ? "switch" : "value")}, by default {(isNewestLevel ? "the newest level" : $"'{setting.Default}'")}";
         return new[]
         {
             ($"flag -{setting.Flag}", value),

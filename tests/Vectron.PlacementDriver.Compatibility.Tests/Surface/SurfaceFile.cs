@@ -4,29 +4,38 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
 
 /// <summary>
 /// One part of what programs and operators rely on, as lines "name: what it is", in ordinal order. More may be offered than
-/// the released program did, nothing less and nothing else.
+/// a release did, nothing less and nothing else.
 /// </summary>
 internal static class SurfaceFile
 {
     private const string Separator = ": ";
 
-    /// <summary>Compares what this build offers with what the released one did, or records it there.</summary>
+    /// <summary>Compares what this build offers with what every release did.</summary>
+    public static void ShouldStillOffer(string name, IEnumerable<(string Name, string Is)> offered)
+    {
+        var all = offered.ToArray();
+        Assert.All(Release.Checked, release => ShouldStillOffer(release, name, all));
+    }
+
+    /// <summary>Compares what this build offers with what one release did, or records it for that release.</summary>
+    /// <param name="release">The release.</param>
     /// <param name="name">The file's name without extension.</param>
     /// <param name="offered">Names and what stands behind them. A name may come several times, with different things behind it.</param>
-    public static void ShouldStillOffer(string name, IEnumerable<(string Name, string Is)> offered)
+    public static void ShouldStillOffer(Release release, string name, IEnumerable<(string Name, string Is)> offered)
     {
         var lines = offered.Select(item => $"{item.Name}{Separator}{item.Is}").Distinct().Order(StringComparer.Ordinal).ToArray();
         Assert.NotEmpty(lines);
-        var path = GoldenFiles.PathOf($"surface/{name}.txt");
+        var path = release.PathOf($"surface/{name}.txt");
         if (GoldenFiles.Recording)
         {
+            _ = Directory.CreateDirectory(Path.GetDirectoryName(path)!);
             File.WriteAllText(path, string.Join('\n', lines) + "\n");
             return;
         }
 
         var broken = Compare(File.ReadAllLines(path), lines);
         Assert.True(broken.Length == 0, $"""
-            What the released program offers must stay (Golden/surface/{name}.txt):
+            What the released program offers must stay (Golden/{release.Commit}/surface/{name}.txt):
             {broken}
             Programs and scripts written against the release rely on it. Put it back; offer what is new beside it, under a new name.
             """);

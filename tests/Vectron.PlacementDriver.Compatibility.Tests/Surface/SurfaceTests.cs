@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
 
-/// <summary>A program written against the release keeps working: everything that it can name is still there and means the same.</summary>
+/// <summary>A program written against a release keeps working: everything that it can name is still there and means the same.</summary>
 public sealed class SurfaceTests
 {
     [Fact]
@@ -50,7 +50,7 @@ public sealed class SurfaceTests
     [Fact]
     public async Task HttpPaths_OfTheRelease_AreStillServed()
     {
-        var state = await ReleasedData.ReadAsync(backup: true);
+        var state = await ReleasedData.ReadAsync(Release.Newest, backup: true);
         var time = new FrozenTime(state.ClockUnixMs);
         var replica = new InMemoryReplica(time);
         replica.Restore(state);

@@ -7,12 +7,16 @@ internal static class ReleasedProgram
 {
     private static readonly Lazy<Task<string>> Built = new(BuildAsync);
 
+    /// <summary>The release that VECTRON_RELEASE names, or else the newest.</summary>
+    public static Release Release { get; } =
+        Environment.GetEnvironmentVariable("VECTRON_RELEASE") is { Length: > 0 } commit ? Release.Of(commit) : Release.Newest;
+
     /// <summary>The path of its assembly.</summary>
     public static Task<string> PathAsync() => Built.Value;
 
     private static async Task<string> BuildAsync()
     {
-        using var script = Process.Start(new ProcessStartInfo(Path.Combine(Root(), "tests", "released.sh"), ["program"])
+        using var script = Process.Start(new ProcessStartInfo(Path.Combine(Root(), "tests", "released.sh"), ["program", Release.Commit])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,

@@ -6,8 +6,8 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Compatibility.Tests.Upgrades;
 
 /// <summary>
-/// Three nodes of the released program are replaced by this build, and back, while workers, clients and watchers are busy.
-/// <c>tests/rolling-upgrade.sh</c> runs this alone.
+/// Three nodes of the newest release are replaced by this build, and back, while workers, clients and watchers are busy.
+/// <c>tests/rolling-upgrade.sh</c> runs this alone, from any release.
 /// </summary>
 [Trait("Category", "Long")]
 public sealed class RollingUpgradeTests : IAsyncLifetime
@@ -60,6 +60,9 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
         {
             cluster.StartAll();
             await cluster.WaitUntilReadyAsync();
+
+            // The first release has no levels and reports none.
+            await Eventually.ResultAsync(FeatureLevelAsync, level => Math.Max(level, FeatureLevels.First) == ReleasedProgram.Release.FeatureLevel);
         }
         catch
         {
@@ -79,7 +82,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
 
         HoldLevelBack(true);
         await ReplaceAllAsync(DriverProcess.ProgramOfNow, "there");
-        (await FeatureLevelAsync()).Should().Be(FeatureLevels.First);
+        (await FeatureLevelAsync()).Should().Be(ReleasedProgram.Release.FeatureLevel);
         await ReplaceAllAsync(released, "back");
         HoldLevelBack(false);
         await ReplaceAllAsync(DriverProcess.ProgramOfNow, "again");
@@ -115,12 +118,12 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
         }
     }
 
-    // Nodes return to the released program only while the cluster is at its feature level. That program does not know the variable.
+    // Nodes return to the released program only while the cluster is at its feature level.
     private void HoldLevelBack(bool back)
     {
         foreach (var node in cluster.Nodes)
         {
-            _ = back ? node.Environment.TryAdd(MaxFeatureLevel, "1") : node.Environment.Remove(MaxFeatureLevel);
+            _ = back ? node.Environment.TryAdd(MaxFeatureLevel, $"{ReleasedProgram.Release.FeatureLevel}") : node.Environment.Remove(MaxFeatureLevel);
         }
     }
 
