@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Simulator.CommandLine;
 var root = new RootCommand("Simulated workers and gateways, and replays of recorded traffic, for the placement driver")
 {
     new SimulateCommand().Build(),
+    new ServeCommand().Build(),
     new ReplayCommand().Build(),
 };
 

@@ -52,6 +52,7 @@ internal sealed class RemoteDriver(PlacementDriverClient client, Action<string> 
         RegisterWorkerRequest register => (await client.RegisterWorkerAsync(register)).Value,
         DrainWorkerRequest drain => (await client.DrainWorkerAsync(drain)).Value,
         RemoveWorkerRequest remove => (await client.RemoveWorkerAsync(remove)).Value,
+        Protocol.Admin.V1.SetMaintenanceRequest maintenance => (await client.Admin.SetMaintenanceAsync(maintenance)).Value,
         RebalanceRequest rebalance => (await client.RebalanceAsync(rebalance)).Value,
         ListWorkersRequest list => (await client.ListWorkersAsync(list)).Value,
         CreateCollectionRequest create => (await client.CreateCollectionAsync(create)).Value,

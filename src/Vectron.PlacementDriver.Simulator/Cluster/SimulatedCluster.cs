@@ -31,7 +31,7 @@ internal sealed class SimulatedCluster
                 Network,
                 NoteProblems)),
         ];
-        Gateway = new SimulatedGateway(timeline, Network, collections, FindWorker, random, Requests);
+        Gateway = new SimulatedGateway(timeline, Network, collections, Reach, random);
     }
 
     /// <summary>The scenario that is played.</summary>
@@ -49,14 +49,11 @@ internal sealed class SimulatedCluster
     /// <summary>All workers, spare ones too, in order of their numbers.</summary>
     public ImmutableArray<WorkerProcess> Processes { get; }
 
-    /// <summary>Writes and reads vectors.</summary>
+    /// <summary>Writes, reads and searches vectors.</summary>
     public SimulatedGateway Gateway { get; }
 
     /// <summary>What the workers did.</summary>
     public WorkerTally Tally { get; } = new();
-
-    /// <summary>The outcomes of the gateway's requests.</summary>
-    public RequestTally Requests { get; } = new();
 
     /// <summary>Runs the contract checks on every answer.</summary>
     public ContractInspector Inspector { get; } = new(ContractChecks.ForConcurrentCalls());
@@ -92,8 +89,8 @@ internal sealed class SimulatedCluster
     /// <summary>Adds an event to the narration.</summary>
     public void Log(string what) => narration.Add(Stamped(what));
 
-    private WorkerProcess? FindWorker(string grpcAddress) =>
-        Processes.FirstOrDefault(process => process.Worker.Profile.GrpcAddress == grpcAddress);
+    private SimulatedWorker? Reach(string grpcAddress) =>
+        Processes.FirstOrDefault(process => process.Worker.Profile.GrpcAddress == grpcAddress)?.Worker is { Listens: true } worker ? worker : null;
 
     private void NoteProblems(WorkerProcess process)
     {

@@ -1,35 +1,40 @@
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Simulator.Groups;
 using Vectron.PlacementDriver.Simulator.Workers;
 
 namespace Vectron.PlacementDriver.Simulator.Cluster;
 
-/// <summary>
-/// A gateway that writes and reads vectors at the leader that the driver names. Like the real one, it caches a
-/// collection's routes for half a minute, and refetches them earlier, once, only when a worker reports a stale epoch.
-/// </summary>
+/// <summary>A gateway that writes, reads and searches vectors where its cached routes lead.</summary>
+/// <param name="timeline">The clock.</param>
+/// <param name="network">The network to the driver.</param>
+/// <param name="collections">The collections that exist.</param>
+/// <param name="reach">Finds the worker that listens at an address; null for none.</param>
+/// <param name="random">Chooses collections and keys.</param>
 internal sealed class SimulatedGateway(
-    Timeline timeline,
-    Network network,
-    IReadOnlyList<string> collections,
-    Func<string, WorkerProcess?> findWorker,
-    Random random,
-    RequestTally tally)
+    Timeline timeline, Network network, IReadOnlyList<string> collections, Func<string, SimulatedWorker?> reach, Random random)
 {
     private const int MaxRereads = 30;
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan RoutesKept = TimeSpan.FromSeconds(30);
 
-    private readonly Dictionary<string, (GetCollectionStatusResponse Status, TimeSpan At)> routes =
-        new(StringComparer.Ordinal);
-
+    private readonly CachedRoutes routes = new(timeline, network);
+    private readonly GatewaySearch search = new(reach);
     private readonly WrittenVectors written = new(random);
+
+    /// <summary>The outcomes of writes and reads.</summary>
+    public RequestTally Requests { get; } = new();
+
+    /// <summary>The outcomes of searches of one shard.</summary>
+    public RequestTally Searches { get; } = new();
+
+    /// <summary>The outcomes of fan-out searches.</summary>
+    public RequestTally FanOuts { get; } = new();
 
     /// <summary>Forgets a collection that is about to be deleted, so that its vectors are no longer read.</summary>
     public void Forget(string collection)
     {
         written.Forget(collection);
-        routes.Remove(collection);
+        routes.Forget(collection);
     }
 
     /// <summary>Writes vectors into every shard of a collection, however long it takes.</summary>
@@ -38,7 +43,7 @@ internal sealed class SimulatedGateway(
     /// <param name="done">Called when all are written.</param>
     public void Fill(string collection, int vectors, Action done) => Fill(collection, vectors, [], done);
 
-    /// <summary>Writes one vector and reads another, again and again.</summary>
+    /// <summary>Writes one vector, reads another and searches in both ways, again and again.</summary>
     public void Run()
     {
         if (collections.Count > 0)
@@ -53,6 +58,8 @@ internal sealed class SimulatedGateway(
                 {
                     Ask(collection, other, isWrite: false, _ => { });
                 }
+
+                Search(collection, SplitMix.Of(key));
             });
         }
 
@@ -74,7 +81,7 @@ internal sealed class SimulatedGateway(
             return;
         }
 
-        FetchRoutes(names[next], status =>
+        routes.Fetch(names[next], status =>
         {
             if (status is null)
             {
@@ -95,7 +102,7 @@ internal sealed class SimulatedGateway(
         });
     }
 
-    private void Fill(string collection, int vectors, HashSet<uint> filled, Action done) => FetchRoutes(collection, status =>
+    private void Fill(string collection, int vectors, HashSet<uint> filled, Action done) => routes.Fetch(collection, status =>
     {
         foreach (var shard in status?.Shards.Where(shard => !filled.Contains(shard.ShardId)) ?? [])
         {
@@ -127,42 +134,24 @@ internal sealed class SimulatedGateway(
         return outcome == RequestOutcome.Served;
     }
 
-    private void Ask(string collection, ulong key, bool isWrite, Action<RequestOutcome?> answered)
-    {
-        if (routes.TryGetValue(collection, out var known)
-            && timeline.Elapsed - known.At < RoutesKept
-            && Try(known.Status, key, isWrite) is var outcome and not RequestOutcome.StaleEpoch)
+    private void Ask(string collection, ulong key, bool isWrite, Action<RequestOutcome?> answered) =>
+        routes.Use(collection, status => Try(status, key, isWrite), outcome =>
         {
-            Answer(outcome);
-            return;
-        }
-
-        FetchRoutes(collection, status => Answer(status is null ? null : Try(status, key, isWrite)));
-
-        void Answer(RequestOutcome? final)
-        {
-            tally.Count(final, timeline.Elapsed);
-            answered(final);
-        }
-    }
-
-    private void FetchRoutes(string collection, Action<GetCollectionStatusResponse?> fetched) =>
-        network.Send("gateway", new GetCollectionStatusRequest { Name = collection }, () => false, answer =>
-        {
-            routes.Remove(collection);
-            if (answer.Response is GetCollectionStatusResponse status)
-            {
-                routes[collection] = (status, timeline.Elapsed);
-            }
-
-            fetched(answer.Response as GetCollectionStatusResponse);
+            Requests.Count(outcome, timeline.Elapsed);
+            answered(outcome);
         });
 
+    private void Search(string collection, ulong query) => routes.Use(collection, status => search.OfAllShards(status, query), all =>
+    {
+        FanOuts.Count(all, timeline.Elapsed);
+        routes.Use(collection, status => search.OfOneShard(status, query), one => Searches.Count(one, timeline.Elapsed));
+    });
+
+    // Writes and reads go to the leader's address, or to the first replica without one.
     private RequestOutcome? Try(GetCollectionStatusResponse status, ulong key, bool isWrite)
     {
-        var shard = status.Shards.First(one => key >= one.KeyRangeStart && key <= one.KeyRangeEnd);
-        return findWorker(shard.LeaderGrpcAddress) is { IsUp: true } worker
-            ? worker.Worker.Serve(shard.ShardId, shard.ShardEpoch, key, isWrite)
-            : null;
+        var shard = CachedRoutes.ShardOf(status, key);
+        var address = shard.LeaderGrpcAddress.Length > 0 ? shard.LeaderGrpcAddress : shard.ReplicaGrpcAddresses.FirstOrDefault("");
+        return reach(address)?.Serve(shard.ShardId, shard.ShardEpoch, key, isWrite);
     }
 }

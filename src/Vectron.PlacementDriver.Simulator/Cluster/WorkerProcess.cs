@@ -7,7 +7,6 @@ namespace Vectron.PlacementDriver.Simulator.Cluster;
 internal sealed class WorkerProcess(
     int number, SimulatedWorker worker, Timeline timeline, Network network, Action<WorkerProcess> reportProblems)
 {
-    private static readonly TimeSpan Beat = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RegisterPause = TimeSpan.FromSeconds(1);
 
     // At startup, the real worker tries all driver addresses for this long in total. Then it exits, and its supervisor restarts it.
@@ -127,7 +126,7 @@ internal sealed class WorkerProcess(
         }
         else
         {
-            Later(sent + Beat - timeline.Elapsed, SendBeat);
+            Later(sent + worker.Profile.Beat - timeline.Elapsed, SendBeat);
         }
     }
 

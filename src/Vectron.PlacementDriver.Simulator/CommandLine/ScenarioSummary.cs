@@ -47,6 +47,10 @@ internal static class ScenarioSummary
         ("requests_without_a_leader", report.Requests.Of(RequestOutcome.NoLeader)),
         ("requests_to_a_worker_without_the_shard", report.Requests.Of(RequestOutcome.NotHere)),
         ("requests_to_nobody", report.Requests.Unreachable),
+        ("searches_served", report.Searches.Of(RequestOutcome.Served)),
+        ("searches_failed_or_incomplete", report.Searches.Failed),
+        ("fan_out_searches_served", report.FanOuts.Of(RequestOutcome.Served)),
+        ("fan_out_searches_failed_or_incomplete", report.FanOuts.Failed),
     ];
 
     private static void Write(Utf8JsonWriter json, ScenarioReport report)

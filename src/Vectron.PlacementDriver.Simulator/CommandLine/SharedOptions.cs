@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.CommandLine;
 using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Simulator.CommandLine;
 
@@ -24,6 +25,27 @@ internal static class SharedOptions
             DefaultValueFactory = _ => "text",
         };
         option.AcceptOnlyFromAmong("text", JsonOutput);
+        return option;
+    }
+
+    public static Option<int> Number(string name, string description, int value, int lowest, int highest)
+    {
+        var option = new Option<int>(name) { Description = description, DefaultValueFactory = _ => value };
+        option.Validators.Add(result =>
+        {
+            if (result.Tokens.Count > 0 && (!int.TryParse(result.Tokens[0].Value, out var given)
+                || given < lowest || given > highest))
+            {
+                result.AddError($"{name} is '{result.Tokens[0].Value}', must be {lowest} to {highest}");
+            }
+        });
+        return option;
+    }
+
+    public static Option<string> Time(string name, string description, string value)
+    {
+        var option = new Option<string>(name) { Description = description, DefaultValueFactory = _ => value };
+        option.Validators.Add(result => Durations.Check(name, result));
         return option;
     }
 

@@ -3,14 +3,15 @@ using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Simulator.Contract;
 using Vectron.PlacementDriver.Simulator.Scenarios;
 using Vectron.PlacementDriver.Simulator.Simulation;
+using static Vectron.PlacementDriver.Simulator.CommandLine.SharedOptions;
 
 namespace Vectron.PlacementDriver.Simulator.CommandLine;
 
 /// <summary><c>simulate</c>: runs simulated workers and gateways against a running driver, using the real contract.</summary>
 internal sealed class SimulateCommand
 {
-    private readonly Option<string> address = SharedOptions.Address();
-    private readonly Option<string> output = SharedOptions.Output();
+    private readonly Option<string> address = Address();
+    private readonly Option<string> output = Output();
     private readonly Option<int> workers = Number("--workers", "Simulated workers", 3, 1, 30_000);
     private readonly Option<int> collections = Number("--collections", "Collections to create", 1, 0, 20_000);
     private readonly Option<int> shards = Number("--shards-expected", "Shards per collection", 16, 1, 4096);
@@ -49,27 +50,6 @@ internal sealed class SimulateCommand
         return command;
     }
 
-    private static Option<int> Number(string name, string description, int value, int lowest, int highest)
-    {
-        var option = new Option<int>(name) { Description = description, DefaultValueFactory = _ => value };
-        option.Validators.Add(result =>
-        {
-            if (result.Tokens.Count > 0 && (!int.TryParse(result.Tokens[0].Value, out var given)
-                || given < lowest || given > highest))
-            {
-                result.AddError($"{name} is '{result.Tokens[0].Value}', must be {lowest} to {highest}");
-            }
-        });
-        return option;
-    }
-
-    private static Option<string> Time(string name, string description, string value)
-    {
-        var option = new Option<string>(name) { Description = description, DefaultValueFactory = _ => value };
-        option.Validators.Add(result => Durations.Check(name, result));
-        return option;
-    }
-
     private static Option<string?> Moment(string name, string description)
     {
         var option = new Option<string?>(name) { Description = description };
@@ -86,7 +66,7 @@ internal sealed class SimulateCommand
 
         var options = new SimulationOptions
         {
-            Addresses = SharedOptions.Split(parsed.GetValue(address)),
+            Addresses = Split(parsed.GetValue(address)),
             Workers = parsed.GetValue(workers),
             Collections = parsed.GetValue(collections),
             ShardsExpected = parsed.GetValue(shards),
@@ -99,30 +79,30 @@ internal sealed class SimulateCommand
             KillWorkerAt = Durations.Parse(parsed.GetValue(kill)),
             RestartWorkersAt = Durations.Parse(parsed.GetValue(restart)),
         };
-        if (SharedOptions.ProblemOf(options.Addresses) is { } problem)
+        if (ProblemOf(options.Addresses) is { } problem)
         {
-            return SharedOptions.Refuse(problem);
+            return Refuse(problem);
         }
 
         await using var run = new SimulationRun(options, TimeProvider.System);
         try
         {
             var report = await LiveDisplay.ShowAsync(run, options, cancellationToken);
-            SimulationSummary.Print(report, parsed.GetValue(output) == SharedOptions.JsonOutput);
+            SimulationSummary.Print(report, parsed.GetValue(output) == JsonOutput);
             return report.Missed.IsEmpty ? SimulatorExitCode.Passed : SimulatorExitCode.Failed;
         }
         catch (UsedDriverException used)
         {
-            return SharedOptions.Refuse(used.Message);
+            return Refuse(used.Message);
         }
     }
 
     private async Task<int> PlayAsync(string file, ParseResult parsed, CancellationToken cancellationToken)
     {
-        var addresses = SharedOptions.Split(parsed.GetValue(address));
-        if (SharedOptions.ProblemOf(addresses) is { } problem)
+        var addresses = Split(parsed.GetValue(address));
+        if (ProblemOf(addresses) is { } problem)
         {
-            return SharedOptions.Refuse(problem);
+            return Refuse(problem);
         }
 
         try
@@ -135,12 +115,12 @@ internal sealed class SimulateCommand
 
             var report = await LiveScenario
                 .PlayAsync(story, addresses, TimeProvider.System, Console.Error.WriteLine, cancellationToken);
-            ScenarioSummary.Print(report, parsed.GetValue(output) == SharedOptions.JsonOutput);
+            ScenarioSummary.Print(report, parsed.GetValue(output) == JsonOutput);
             return report.Missed.IsEmpty ? SimulatorExitCode.Passed : SimulatorExitCode.Failed;
         }
         catch (Exception wrong) when (wrong is ScenarioFormatException or UsedDriverException)
         {
-            return SharedOptions.Refuse(wrong.Message);
+            return Refuse(wrong.Message);
         }
     }
 }

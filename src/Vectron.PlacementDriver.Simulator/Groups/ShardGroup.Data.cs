@@ -11,11 +11,13 @@ internal sealed partial class ShardGroup
     private const int SnapshotEvery = 100;
     private const int KeptBeforeSnapshot = 50;
 
-    private readonly List<ulong> log = [];
+    private readonly List<VectorWrite> log = [];
+
+    // The position of the newest entry of each key.
     private readonly Dictionary<ulong, int> positions = [];
 
-    /// <summary>Vectors that were written.</summary>
-    public int Vectors => positions.Count;
+    /// <summary>Entries of the log.</summary>
+    public int Entries => log.Count;
 
     /// <summary>Whether no member has a copy, or an entry of the log is missing on every member's disk.</summary>
     public bool HasLostData
@@ -47,7 +49,9 @@ internal sealed partial class ShardGroup
     }
 
     /// <summary>Vectors that a replica holds.</summary>
-    public int VectorsOf(ulong id) => Math.Max(0, positions.Count - MissingOn(id).Sum(gap => gap.Length));
+    public int VectorsOf(ulong id) => positions.Count == log.Count
+        ? Math.Max(0, log.Count - MissingOn(id).Sum(gap => gap.Length))
+        : Held([.. MissingOn(id)]).Count();
 
     /// <summary>Reads a vector from one replica, as a linearizable read does.</summary>
     /// <returns>
@@ -59,7 +63,7 @@ internal sealed partial class ShardGroup
     /// <summary>
     /// Writes a vector through one replica, which forwards the write to the leader and waits until it has applied it itself.
     /// </summary>
-    public bool TryWrite(ulong id, ulong key) => CanServe(id) && TryWrite(key);
+    public bool TryWrite(ulong id, ulong key) => CanServe(id) && TryWrite(new VectorWrite(key));
 
     /// <summary>Sets whether the snapshots that a replica sends contain vectors.</summary>
     public void SendsVectors(ulong id, bool does) => ReplicaOf(id).SendsVectors = does;
@@ -90,12 +94,13 @@ internal sealed partial class ShardGroup
     private bool IsInStepAndWhole(ulong id) =>
         replicas.GetValueOrDefault(id) is { Complete: true, InStep: true, Gaps.IsEmpty: true };
 
-    private bool CanServe(ulong id) => CanCommit && Members.ContainsKey(id) && IsLive(id) && !IsHanging(id);
+    /// <summary>Whether a replica can serve writes and linearizable reads.</summary>
+    public bool CanServe(ulong id) => CanCommit && Members.ContainsKey(id) && IsLive(id) && !IsHanging(id);
 
-    private void Append(ulong key)
+    private void Append(VectorWrite entry)
     {
-        positions[key] = log.Count;
-        log.Add(key);
+        log.Add(entry with { Previous = positions.GetValueOrDefault(entry.Key, -1) });
+        positions[entry.Key] = log.Count - 1;
         LastIndex++;
     }
 

@@ -39,7 +39,7 @@ internal sealed partial class ShardGroup
             }
 
             var complete = successors.FindAll(successor => successor.HasAllOf(this));
-            return log.TrueForAll(key => complete.Exists(successor => successor.range.Contains(key)));
+            return log.TrueForAll(entry => complete.Exists(successor => successor.range.Contains(entry.Key)));
         }
     }
 
@@ -105,9 +105,9 @@ internal sealed partial class ShardGroup
         copiedAt ??= now + timings.CatchUp;
         foreach (var origin in origins.Where(origin => now >= copiedAt && origin.CanCommit))
         {
-            foreach (var key in origin.log.Skip(taken[origin]).Where(range.Contains))
+            foreach (var entry in origin.log.Skip(taken[origin]).Where(entry => range.Contains(entry.Key)))
             {
-                Append(key);
+                Append(entry);
             }
 
             taken[origin] = origin.log.Count;

@@ -51,7 +51,7 @@ internal sealed partial class ShardGroup
             return;
         }
 
-        var chance = Mix(seed ^ (shardId << 20) ^ (term + 1));
+        var chance = SplitMix.Of(seed ^ (shardId << 20) ^ (term + 1));
         electionEnds ??= now + (timings.Election * (1 + ((chance >> 40) / (double)(1 << 24))));
         if (now >= electionEnds)
         {
@@ -117,14 +117,5 @@ internal sealed partial class ShardGroup
         ConfigChangeId++;
         floor.Changed(now);
         SettleAnew(now);
-    }
-
-    // The finalizer of SplitMix64 (Steele, Lea, Flood: Fast Splittable Pseudorandom Number Generators, 2014).
-    private static ulong Mix(ulong value)
-    {
-        value += 0x9E3779B97F4A7C15;
-        value = (value ^ (value >> 30)) * 0xBF58476D1CE4E5B9;
-        value = (value ^ (value >> 27)) * 0x94D049BB133111EB;
-        return value ^ (value >> 31);
     }
 }

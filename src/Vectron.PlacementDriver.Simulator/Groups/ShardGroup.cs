@@ -196,8 +196,8 @@ internal sealed partial class ShardGroup(
         return new(true);
     }
 
-    /// <summary>Writes a vector. Refused without a leader or a majority that confirms the write, and while the group is sealed.</summary>
-    public bool TryWrite(ulong key)
+    /// <summary>Writes or deletes a vector. Refused without a leader or a majority that confirms the write, and while the group is sealed.</summary>
+    public bool TryWrite(VectorWrite entry)
     {
         if (!CanCommit || SealedEpoch != 0)
         {
@@ -205,7 +205,7 @@ internal sealed partial class ShardGroup(
         }
 
         ownWrites++;
-        Append(key);
+        Append(entry);
         return true;
     }
 

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// <param name="seed">The same seed elects the same leaders after the same events.</param>
 /// <param name="time">The simulation's clock; the system's by default.</param>
 /// <param name="timings">How long groups take; by default, everything is instant.</param>
-internal sealed class ShardGroups(ulong seed, TimeProvider? time = null, GroupTimings? timings = null)
+internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null, GroupTimings? timings = null)
 {
     private readonly Lock gate = new();
     private readonly TimeProvider time = time ?? TimeProvider.System;
@@ -167,21 +167,6 @@ internal sealed class ShardGroups(ulong seed, TimeProvider? time = null, GroupTi
     /// <summary>Lets the leader transfer leadership.</summary>
     public GroupChange TryTransfer(ulong shardId, ulong leader, ulong to) =>
         AsLeader(shardId, leader, (group, now) => group.TryTransfer(to, now));
-
-    /// <summary>Writes a vector.</summary>
-    /// <returns>False if it could not be committed.</returns>
-    public bool TryWrite(ulong shardId, ulong key = 0) => With(shardId, (group, _) => group.TryWrite(key));
-
-    /// <summary>Writes a vector through one of the replicas.</summary>
-    /// <returns>False if it could not be committed, or if that replica did not learn of it in time.</returns>
-    public bool TryWrite(ulong shardId, ulong id, ulong key) => With(shardId, (group, _) => group.TryWrite(id, key));
-
-    /// <summary>Reads a vector from one of the replicas.</summary>
-    /// <returns>Whether the replica has the vector; null if it cannot answer.</returns>
-    public bool? TryRead(ulong shardId, ulong id, ulong key) => With(shardId, (group, _) => group.TryRead(id, key));
-
-    /// <summary>Vectors that a replica holds.</summary>
-    public int VectorsOf(ulong shardId, ulong id) => With(shardId, (group, _) => group.VectorsOf(id));
 
     /// <summary>Makes the replicas with which a worker leads hang, or resumes all of its replicas.</summary>
     public void Hang(ulong id, bool hangs)

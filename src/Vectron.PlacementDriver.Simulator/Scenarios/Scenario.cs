@@ -43,6 +43,12 @@ internal sealed record Scenario
     [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public bool FullSnapshots { get; init; } = true;
 
+    /// <summary>Whether workers are built from the specification alone. <see cref="FullSnapshots"/> does not count then.</summary>
+    public bool SpecificationOnly { get; init; }
+
+    /// <summary>The program that its workers run. Search-only workers always run today's.</summary>
+    public WorkerKind Kind => SpecificationOnly ? WorkerKind.Specification : FullSnapshots ? WorkerKind.FullSnapshots : WorkerKind.Today;
+
     /// <summary>Vectors that each shard of the first collections holds before the steps begin, 0 to 10,000.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public int Vectors { get; init; } = 150;
@@ -75,12 +81,18 @@ internal sealed record Scenario
         string.Create(CultureInfo.InvariantCulture, $"{Prefix}-worker-{number}.simulated:{6201 + move}"),
         string.Create(CultureInfo.InvariantCulture, $"{Prefix}-worker-{number}.simulated:7201"))
     {
-        Capabilities = number > Workers + Spare ? ["search_only"]
-            : [.. FullSnapshots ? ["full_snapshots"] : Array.Empty<string>(), .. CanSplit ? ["split"] : Array.Empty<string>(), "write"],
+        Kind = number > Workers + Spare ? WorkerKind.Today : Kind,
+        IsSearchOnly = number > Workers + Spare,
+        Splits = CanSplit && number <= Workers + Spare,
         Zone = Zones.IsEmpty ? "" : Zones[(number - 1) % Zones.Length],
         NamesItsDisk = NamesDisks,
         CollectsEarly = (number + Seed) % 2 == 0,
     };
+
+    /// <summary>The same scenario with another kind of worker.</summary>
+    public Scenario With(WorkerKind kind) => kind == WorkerKind.Specification
+        ? this with { SpecificationOnly = true, NamesDisks = false, CanSplit = false }
+        : this with { SpecificationOnly = false, FullSnapshots = kind == WorkerKind.FullSnapshots };
 
     /// <summary>The workers that a step names.</summary>
     /// <exception cref="FormatException">The scenario has no such workers.</exception>

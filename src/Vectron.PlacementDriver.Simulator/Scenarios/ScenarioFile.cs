@@ -55,6 +55,11 @@ internal static class ScenarioFile
         Require("end.replicas", scenario.End.Replicas, 1, 7);
         Require("end.refusals", scenario.End.Refusals ?? 0, 0, int.MaxValue);
         Require("end.spread", scenario.End.Spread, 0, int.MaxValue);
+        if (scenario.SpecificationOnly && (scenario.NamesDisks || scenario.CanSplit))
+        {
+            throw new FormatException("specification_only is true, so names_disks and can_split must be false");
+        }
+
         foreach (var step in scenario.Steps)
         {
             Require("times", step.Times, 1, MaxTimes);

@@ -38,8 +38,14 @@ internal sealed record ScenarioReport
     /// <summary>What the workers did.</summary>
     public required WorkerTally Tally { get; init; }
 
-    /// <summary>The outcomes of the gateway's requests.</summary>
+    /// <summary>The outcomes of the gateway's writes and reads.</summary>
     public required RequestTally Requests { get; init; }
+
+    /// <summary>The outcomes of its searches of one shard.</summary>
+    public required RequestTally Searches { get; init; }
+
+    /// <summary>The outcomes of its fan-out searches.</summary>
+    public required RequestTally FanOuts { get; init; }
 
     /// <summary>Orders that the driver should not have given.</summary>
     public required ImmutableArray<string> Problems { get; init; }

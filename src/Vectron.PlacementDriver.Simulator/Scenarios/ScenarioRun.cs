@@ -155,7 +155,7 @@ internal sealed class ScenarioRun
 
     private void CheckResult(ClusterCheckResult result)
     {
-        if (FindWrongCount(result) is { } wrong)
+        if ((FindWrongCount(result) ?? player.Unfinished) is { } wrong)
         {
             result = result with { Faults = result.Faults.Add(wrong) };
         }
@@ -202,7 +202,7 @@ internal sealed class ScenarioRun
     {
         { Tally.NeededDeleted: > 0 } => "a worker deleted data that was still needed",
         { Tally.DoubleBootstraps: > 0 } => "a shard group was to be founded twice",
-        _ when Cluster.Requests.Of(RequestOutcome.WrongAnswer) > 0 => "a vector that was written was not found where the driver routes to",
+        _ when Cluster.Gateway.Requests.Of(RequestOutcome.WrongAnswer) > 0 => "a vector that was written was not found where the driver routes to",
         { Problems.Count: > 0 } => "the driver asked for what it should not",
         { Inspector.Count: > 0 } => "the driver broke its contract",
         _ when Cluster.Groups.Lost is [var first, ..] => string.Create(
@@ -244,7 +244,9 @@ internal sealed class ScenarioRun
             LeastMoves = LeastMoves.Between(
                 before, [.. Cluster.Processes.Where(process => process.IsUsable).Select(process => process.Number)]),
             Tally = Cluster.Tally,
-            Requests = Cluster.Requests,
+            Requests = Cluster.Gateway.Requests,
+            Searches = Cluster.Gateway.Searches,
+            FanOuts = Cluster.Gateway.FanOuts,
             Problems = [.. Cluster.Problems],
             Breaches = Cluster.Inspector.Breaches,
             Narration = [.. Cluster.Narration],

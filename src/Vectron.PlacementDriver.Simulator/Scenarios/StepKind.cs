@@ -12,6 +12,9 @@ internal enum StepKind
     /// <summary>Ends workers' processes and starts them again after <c>for</c>.</summary>
     Restart,
 
+    /// <summary>Restarts workers one after the other, each in maintenance and down for the duration <c>for</c>.</summary>
+    RestartInTurn,
+
     /// <summary>Ends workers' processes, replaces their disks with empty ones, and starts them again after <c>for</c>.</summary>
     Wipe,
 

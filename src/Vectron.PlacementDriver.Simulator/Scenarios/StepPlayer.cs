@@ -13,6 +13,10 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(2);
 
     private readonly Dictionary<int, int> addressChanges = [];
+    private readonly List<RollingRestart> restarts = [];
+
+    /// <summary>What an operator is still doing, as a sentence; null for nothing.</summary>
+    public string? Unfinished => restarts.Exists(restart => !restart.IsDone) ? "not all workers were restarted in turn" : null;
 
     /// <summary>Starts a step now and schedules its end.</summary>
     public void Play(ScenarioStep step)
@@ -31,6 +35,10 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
                 break;
             case StepKind.Set:
                 cluster.Network.Set(step.Setting, step.Value);
+                break;
+            case StepKind.RestartInTurn:
+                restarts.Add(new RollingRestart(cluster, step, Ask, Spread));
+                restarts[^1].Next();
                 break;
             case StepKind.Driver:
                 Befall(step);

@@ -17,4 +17,7 @@ internal enum RequestOutcome
 
     /// <summary>The worker cannot commit: the shard has no leader, the worker is not a member, or its replica hangs.</summary>
     NoLeader,
+
+    /// <summary>A search was answered from a copy that lacks vectors, although a running replica has them all.</summary>
+    Incomplete,
 }

@@ -10,4 +10,7 @@ internal sealed class RunningReplica(Assignment assignment, ulong indexAtStart)
 
     /// <summary>The last index on disk when this process started the replica. Progress is reported only beyond it.</summary>
     public ulong IndexAtStart { get; } = indexAtStart;
+
+    /// <summary>The first log entry that a search-only worker got; null until it has connected, and on other workers.</summary>
+    public int? CopiesFrom { get; set; }
 }

@@ -23,7 +23,7 @@ internal sealed partial class SimulatedWorker
         }
 
         groups.LeadersReported(namedLeaders);
-        if (response.AssignmentsEpoch < highestEpoch)
+        if (Profile.KnowsNewerFields && response.AssignmentsEpoch < highestEpoch)
         {
             tally.CountDroppedAnswer();
             return;
@@ -43,6 +43,7 @@ internal sealed partial class SimulatedWorker
             epochs[item.ShardId] = Math.Max(epochs.GetValueOrDefault(item.ShardId), item.Epoch);
             if (Host(item))
             {
+                Connect(item);
                 groups.Told(item.ShardId, item.Epoch);
                 groups.TakeOver(item.ShardId, item.Origins, item.Range);
                 groups.Seal(item.ShardId, Id, item.Epoch, item.Sealed);
@@ -96,6 +97,15 @@ internal sealed partial class SimulatedWorker
         return true;
     }
 
+    // A search-only worker copies from the leader in its list. It gets an empty snapshot, and then every new write.
+    private void Connect(Assignment item)
+    {
+        if (Profile.IsSearchOnly && item.LeaderId != 0)
+        {
+            running[item.ShardId].CopiesFrom ??= groups.Entries(item.ShardId);
+        }
+    }
+
     private static string Describe(StartOutcome outcome) => outcome switch
     {
         StartOutcome.NoFounder => "without being an initial member",
@@ -107,7 +117,7 @@ internal sealed partial class SimulatedWorker
     {
         if (disk.Directories.TryGetValue(item.ShardId, out var founders))
         {
-            if (item.Bootstrap && !founders.SequenceEqual(item.InitialMembers))
+            if (Profile.KnowsNewerFields && item.Bootstrap && !founders.SequenceEqual(item.InitialMembers))
             {
                 return StartOutcome.OtherFounders;
             }
@@ -117,12 +127,9 @@ internal sealed partial class SimulatedWorker
             return StartOutcome.Running;
         }
 
-        if (!item.Bootstrap)
+        if (Profile.KnowsNewerFields && !item.Bootstrap)
         {
-            groups.Start(item.ShardId, Id);
-            disk.Directories[item.ShardId] = ImmutableSortedDictionary<ulong, string>.Empty;
-            tally.CountJoined();
-            return StartOutcome.Running;
+            return Join(item);
         }
 
         var outcome = groups.Bootstrap(item.ShardId, item.Collection, Id, item.InitialMembers);
@@ -132,6 +139,15 @@ internal sealed partial class SimulatedWorker
             tally.CountFounded();
         }
 
-        return outcome;
+        // The specification has no bootstrap flag. Its worker joins a group that it cannot found.
+        return outcome == StartOutcome.Running || Profile.KnowsNewerFields ? outcome : Join(item);
+    }
+
+    private StartOutcome Join(Assignment item)
+    {
+        groups.Start(item.ShardId, Id);
+        disk.Directories[item.ShardId] = ImmutableSortedDictionary<ulong, string>.Empty;
+        tally.CountJoined();
+        return StartOutcome.Running;
     }
 }

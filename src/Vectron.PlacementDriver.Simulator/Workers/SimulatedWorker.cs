@@ -13,8 +13,6 @@ namespace Vectron.PlacementDriver.Simulator.Workers;
 internal sealed partial class SimulatedWorker(
     WorkerProfile profile, WorkerDisk disk, ShardGroups groups, WorkerTally tally)
 {
-    private static readonly TimeSpan MembershipEvery = TimeSpan.FromSeconds(15);
-
     private readonly SortedDictionary<ulong, RunningReplica> running = [];
 
     // The highest epoch that this process has seen for each shard, including shards that it has stopped.
@@ -42,7 +40,7 @@ internal sealed partial class SimulatedWorker(
     public IEnumerable<ulong> RunningShards => running.Keys;
 
     /// <summary>The registration that it sends first after a start.</summary>
-    public RegisterWorkerRequest Registration(DateTimeOffset now) => new()
+    public RegisterWorkerRequest Registration(DateTimeOffset now) => Speak(new RegisterWorkerRequest
     {
         GrpcAddress = Profile.GrpcAddress,
         RaftAddress = Profile.RaftAddress,
@@ -50,10 +48,10 @@ internal sealed partial class SimulatedWorker(
         Timestamp = now.ToUnixTimeSeconds(),
         CpuCores = 2,
         MemoryBytes = Profile.MemoryBytes,
-        DiskBytes = 512L << 30,
+        DiskBytes = 500L << 30,
         Zone = Profile.Zone,
         DataIncarnation = Profile.NamesItsDisk ? disk.Incarnation : "",
-    };
+    });
 
     /// <summary>Accepts the id that the driver assigned.</summary>
     /// <returns>False if the answer is unusable.</returns>
@@ -82,9 +80,9 @@ internal sealed partial class SimulatedWorker(
             WorkerId = Id.ToString(CultureInfo.InvariantCulture),
             Timestamp = now.ToUnixTimeSeconds(),
             ActiveShards = running.Count,
-            CpuUsagePercent = 10,
+            CpuUsagePercent = 50,
             MemoryUsagePercent = 10,
-            DiskUsagePercent = 10,
+            DiskUsagePercent = 50,
         };
         ReportMembership(beat, now);
         namedLeaders.Clear();
@@ -109,37 +107,7 @@ internal sealed partial class SimulatedWorker(
         // Sent only once, even if the heartbeat is lost.
         unsentAcks.Clear();
         Lies.Distort(beat, Lie);
-        return beat;
-    }
-
-    /// <summary>
-    /// Serves a request for a shard, which must carry exactly the epoch that this worker knows. Any member can serve
-    /// it: a follower forwards writes to the leader, and before a read asks it for the index that it must have applied.
-    /// </summary>
-    /// <param name="shardId">The shard.</param>
-    /// <param name="epoch">The epoch that the gateway knows.</param>
-    /// <param name="key">The hash of the vector.</param>
-    /// <param name="isWrite">Whether to write the vector; otherwise it is read.</param>
-    public RequestOutcome Serve(ulong shardId, ulong epoch, ulong key = 0, bool isWrite = true)
-    {
-        if (epochs.GetValueOrDefault(shardId) != epoch)
-        {
-            return RequestOutcome.StaleEpoch;
-        }
-
-        if (!running.ContainsKey(shardId))
-        {
-            return RequestOutcome.NotHere;
-        }
-
-        return isWrite
-            ? groups.TryWrite(shardId, Id, key) ? RequestOutcome.Served : RequestOutcome.NoLeader
-            : groups.TryRead(shardId, Id, key) switch
-            {
-                true => RequestOutcome.Served,
-                false => RequestOutcome.WrongAnswer,
-                null => RequestOutcome.NoLeader,
-            };
+        return Profile.KnowsNewerFields ? beat : SpecifiedFields.Of(beat);
     }
 
     /// <summary>
@@ -190,11 +158,13 @@ internal sealed partial class SimulatedWorker(
         return taken;
     }
 
+    private RegisterWorkerRequest Speak(RegisterWorkerRequest request) => Profile.KnowsNewerFields ? request : SpecifiedFields.Of(request);
+
     private void ReportMembership(HeartbeatRequest beat, DateTimeOffset now)
     {
         var early = collected;
         collected = [];
-        if (lastMembership is { } last && now - last < MembershipEvery)
+        if (lastMembership is { } last && now - last < Profile.Beat * 3)
         {
             beat.ShardMembership.AddRange(early);
             return;

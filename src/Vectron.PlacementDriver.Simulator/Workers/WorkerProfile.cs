@@ -7,23 +7,37 @@ namespace Vectron.PlacementDriver.Simulator.Workers;
 /// <param name="RaftAddress">host:port of its shard groups.</param>
 internal sealed record WorkerProfile(string GrpcAddress, string RaftAddress)
 {
-    /// <summary>What it can do.</summary>
-    public ImmutableArray<string> Capabilities { get; init; } = ["full_snapshots", "write"];
+    /// <summary>The program that it runs.</summary>
+    public WorkerKind Kind { get; init; }
+
+    /// <summary>What it announces.</summary>
+    public ImmutableArray<string> Capabilities => IsSearchOnly ? ["search_only"] : Kind switch
+    {
+        WorkerKind.Specification => [],
+        WorkerKind.Today => Splits ? ["split", "write"] : ["write"],
+        _ => Splits ? ["full_snapshots", "split", "write"] : ["full_snapshots", "write"],
+    };
 
     /// <summary>Whether it only serves searches and never becomes a replica.</summary>
-    public bool IsSearchOnly => Capabilities.Contains("search_only");
+    public bool IsSearchOnly { get; init; }
 
     /// <summary>Whether it founds shards that take over keys from others, and reports what its shards hold.</summary>
-    public bool Splits => Capabilities.Contains("split");
+    public bool Splits { get; init; }
 
     /// <summary>Whether the snapshots that its shard groups send contain vectors, which those of current workers do not.</summary>
-    public bool SendsVectors => Capabilities.Contains("full_snapshots");
+    public bool SendsVectors => Kind != WorkerKind.Today;
+
+    /// <summary>Whether it sends and reads the fields that were added after the specification.</summary>
+    public bool KnowsNewerFields => Kind != WorkerKind.Specification;
+
+    /// <summary>The time between its heartbeats. It reports the members of its groups with every third one.</summary>
+    public TimeSpan Beat { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>Its zone; empty for none.</summary>
     public string Zone { get; init; } = "";
 
-    /// <summary>Its memory, which bounds what it can hold.</summary>
-    public long MemoryBytes { get; init; } = 8L << 30;
+    /// <summary>The memory that it reports. Real workers report that of their process, not of their machine.</summary>
+    public long MemoryBytes { get; init; } = 13L << 20;
 
     /// <summary>Whether it reports the id of its data disk, which current workers do not.</summary>
     public bool NamesItsDisk { get; init; }

@@ -11,6 +11,7 @@ public sealed class CommandLineTests
     [InlineData("simulate --workers many", "--workers is 'many'")]
     [InlineData("simulate --duration 5", "--duration is '5'")]
     [InlineData("simulate --kill-worker-at soon", "--kill-worker-at is 'soon'")]
+    [InlineData("serve --kind newest", "full_snapshots")]
     [InlineData("replay f --speed 0", "--speed must be above 0")]
     [InlineData("replay f --route anywhere", "anywhere")]
     [InlineData("replay f --lookups 0", "--lookups must be 1")]
@@ -25,10 +26,11 @@ public sealed class CommandLineTests
 
     [Theory]
     [InlineData("simulate --address nowhere")]
+    [InlineData("serve --workers 2 --outage")]
     [InlineData("replay no-such-file.jsonl.gz")]
     [InlineData("replay f --allow-unimplemented Nonsense")]
     public async Task Invoke_InputThatCannotBeUsed_EndsWith2(string line) =>
         (await Root().Parse(line).InvokeAsync()).Should().Be(SimulatorExitCode.WrongUsage);
 
-    private static RootCommand Root() => new() { new SimulateCommand().Build(), new ReplayCommand().Build() };
+    private static RootCommand Root() => new() { new SimulateCommand().Build(), new ServeCommand().Build(), new ReplayCommand().Build() };
 }

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Simulator.Cluster;
 using Vectron.PlacementDriver.Simulator.Scenarios;
 using Vectron.PlacementDriver.Simulator.Workers;
 
@@ -15,6 +16,7 @@ internal static class ScenarioText
         line($"requests {report.Requests.Of(RequestOutcome.Served)}, refused for a stale epoch "
             + $"{report.Requests.Of(RequestOutcome.StaleEpoch)}, without leader {report.Requests.Of(RequestOutcome.NoLeader)}, "
             + $"not here {report.Requests.Of(RequestOutcome.NotHere)}, unreachable {report.Requests.Unreachable}");
+        line($"searches {Figures(report.Searches)}; fan-out searches {Figures(report.FanOuts)}");
     }
 
     public static string Explain(ScenarioReport report) => string.Join(
@@ -27,4 +29,7 @@ internal static class ScenarioText
             "Replay:",
             ScenarioFile.Write(report.Scenario),
         ]);
+
+    private static string Figures(RequestTally tally) =>
+        $"{tally.Of(RequestOutcome.Served)}, incomplete {tally.Of(RequestOutcome.Incomplete)}, failed {tally.Failed - tally.Of(RequestOutcome.Incomplete)}";
 }

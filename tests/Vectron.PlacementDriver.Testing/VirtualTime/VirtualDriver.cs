@@ -199,6 +199,7 @@ public sealed class VirtualDriver : IDisposable
             GetWorkerRequest worker => Now(service.GetWorker(worker, call)),
             ListCollectionsRequest names => Now(service.ListCollections(names, call)),
             ListWorkersForCollectionRequest holders => Now(service.ListWorkersForCollection(holders, call)),
+            SetMaintenanceRequest maintenance => Now(ActivatorUtilities.CreateInstance<Server.Rpc.WorkerService>(node).SetMaintenance(maintenance, call)),
             ImportClusterRequest import => Now(new ImportService(node.GetRequiredService<ReplicaCalls>()).ImportCluster(import, call)),
             _ => throw new ArgumentException($"{request.Descriptor.Name} is not served here", nameof(request)),
         };

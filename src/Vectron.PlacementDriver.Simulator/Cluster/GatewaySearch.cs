@@ -1,0 +1,40 @@
+using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Simulator.Workers;
+
+namespace Vectron.PlacementDriver.Simulator.Cluster;
+
+/// <summary>
+/// Searches as the real gateway does. The hash of the query picks one address of a shard's replicas plus its leader. If
+/// that worker is down, the search fails: no other is tried.
+/// </summary>
+/// <param name="reach">Finds the worker that listens at an address; null for none.</param>
+internal sealed class GatewaySearch(Func<string, SimulatedWorker?> reach)
+{
+    /// <summary>The default search: the hash also picks the one shard that is searched.</summary>
+    /// <returns>Null if the worker was not reached.</returns>
+    public RequestOutcome? OfOneShard(GetCollectionStatusResponse routes, ulong query)
+    {
+        var shard = CachedRoutes.ShardOf(routes, query);
+        return reach(Pick(shard, query))?.Search(shard.ShardId, shard.ShardEpoch);
+    }
+
+    /// <summary>
+    /// A fan-out search: picks a worker for every shard, and asks each for all the shards that it runs, without epochs.
+    /// </summary>
+    /// <returns>Null if one of the workers was not reached.</returns>
+    public RequestOutcome? OfAllShards(GetCollectionStatusResponse routes, ulong query)
+    {
+        var asked = routes.Shards.Select(shard => Pick(shard, query)).Where(address => address.Length > 0).Distinct().Select(reach).ToArray();
+        return asked.Length == 0 || asked.Contains(null) ? null
+            : routes.Shards.All(shard => Array.Exists(asked, worker => worker!.SearchesAllOf(shard.ShardId))) ? RequestOutcome.Served
+            : RequestOutcome.Incomplete;
+    }
+
+    private static string Pick(ShardStatus shard, ulong query)
+    {
+        var replicas = shard.ReplicaGrpcAddresses;
+        var count = replicas.Count + (shard.LeaderGrpcAddress.Length > 0 ? 1 : 0);
+        var picked = (int)((query ^ shard.ShardId) % (ulong)Math.Max(1, count));
+        return picked < replicas.Count ? replicas[picked] : shard.LeaderGrpcAddress;
+    }
+}

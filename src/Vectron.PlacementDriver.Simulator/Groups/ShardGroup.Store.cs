@@ -1,0 +1,67 @@
+namespace Vectron.PlacementDriver.Simulator.Groups;
+
+/// <summary>
+/// The vectors in each replica's store: the result of the log entries that it applied. A replica that missed an update
+/// keeps the older vector, and one that missed a deletion keeps the deleted one.
+/// </summary>
+internal sealed partial class ShardGroup
+{
+    /// <summary>The vectors in a replica's store.</summary>
+    public StoredVector[] StoreOf(ulong id) => VectorsWithout([.. MissingOn(id)]);
+
+    /// <summary>The vectors of a copy that follows the log from a position on, and has nothing from before.</summary>
+    public StoredVector[] StoreFrom(int position) => VectorsWithout([new LogGap(0, position)]);
+
+    /// <summary>Finds a vector in a replica's store; null if it is not there.</summary>
+    public StoredVector? Find(ulong id, ulong key) => Newest(key, [.. MissingOn(id)])?.Vector;
+
+    /// <summary>Whether a worker lacks vectors that a running member has, which would therefore answer a search better.</summary>
+    public bool IsOutdone(ulong id) => log.Count > 0 && !(Members.ContainsKey(id) && IsWhole(id)) && memberIds.Any(IsWhole);
+
+    /// <summary>Replaces the store of a stopped replica with a copy of a stopped donor's, which is empty if it has no such replica.</summary>
+    public void Refill(ulong id, ulong donorId)
+    {
+        var (replica, donor) = (ReplicaOf(id), replicas.GetValueOrDefault(donorId) ?? new GroupReplica());
+        replica.Gaps = donor.Gaps;
+        if (donor.Applied < replica.Applied)
+        {
+            // Its Raft state says that it has applied these entries, so the group does not send them again.
+            replica.Gaps = replica.Gaps.Add(new LogGap(donor.Applied, replica.Applied));
+        }
+        else if (donor.Applied > replica.Applied)
+        {
+            (replica.Applied, replica.LogStart) = (donor.Applied, donor.Applied);
+        }
+    }
+
+    /// <summary>Removes a vector from one replica's store, unknown to its group.</summary>
+    public void LoseVector(ulong id, ulong key)
+    {
+        LogGap[] missing = [.. MissingOn(id)];
+        for (var position = positions.GetValueOrDefault(key, -1); position >= 0; position = log[position].Previous)
+        {
+            if (!IsIn(missing, position))
+            {
+                replicas[id].Gaps = replicas[id].Gaps.Add(new LogGap(position, position + 1));
+            }
+        }
+    }
+
+    private static bool IsIn(LogGap[] gaps, int position) => Array.Exists(gaps, gap => gap.Contains(position));
+
+    private StoredVector[] VectorsWithout(LogGap[] missing) => [.. Held(missing).Select(entry => entry.Vector).OfType<StoredVector>()];
+
+    private IEnumerable<VectorWrite> Held(LogGap[] missing) =>
+        positions.Keys.Select(key => Newest(key, missing)).OfType<VectorWrite>().Where(entry => !entry.Deletes);
+
+    private VectorWrite? Newest(ulong key, LogGap[] missing)
+    {
+        var position = positions.GetValueOrDefault(key, -1);
+        while (position >= 0 && IsIn(missing, position))
+        {
+            position = log[position].Previous;
+        }
+
+        return position < 0 ? null : log[position];
+    }
+}

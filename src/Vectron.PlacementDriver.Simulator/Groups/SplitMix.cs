@@ -1,0 +1,14 @@
+namespace Vectron.PlacementDriver.Simulator.Groups;
+
+/// <summary>The finalizer of SplitMix64 (Steele, Lea, Flood: Fast Splittable Pseudorandom Number Generators, 2014).</summary>
+internal static class SplitMix
+{
+    /// <summary>A number that looks random, and is always the same for the same value.</summary>
+    public static ulong Of(ulong value)
+    {
+        value += 0x9E3779B97F4A7C15;
+        value = (value ^ (value >> 30)) * 0xBF58476D1CE4E5B9;
+        value = (value ^ (value >> 27)) * 0x94D049BB133111EB;
+        return value ^ (value >> 31);
+    }
+}

@@ -1,0 +1,104 @@
+using System.Globalization;
+using Google.Protobuf;
+using Grpc.Core;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Simulator.Cluster;
+
+namespace Vectron.PlacementDriver.Simulator.Scenarios;
+
+/// <summary>
+/// An operator who restarts workers in turn: <c>worker maintenance ID TIME --wait</c>, the restart, <c>worker maintenance ID 0</c>
+/// as soon as the worker listens again, and then at once the next worker. A wait that fails is repeated.
+/// </summary>
+/// <param name="cluster">The cluster.</param>
+/// <param name="step">Names the workers, and how long each is down.</param>
+/// <param name="ask">Sends a request until the function accepts its answer.</param>
+/// <param name="startTime">How long a worker takes to start.</param>
+internal sealed class RollingRestart(
+    SimulatedCluster cluster, ScenarioStep step, Action<IMessage, Func<DriverAnswer, bool>> ask, Func<WorkerProcess, TimeSpan> startTime)
+{
+    private static readonly TimeSpan Margin = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan LookPause = TimeSpan.FromMilliseconds(100);
+
+    private readonly Queue<int> waiting = new(cluster.Scenario.Select(step.Workers));
+
+    /// <summary>Whether the last worker's maintenance has ended.</summary>
+    public bool IsDone { get; private set; }
+
+    /// <summary>Goes on with the next worker.</summary>
+    public void Next()
+    {
+        IsDone = !waiting.TryDequeue(out var number);
+        if (!IsDone)
+        {
+            Announce(cluster.Process(number));
+        }
+    }
+
+    private void Announce(WorkerProcess process) => SetMaintenance(
+        process,
+        (cluster.Timeline.GetUtcNow() + step.For + Margin).ToUnixTimeMilliseconds(),
+        () => cluster.Timeline.After(CachedRoutes.Kept, () => CheckRoutes(process, [.. cluster.Collections])));
+
+    private void CheckRoutes(WorkerProcess process, string[] collections)
+    {
+        if (collections.Length == 0)
+        {
+            Restart(process);
+            return;
+        }
+
+        ask(new GetCollectionStatusRequest { Name = collections[0] }, answer =>
+        {
+            var address = process.Worker.Profile.GrpcAddress;
+            if (answer.Response is GetCollectionStatusResponse status
+                && status.Shards.Any(shard => shard.LeaderGrpcAddress == address || shard.ReplicaGrpcAddresses.Contains(address)))
+            {
+                cluster.Log($"worker {process.Id} is still in a route of '{status.Name}'");
+                Announce(process);
+            }
+            else if (answer.Status is StatusCode.OK or StatusCode.NotFound)
+            {
+                CheckRoutes(process, collections[1..]);
+            }
+
+            return answer.Status is StatusCode.OK or StatusCode.NotFound;
+        });
+    }
+
+    private void Restart(WorkerProcess process)
+    {
+        cluster.Log($"worker {process.Id} restarts in maintenance");
+        process.Kill();
+        cluster.Timeline.After(step.For, () =>
+        {
+            process.Start(startTime(process));
+            AwaitReturn(process);
+        });
+    }
+
+    private void AwaitReturn(WorkerProcess process)
+    {
+        if (process.Worker.Listens)
+        {
+            SetMaintenance(process, 0, Next);
+        }
+        else
+        {
+            cluster.Timeline.After(LookPause, () => AwaitReturn(process));
+        }
+    }
+
+    private void SetMaintenance(WorkerProcess process, long untilUnixMs, Action then) => ask(
+        new SetMaintenanceRequest { WorkerId = process.Id.ToString(CultureInfo.InvariantCulture), UntilUnixMs = untilUnixMs },
+        answer =>
+        {
+            if (answer.Status == StatusCode.OK)
+            {
+                then();
+            }
+
+            return answer.Status == StatusCode.OK;
+        });
+}

@@ -1,0 +1,100 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Simulator.Groups;
+using Vectron.PlacementDriver.Simulator.Workers;
+
+namespace Vectron.PlacementDriver.Simulator.Serving;
+
+/// <summary>Simulated workers that hold vectors and serve them over gRPC, for a real driver that has no other workers.</summary>
+public sealed class LiveWorkers : IAsyncDisposable
+{
+    private const int MaxRounds = 20;
+
+    private readonly List<LiveWorker> workers = [];
+    private readonly TimeProvider time;
+    private readonly PlacementDriverClient driver;
+    private readonly ShardGroups groups;
+
+    /// <summary>Creates the set, without a worker yet.</summary>
+    /// <param name="addresses">The driver's nodes, as host:port.</param>
+    /// <param name="time">The workers' clock; the system's by default. Heartbeats are always paced in real time.</param>
+    public LiveWorkers(IEnumerable<string> addresses, TimeProvider? time = null)
+    {
+        this.time = time ?? TimeProvider.System;
+        driver = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [.. addresses], CallTimeout = TimeSpan.FromMinutes(1) });
+        groups = new ShardGroups(seed: 1, this.time);
+    }
+
+    /// <summary>The time between the heartbeats of each worker.</summary>
+    public TimeSpan Beat { get; init; } = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>The workers in the order in which they were added.</summary>
+    public IReadOnlyList<LiveWorker> All => workers;
+
+    /// <summary>A worker by the order in which they were added, from 0.</summary>
+    public LiveWorker this[int index] => workers[index];
+
+    /// <summary>Starts workers that host replicas.</summary>
+    public async Task<ImmutableArray<LiveWorker>> AddAsync(int count, WorkerKind kind = WorkerKind.Today, CancellationToken cancellationToken = default)
+    {
+        for (var i = 0; i < count; i++)
+        {
+            await AddAsync(new WorkerProfile("", "") { Kind = kind }, cancellationToken);
+        }
+
+        return [.. workers.TakeLast(count)];
+    }
+
+    /// <summary>Starts a search-only worker. It gets only the vectors that are written from now on.</summary>
+    public Task<LiveWorker> AddSearchOnlyAsync(CancellationToken cancellationToken = default) =>
+        AddAsync(new WorkerProfile("", "") { Kind = WorkerKind.Today, IsSearchOnly = true }, cancellationToken);
+
+    /// <summary>Creates a collection, and returns once the driver knows a leader of each shard and has told the workers.</summary>
+    public async Task<LiveCollection> CreateCollectionAsync(
+        string name, int dimension = 4, string distance = "cosine", CancellationToken cancellationToken = default)
+    {
+        await driver.CreateCollectionAsync(
+            new CreateCollectionRequest { Name = name, Dimension = dimension, Distance = distance }, cancellationToken: cancellationToken);
+        for (var round = 0; round < MaxRounds; round++)
+        {
+            await BeatAsync(cancellationToken);
+            var status = (await driver.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = name }, cancellationToken: cancellationToken)).Value;
+            if (status.Shards.All(shard => shard.Ready))
+            {
+                await BeatAsync(cancellationToken);
+                return new LiveCollection(status, groups);
+            }
+        }
+
+        throw new InvalidOperationException($"some shards of '{name}' have no leader after {MaxRounds} heartbeats of each worker");
+    }
+
+    /// <summary>Sends a heartbeat from each running worker now, so that the driver knows what they have applied.</summary>
+    public async Task BeatAsync(CancellationToken cancellationToken = default)
+    {
+        foreach (var worker in workers)
+        {
+            await worker.BeatAsync(cancellationToken);
+        }
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var worker in workers)
+        {
+            await worker.DisposeAsync();
+        }
+
+        await driver.DisposeAsync();
+    }
+
+    private async Task<LiveWorker> AddAsync(WorkerProfile profile, CancellationToken cancellationToken)
+    {
+        var worker = new LiveWorker(profile with { Beat = Beat }, groups, driver, time);
+        workers.Add(worker);
+        await worker.StartAsync(cancellationToken);
+        return worker;
+    }
+}

@@ -1,0 +1,50 @@
+using System.Globalization;
+using Vectron.PlacementDriver.Routing;
+using Vectron.PlacementDriver.Simulator.Groups;
+
+namespace Vectron.PlacementDriver.Simulator.Serving;
+
+/// <summary>Searches like a worker's index: segment by segment, and approximately.</summary>
+internal static class VectorSearch
+{
+    // The worker's settings MaxVectors and EfSearch.
+    private const int SegmentSize = 100_000;
+    private const int MostPerSegment = 100;
+
+    // In a segment that is too large to be visited whole, a search overlooks one vector in this many. The rate is our choice.
+    private const ulong OverlooksOneIn = 50;
+
+    /// <summary>Finds the nearest vectors. The same query on the same worker always overlooks the same ones.</summary>
+    /// <param name="index">The vectors to search.</param>
+    /// <param name="query">A vector of the same dimension.</param>
+    /// <param name="distance">The collection's distance.</param>
+    /// <param name="workerId">The worker. Each builds its own index.</param>
+    /// <returns>Ids with their distances, unordered.</returns>
+    public static IEnumerable<(string Id, double Distance)> Find(StoredVector[] index, float[] query, string distance, ulong workerId)
+    {
+        var chance = KeyHash.Of(string.Create(CultureInfo.InvariantCulture, $"{workerId} {string.Join(' ', query)}"));
+        return index.Chunk(SegmentSize).SelectMany(segment => segment
+            .Where(vector => segment.Length <= MostPerSegment || SplitMix.Of(chance ^ KeyHash.Of(vector.Id)) % OverlooksOneIn != 0)
+            .Select(vector => (vector.Id, Distance: Between(query, vector.Values.AsSpan(), distance)))
+            .OrderBy(found => found.Distance)
+            .Take(MostPerSegment));
+    }
+
+    private static double Between(ReadOnlySpan<float> one, ReadOnlySpan<float> other, string distance)
+    {
+        double dot = 0, oneSquared = 0, otherSquared = 0;
+        for (var i = 0; i < one.Length; i++)
+        {
+            dot += (double)one[i] * other[i];
+            oneSquared += (double)one[i] * one[i];
+            otherSquared += (double)other[i] * other[i];
+        }
+
+        return distance switch
+        {
+            "dot" => -dot,
+            "euclidean" => oneSquared + otherSquared - (2 * dot),
+            _ => dot == 0 ? 1 : 1 - (dot / Math.Sqrt(oneSquared * otherSquared)),
+        };
+    }
+}

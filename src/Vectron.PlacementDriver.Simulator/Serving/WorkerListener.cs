@@ -1,0 +1,39 @@
+using System.Net;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Vectron.PlacementDriver.Simulator.Serving;
+
+/// <summary>A plain-text gRPC server for one worker, on a loopback port that the system chooses.</summary>
+internal sealed class WorkerListener(WebApplication app) : IAsyncDisposable
+{
+    /// <summary>Where it listens, as host:port.</summary>
+    public string Address => new Uri(app.Urls.Single()).Authority;
+
+    /// <summary>Starts to listen.</summary>
+    public static async Task<WorkerListener> StartAsync(WorkerEndpoint endpoint, CancellationToken cancellationToken)
+    {
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(
+            kestrel => kestrel.Listen(IPAddress.Loopback, 0, listener => listener.Protocols = HttpProtocols.Http2));
+        builder.Services.AddSingleton(endpoint).AddSingleton<IHostLifetime, OwnersLifetime>().AddGrpc();
+        var app = builder.Build();
+        app.MapGrpcService<WorkerEndpoint>();
+        await app.StartAsync(cancellationToken);
+        return new WorkerListener(app);
+    }
+
+    /// <inheritdoc/>
+    public ValueTask DisposeAsync() => app.DisposeAsync();
+
+    // The default lifetime would take over the signals of the whole process.
+    private sealed class OwnersLifetime : IHostLifetime
+    {
+        public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    }
+}
