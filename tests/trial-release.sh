@@ -15,7 +15,8 @@ mkdir -p artifacts/released "$tree/artifacts" && ln -s "$root/artifacts/released
 cd "$tree"
 domain=src/Vectron.PlacementDriver.Domain
 
-level() { [ "$early" = "$1" ] && echo 1 || echo 3; }
+next=$(($(tests/released.sh level) + 1))
+level() { [ "$early" = "$1" ] && echo 1 || echo $next; }
 replace() { # FILE PATTERN TEXT
   grep -q "$2" "$1" || { echo "$1 has no line like $2" >&2; exit 2; }
   sed -i "s/$2/$3/" "$1"
@@ -25,7 +26,7 @@ check() { # PROJECT FILTER
 }
 
 replace $domain/Upgrades/FeatureLevels.cs 'int Newest = .*;' \
-  "int Newest = 3, TrialCommand = $(level command), TrialDecision = $(level decision), TrialMember = $(level member);"
+  "int Newest = $next, TrialCommand = $(level command), TrialDecision = $(level decision), TrialMember = $(level member);"
 cat >$domain/Trial.cs <<'CS'
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;

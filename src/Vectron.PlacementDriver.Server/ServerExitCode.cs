@@ -12,7 +12,7 @@ internal enum ServerExitCode
     /// <summary>A flag, environment variable or appsettings value is wrong. Starting again will not help.</summary>
     WrongSettings = 2,
 
-    /// <summary>The data directory belongs to another node or cluster, is in use, damaged or not writable.</summary>
+    /// <summary>The data directory belongs to another node or cluster or to the Go driver, is in use, damaged or not writable.</summary>
     DataDirectoryRefused = 3,
 
     /// <summary>An address to listen on is in use or does not belong to this machine.</summary>

@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Text.Json;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Health;
@@ -8,7 +9,7 @@ using Vectron.PlacementDriver.Server.Settings;
 namespace Vectron.PlacementDriver.Server.Hosting;
 
 /// <summary>The entry point of the program: turns a command line into an exit code.</summary>
-internal static class EntryPoint
+internal static partial class EntryPoint
 {
     private const string Program = "vectron-placementdriver";
     private const string HealthCheckCommand = "healthcheck";
@@ -46,12 +47,15 @@ internal static class EntryPoint
             return await ReadmitCommand.RunAsync(commandLine, TimeProvider.System, output, error);
         }
 
-        if (ReadValues(commandLine, out var unreadable) is not { } values)
+        if (ReadAppSettings(out var unreadable) is not { } file)
         {
             await error.WriteLineAsync($"{Program} cannot start, {unreadable}");
             return ServerExitCode.WrongSettings;
         }
 
+        var variables = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
+            .ToDictionary(variable => (string)variable.Key, variable => (string?)variable.Value ?? "", StringComparer.Ordinal);
+        var values = SettingValues.Merge(commandLine.Values, Environment.GetEnvironmentVariable, file.GetSection(NodeSettings.Section));
         if (probe)
         {
             return await HealthProbe.RunAsync(values, output, error);
@@ -59,27 +63,24 @@ internal static class EntryPoint
 
         var errors = new SettingErrors();
         var options = OptionsReader.Read(values, errors);
+        string[] warnings = [.. IgnoredSettings.InEnvironment(variables), .. IgnoredSettings.InFile(file), .. errors.Warnings];
         if (errors.Any)
         {
-            await error.WriteLineAsync($"{Program} cannot start, {errors}");
+            await error.WriteLineAsync($"{Program} cannot start, {errors}{string.Concat(warnings.Select(warning => $"\nwarning: {warning}"))}");
             return ServerExitCode.WrongSettings;
         }
 
-        return await ServeAsync(options, error);
+        return await ServeAsync(options, warnings, error);
     }
 
-    private static SettingValues? ReadValues(CommandLine commandLine, out string? unreadable)
+    private static IConfigurationRoot? ReadAppSettings(out string? unreadable)
     {
         unreadable = null;
         try
         {
-            var appSettings = new ConfigurationBuilder()
+            return new ConfigurationBuilder()
                 .AddJsonFile(Path.Combine(AppContext.BaseDirectory, "appsettings.json"), optional: true)
                 .Build();
-            return SettingValues.Merge(
-                commandLine.Values,
-                Environment.GetEnvironmentVariable,
-                appSettings.GetSection(NodeSettings.Section));
         }
         catch (Exception exception) when (exception is InvalidDataException or FormatException or IOException or UnauthorizedAccessException)
         {
@@ -102,10 +103,11 @@ internal static class EntryPoint
         return failure.InnerException?.Message ?? failure.Message;
     }
 
-    private static async Task<ServerExitCode> ServeAsync(PlacementDriverOptions options, TextWriter error)
+    private static async Task<ServerExitCode> ServeAsync(PlacementDriverOptions options, string[] warnings, TextWriter error)
     {
         try
         {
+            GoDriverData.Refuse(options);
             await using (var app = PlacementDriverApp.Build(
                 options,
                 builder =>
@@ -115,6 +117,8 @@ internal static class EntryPoint
                 },
                 ReplicaWiring.MapPeers))
             {
+                var logger = app.Services.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(EntryPoint));
+                Array.ForEach(warnings, warning => Log.SettingIgnored(logger, warning));
                 await app.RunAsync();
             }
 
@@ -141,4 +145,10 @@ internal static class EntryPoint
             ServerExitCode.ShutdownTimedOut,
         _ => ServerExitCode.Unexpected,
     };
+
+    private static partial class Log
+    {
+        [LoggerMessage(3002, LogLevel.Warning, "Check the settings: {Warning}")]
+        public static partial void SettingIgnored(ILogger logger, string warning);
+    }
 }

@@ -26,6 +26,7 @@ internal static class Listeners
     /// <summary>Configures the server for the listeners of <paramref name="options"/>.</summary>
     /// <param name="kestrel">The server.</param>
     /// <param name="options">Addresses and limits.</param>
+    /// <param name="httpAddress">The address of the HTTP listener; null for none.</param>
     /// <param name="secure">Puts TLS on a listener; null for plain text.</param>
     /// <param name="refusals">Logs clients that speak TLS to a plain-text listener.</param>
     /// <param name="limit">The first check for every connection.</param>
@@ -33,6 +34,7 @@ internal static class Listeners
     public static void Configure(
         KestrelServerOptions kestrel,
         PlacementDriverOptions options,
+        HostPort? httpAddress,
         Action<ListenerKind, ListenOptions>? secure,
         RefusalLog refusals,
         ConnectionLimit limit,
@@ -52,7 +54,7 @@ internal static class Listeners
             listener.Use(next => connection => guard.ServeAsync(connection, next));
         });
         Listen(kestrel, options.RaftListen, ListenerKind.Peers, HttpProtocols.Http2, Prepare);
-        if (options.HttpListen is { } http)
+        if (httpAddress is { } http)
         {
             // Plain HTTP/2 needs prior knowledge; browsers and probes speak HTTP/1.1 without TLS.
             Listen(kestrel, http, ListenerKind.Http, HttpProtocols.Http1, Prepare);
@@ -77,12 +79,12 @@ internal static class Listeners
     }
 
     /// <summary>Turns the failure to bind an address into an error that names the flag.</summary>
-    public static void Configure(SocketTransportOptions transport, PlacementDriverOptions options) =>
+    public static void Configure(SocketTransportOptions transport, PlacementDriverOptions options, HttpPort port) =>
         transport.CreateBoundListenSocket = endpoint =>
         {
             try
             {
-                return SocketTransportOptions.CreateDefaultBoundListenSocket(endpoint);
+                return port.Open(endpoint);
             }
             catch (SocketException exception) when (IsFatal(endpoint, exception.SocketErrorCode))
             {

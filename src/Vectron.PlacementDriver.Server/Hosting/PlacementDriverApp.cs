@@ -30,8 +30,9 @@ internal static class PlacementDriverApp
         builder.Configuration.AddTelemetryVariables();
         builder.Services.AddSerilog(logging => LogSetup.Configure(logging, options));
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => Listen(kestrel, options, credentials));
+        builder.Services.AddOptions<SocketTransportOptions>().Configure<HttpPort>((transport, port) => Listeners.Configure(transport, options, port));
         builder.Services
-            .Configure<SocketTransportOptions>(transport => Listeners.Configure(transport, options))
+            .AddSingleton<HttpPort>()
             .Configure<HostOptions>(host => host.ShutdownTimeout = options.ShutdownTimeout)
             .AddSingleton(options)
             .AddSingleton(TimeProvider.System)
@@ -83,6 +84,7 @@ internal static class PlacementDriverApp
         Listeners.Configure(
             kestrel,
             options,
+            services.GetRequiredService<HttpPort>().Address,
             Secure(services, credentials),
             services.GetRequiredService<RefusalLog>(),
             services.GetRequiredService<ConnectionLimit>(),

@@ -4,7 +4,7 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 
 /// <summary>Logs the node's version, addresses and data directory once the listeners are up.</summary>
 internal sealed partial class StartupAnnouncement(
-    PlacementDriverOptions options, IHostApplicationLifetime lifetime, ILogger<StartupAnnouncement> logger) : IHostedService
+    PlacementDriverOptions options, HttpPort http, IHostApplicationLifetime lifetime, ILogger<StartupAnnouncement> logger) : IHostedService
 {
     /// <inheritdoc/>
     public Task StartAsync(CancellationToken cancellationToken)
@@ -17,7 +17,7 @@ internal sealed partial class StartupAnnouncement(
             options.ClusterId,
             options.GrpcListen,
             options.RaftListen,
-            options.HttpListen?.ToString() ?? "none",
+            http.Address?.ToString() ?? "none",
             options.GrpcAdvertised,
             Path.GetFullPath(options.NodeDirectory)));
         return Task.CompletedTask;

@@ -71,7 +71,7 @@ internal sealed record CommandLine
 
             if (NodeSettings.Find(flag) is not { } setting)
             {
-                return new CommandLine { Error = $"unknown flag -{flag}" };
+                return new CommandLine { Error = $"unknown flag -{flag}{(Spelling.FindSetting(flag) is { } meant ? $" (did you mean -{meant.Flag}?)" : "")}" };
             }
 
             if (value is null && setting.IsSwitch)

@@ -30,7 +30,8 @@ internal static class HelpText
         foreach (var setting in NodeSettings.All)
         {
             var fallback = setting.Default.Length == 0 || setting.IsSwitch ? "" : $" (default {setting.Default})";
-            text.Append($"  -{setting.Flag}\n      {setting.Description}{fallback}\n      {setting.Variable}, {setting.Key}\n");
+            var go = setting.GoVariable is null ? "" : $"      If none of these is given: {setting.GoVariable}\n";
+            text.Append($"  -{setting.Flag}\n      {setting.Description}{fallback}\n      {setting.Variable}, {setting.Key}\n{go}");
         }
 
         text.Append("  -version\n      Print the version and exit.\n  -help\n      Print this and exit.\n\nExit codes:\n");
@@ -47,7 +48,7 @@ internal static class HelpText
         (ServerExitCode.Ok, "stopped as asked"),
         (ServerExitCode.Unexpected, "a bug; or healthcheck: not ready; or readmit: not done"),
         (ServerExitCode.WrongSettings, "a setting is wrong"),
-        (ServerExitCode.DataDirectoryRefused, "the data directory is another node's, in use, damaged or not writable"),
+        (ServerExitCode.DataDirectoryRefused, "the data directory is another node's or the Go driver's, in use, damaged or not writable"),
         (ServerExitCode.AddressUnavailable, "an address to listen on is taken or not this machine's"),
         (ServerExitCode.ShutdownTimedOut, "work in flight did not end within -shutdown-timeout"),
         (ServerExitCode.Broken, "the log or the state machine broke"),

@@ -30,7 +30,7 @@ internal static class NodeSettings
         "data-dir", "pd-data", "Directory for the log and snapshots; the node uses node-<id> inside it.");
 
     public static readonly Setting HttpAddr = new(
-        "http-addr", "localhost:8001", "Address for health, metrics and diagnostics (HTTP); none turns it off.");
+        "http-addr", "localhost:8001", "Address for health, metrics and diagnostics (HTTP); none turns it off. If the default is in use, the node serves without it.");
 
     public static readonly Setting AdvertiseGrpcAddr = new(
         "advertise-grpc-addr", "", "Address that clients are told to use (default: -grpc-addr).");
@@ -102,10 +102,16 @@ internal static class NodeSettings
         "shutdown-timeout", "8s", "Time to finish calls and transfer leadership when asked to stop.");
 
     public static readonly Setting ShardsPerCollection = new(
-        "shards-per-collection", "16", "Shards of a new collection. Seeds a new cluster only.");
+        "shards-per-collection", "16", "Shards of a new collection. Seeds a new cluster only.")
+    {
+        GoVariable = "VECTRON_DEFAULT_SHARDS",
+    };
 
     public static readonly Setting ReplicationFactor = new(
-        "replication-factor", "3", "Replicas of each new shard, odd. Seeds a new cluster only.");
+        "replication-factor", "3", "Replicas of each new shard, odd. Seeds a new cluster only.")
+    {
+        GoVariable = "VECTRON_REPLICATION_FACTOR",
+    };
 
     public static readonly Setting UnhealthyAfter = new(
         "unhealthy-after", "30s", "Time without a heartbeat after which a worker is unhealthy. Seeds a new cluster only.");

@@ -6,6 +6,9 @@ namespace Vectron.PlacementDriver.Server.Settings;
 /// <summary>Turns the merged values into validated options, or reports everything that is wrong with them.</summary>
 internal static class OptionsReader
 {
+    private const int MostShards = 4_096;
+    private const int MostReplicas = 7;
+
     /// <summary>Reads and checks all settings.</summary>
     /// <param name="values">The merged sources.</param>
     /// <param name="errors">Receives the errors; use the result only when there are none.</param>
@@ -27,6 +30,7 @@ internal static class OptionsReader
             GrpcListen = grpc,
             RaftListen = raft,
             HttpListen = reader.AddressOrNone(NodeSettings.HttpAddr),
+            HttpIsOptional = !values[NodeSettings.HttpAddr].IsExplicit,
             GrpcAdvertised = reader.OptionalAddress(NodeSettings.AdvertiseGrpcAddr) ?? grpc,
             RaftAdvertised = reader.OptionalAddress(NodeSettings.AdvertiseRaftAddr)
                 ?? members.FirstOrDefault(member => member.NodeId == nodeId)?.RaftAddress
@@ -60,8 +64,10 @@ internal static class OptionsReader
 
     private static ClusterSettings ReadSeed(SettingReader reader) => new()
     {
-        ShardsPerCollection = reader.Count(NodeSettings.ShardsPerCollection, 1, 4_096),
-        ReplicationFactor = reader.Count(NodeSettings.ReplicationFactor, 1, 7),
+        ShardsPerCollection = reader.GoCount(NodeSettings.ShardsPerCollection, 1, MostShards)
+            ?? reader.Count(NodeSettings.ShardsPerCollection, 1, MostShards),
+        ReplicationFactor = reader.GoCount(NodeSettings.ReplicationFactor, 1, MostReplicas, oddOnly: true)
+            ?? reader.Count(NodeSettings.ReplicationFactor, 1, MostReplicas),
         UnhealthyAfterMs = (long)reader.Duration(NodeSettings.UnhealthyAfter, Seconds(1), Seconds(3_600)).TotalMilliseconds,
         DownAfterMs = (long)reader.Duration(NodeSettings.DownAfter, Seconds(1), Seconds(86_400)).TotalMilliseconds,
         ForgottenAfterMs = (long)reader.Duration(NodeSettings.ForgottenAfter, Seconds(1), Seconds(2_592_000)).TotalMilliseconds,

@@ -18,6 +18,9 @@ internal sealed record PlacementDriverOptions
     /// <summary>The address to serve health and metrics on; null for none.</summary>
     public required HostPort? HttpListen { get; init; }
 
+    /// <summary>Whether <see cref="HttpListen"/> is the default, on localhost. If that is in use, the node serves without it.</summary>
+    public bool HttpIsOptional { get; init; }
+
     /// <summary>The address that clients are told to dial.</summary>
     public required HostPort GrpcAdvertised { get; init; }
 

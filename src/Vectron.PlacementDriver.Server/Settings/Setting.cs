@@ -10,6 +10,9 @@ internal sealed record Setting(string Flag, string Default, string Description, 
     /// <summary>For example <c>VECTRON_PD_GRPC_ADDR</c>.</summary>
     public string Variable { get; } = NodeSettings.VariablePrefix + Flag.Replace('-', '_').ToUpperInvariant();
 
+    /// <summary>The variable of the Go driver that counts when this setting is not given; null for none.</summary>
+    public string? GoVariable { get; init; }
+
     /// <summary>For example <c>GrpcAddr</c>, in the section <c>PlacementDriver</c>.</summary>
     public string Key { get; } =
         string.Concat(Flag.Split('-').Select(part => char.ToUpperInvariant(part[0]) + part[1..]));

@@ -8,6 +8,9 @@ internal sealed class SettingErrors
 {
     private readonly List<string> lines = [];
 
+    /// <summary>What was ignored. These do not stop the start.</summary>
+    public List<string> Warnings { get; } = [];
+
     /// <summary>Whether anything is wrong.</summary>
     public bool Any => lines.Count > 0;
 
@@ -20,8 +23,8 @@ internal sealed class SettingErrors
     public void Add(GivenSetting value, string rule) => lines.Add($"{value.Name} = {Show(value.Text)}: {rule}");
 
     /// <summary>Adds a key that is not a setting.</summary>
-    public void AddUnknownKey(string key) =>
-        lines.Add($"{NodeSettings.Section}:{key} in appsettings.json: there is no such setting");
+    public void AddUnknownKey(string key) => lines.Add(
+        $"{NodeSettings.Section}:{key} in appsettings.json: there is no such setting{(Spelling.FindSetting(key) is { } meant ? $"; did you mean {meant.Key}?" : "")}");
 
     /// <summary>
     /// Quotes a value and makes every character in it visible: an editor or a shell may have left a line break, a quote or a

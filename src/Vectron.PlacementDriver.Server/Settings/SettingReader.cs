@@ -38,6 +38,29 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
         return least;
     }
 
+    /// <summary>
+    /// The number in the Go driver's variable for a setting that was not given. Null when there is none, or with a warning when it
+    /// is not usable: the Go driver starts with any value.
+    /// </summary>
+    public int? GoCount(Setting setting, int least, int most, bool oddOnly = false)
+    {
+        if (values.FindGoValue(setting) is not { } text)
+        {
+            return null;
+        }
+
+        if (int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var count)
+            && count >= least && count <= most && !(oddOnly && count % 2 == 0))
+        {
+            return count;
+        }
+
+        errors.Warnings.Add(
+            $"{setting.GoVariable} = {SettingErrors.Show(text)} is ignored: it must be {(oddOnly ? "an odd" : "a whole")} number " +
+            $"from {least} to {most}; a new cluster uses {setting.Default}");
+        return null;
+    }
+
     /// <summary>A duration within bounds.</summary>
     public TimeSpan Duration(Setting setting, TimeSpan least, TimeSpan most)
     {

@@ -6,10 +6,12 @@ namespace Vectron.PlacementDriver.Server.Settings;
 internal sealed class SettingValues
 {
     private readonly ImmutableDictionary<Setting, GivenSetting> values;
+    private readonly Func<string, string?> environment;
 
-    private SettingValues(ImmutableDictionary<Setting, GivenSetting> values, ImmutableArray<string> unknownKeys)
+    private SettingValues(ImmutableDictionary<Setting, GivenSetting> values, Func<string, string?> environment, ImmutableArray<string> unknownKeys)
     {
         this.values = values;
+        this.environment = environment;
         UnknownKeys = unknownKeys;
     }
 
@@ -18,6 +20,10 @@ internal sealed class SettingValues
 
     /// <summary>The value of a setting.</summary>
     public GivenSetting this[Setting setting] => values[setting];
+
+    /// <summary>The value of the Go driver's variable for a setting that was not given; null when there is none.</summary>
+    public string? FindGoValue(Setting setting) =>
+        !values[setting].IsExplicit && setting.GoVariable is { } name && environment(name)?.Trim() is { Length: > 0 } text ? text : null;
 
     /// <summary>Merges the sources.</summary>
     /// <param name="flags">Values by flag, from the command line.</param>
@@ -34,6 +40,6 @@ internal sealed class SettingValues
 
         var known = NodeSettings.All.Select(setting => setting.Key).ToHashSet(StringComparer.OrdinalIgnoreCase);
         return new SettingValues(
-            values, [.. section.GetChildren().Select(child => child.Key).Where(key => !known.Contains(key))]);
+            values, environment, [.. section.GetChildren().Select(child => child.Key).Where(key => !known.Contains(key))]);
     }
 }

@@ -54,7 +54,7 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
             (NodeSettings.GrpcAddr, options.GrpcListen),
             (NodeSettings.RaftAddr, options.RaftListen),
         };
-        if (options.HttpListen is { } http)
+        if (options is { HttpListen: { } http, HttpIsOptional: false })
         {
             listeners.Add((NodeSettings.HttpAddr, http));
         }

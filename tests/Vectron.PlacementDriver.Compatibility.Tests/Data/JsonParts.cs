@@ -5,6 +5,16 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Data;
 /// <summary>Whether a document holds everything that another one does; it may hold more.</summary>
 internal static class JsonParts
 {
+    /// <summary>Removes a property from every object of a document.</summary>
+    public static void Remove(JsonNode? document, string name)
+    {
+        _ = (document as JsonObject)?.Remove(name);
+        foreach (var child in (document as JsonObject)?.Select(property => property.Value) ?? document as JsonArray ?? [])
+        {
+            Remove(child, name);
+        }
+    }
+
     /// <summary>What is missing or different, a line each.</summary>
     public static IEnumerable<string> Missing(JsonNode? expected, JsonNode? actual, string path = "") => (expected, actual) switch
     {

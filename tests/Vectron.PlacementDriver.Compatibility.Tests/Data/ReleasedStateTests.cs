@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Grpc.Core;
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Testing;
@@ -47,7 +48,14 @@ public sealed class ReleasedStateTests
             return;
         }
 
-        var missing = JsonParts.Missing(JsonNode.Parse(await File.ReadAllTextAsync(path)), answers).ToArray();
+        var released = JsonNode.Parse(await File.ReadAllTextAsync(path));
+        if (state.FeatureLevel >= FeatureLevels.CodedMessages)
+        {
+            // The state holds codes, and their wording may change.
+            JsonParts.Remove(released, "text");
+        }
+
+        var missing = JsonParts.Missing(released, answers).ToArray();
         missing.Should().BeEmpty("data written by the released program must open completely");
     }
 

@@ -36,6 +36,30 @@ public sealed class EntryPointTests
     }
 
     [Fact]
+    public async Task MisspeltFlag_NamesTheRightOne() =>
+        (await RunAsync("-datadir", "d")).Error.Should().Contain("unknown flag -datadir (did you mean -data-dir?)");
+
+    [Fact]
+    public async Task Start_OnTheGoDriversDirectory_PointsToTheImportAndWritesNothing()
+    {
+        var root = Directory.CreateTempSubdirectory("vectron-pd-go-");
+        try
+        {
+            var go = root.CreateSubdirectory("node-1/nodehost-1");
+
+            var (code, _, error) = await RunAsync("-data-dir", root.FullName);
+
+            code.Should().Be(ServerExitCode.DataDirectoryRefused);
+            error.Should().Contain(go.FullName).And.Contain("vectron-pd import");
+            root.EnumerateFileSystemInfos("*", SearchOption.AllDirectories).Select(entry => entry.Name).Should().BeEquivalentTo("node-1", "nodehost-1");
+        }
+        finally
+        {
+            root.Delete(recursive: true);
+        }
+    }
+
+    [Fact]
     public async Task WrongSettings_StopTheStartWithAllOfThem()
     {
         var (code, _, error) = await RunAsync("-node-id=0", "-max-queue=0");

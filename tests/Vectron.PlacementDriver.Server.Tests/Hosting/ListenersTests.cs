@@ -56,7 +56,54 @@ public sealed class ListenersTests
         await app.StopAsync();
     }
 
-    private static WebApplication Build(HostPort grpc, HostPort raft, HostPort? http)
+    [Fact]
+    public async Task Start_OfSeveralNodesOnTheDefaultHttpPort_GivesItToOneAndStartsAll()
+    {
+        var free = new HostPort("127.0.0.1", 0);
+        var http = new HostPort("localhost", FindFreePort());
+        WebApplication[] apps = [.. Enumerable.Range(0, 3).Select(_ => Build(free, free, http, httpIsOptional: true))];
+        try
+        {
+            await Task.WhenAll(apps.Select(app => Task.Run(() => app.StartAsync())));
+
+            apps.Select(app => app.Urls.Count).Should().BeEquivalentTo([3, 2, 2]);
+            using var client = new HttpClient();
+            using var answer = await client.GetAsync(new Uri($"http://{http}/metrics"));
+            answer.StatusCode.Should().Be(HttpStatusCode.OK);
+        }
+        finally
+        {
+            await Task.WhenAll(apps.Select(app => app.DisposeAsync().AsTask()));
+        }
+    }
+
+    [Fact]
+    public async Task Start_WithGrpcOnTheDefaultHttpPort_ServesWithoutHttp()
+    {
+        var address = new HostPort("localhost", FindFreePort());
+
+        await using var app = Build(address, new HostPort("127.0.0.1", 0), address, httpIsOptional: true);
+        await app.StartAsync();
+
+        app.Urls.Should().HaveCount(2).And.Contain($"http://{address}");
+    }
+
+    // Below the range that the system hands out to other tests.
+    private static int FindFreePort() => Enumerable.Range(12_000 + (Environment.ProcessId % 4_000), 1_000).First(port =>
+    {
+        using var probe = new TcpListener(IPAddress.Loopback, port);
+        try
+        {
+            probe.Start();
+            return true;
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
+    });
+
+    private static WebApplication Build(HostPort grpc, HostPort raft, HostPort? http, bool httpIsOptional = false)
     {
         var replica = new InMemoryReplica(TimeProvider.System);
         var options = new PlacementDriverOptions
@@ -64,6 +111,7 @@ public sealed class ListenersTests
             GrpcListen = grpc,
             RaftListen = raft,
             HttpListen = http,
+            HttpIsOptional = httpIsOptional,
             GrpcAdvertised = new HostPort("node-1.test", 6001),
             RaftAdvertised = new HostPort("node-1.test", 7001),
             NodeId = 1,

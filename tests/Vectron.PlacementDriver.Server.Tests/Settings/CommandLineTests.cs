@@ -49,8 +49,8 @@ public sealed class CommandLineTests
     [InlineData("-insecure -- -node-id", "unexpected argument \"-node-id\": every setting is a flag")]
     [InlineData("---node-id=1", "unexpected argument \"---node-id=1\": every setting is a flag")]
     [InlineData("-nope", "unknown flag -nope")]
-    [InlineData("-node-id:2", "unknown flag -node-id:2")]
-    [InlineData("-NODE-ID=2", "unknown flag -NODE-ID")]
+    [InlineData("-node-id:2", "unknown flag -node-id:2 (did you mean -node-id?)")]
+    [InlineData("-NODE-ID=2", "unknown flag -NODE-ID (did you mean -node-id?)")]
     [InlineData("-node-id", "flag -node-id needs a value")]
     public void Parse_AMistake_SaysItInOneLine(string args, string expected) =>
         CommandLine.Parse(args.Split(' ')).Error.Should().Be(expected);

@@ -11,6 +11,14 @@ internal static class SettingsReading
     public static (PlacementDriverOptions Options, string Errors) Read(
         string flags = "", string environment = "", string appSettings = "{}")
     {
+        var errors = new SettingErrors();
+        var options = Read(errors, flags, environment, appSettings);
+        return (options, errors.Any ? errors.ToString() : "");
+    }
+
+    /// <summary>The options; <paramref name="errors"/> receives errors and warnings.</summary>
+    public static PlacementDriverOptions Read(SettingErrors errors, string flags, string environment, string appSettings = "{}")
+    {
         var commandLine = CommandLine.Parse(flags.Length == 0 ? [] : flags.Split(' '));
         commandLine.Error.Should().BeNull();
         var variables = environment.Split(' ', StringSplitOptions.RemoveEmptyEntries)
@@ -18,9 +26,6 @@ internal static class SettingsReading
             .ToDictionary(pair => pair[0], pair => pair[1]);
         using var json = new MemoryStream(Encoding.UTF8.GetBytes($$"""{"PlacementDriver": {{appSettings}}}"""));
         var section = new ConfigurationBuilder().AddJsonStream(json).Build().GetSection(NodeSettings.Section);
-        var errors = new SettingErrors();
-        var options = OptionsReader.Read(
-            SettingValues.Merge(commandLine.Values, variables.GetValueOrDefault, section), errors);
-        return (options, errors.Any ? errors.ToString() : "");
+        return OptionsReader.Read(SettingValues.Merge(commandLine.Values, variables.GetValueOrDefault, section), errors);
     }
 }

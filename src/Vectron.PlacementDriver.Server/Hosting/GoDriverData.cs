@@ -1,0 +1,55 @@
+using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Settings;
+
+namespace Vectron.PlacementDriver.Server.Hosting;
+
+/// <summary>
+/// Recognizes the data directory of the Go placement driver, which has the same flag and default. A new, empty cluster there would
+/// give out worker and shard ids that are already in use.
+/// </summary>
+internal static class GoDriverData
+{
+    private const string NodePrefix = "node-";
+
+    /// <summary>Refuses a data directory that holds the Go driver's data and none of ours. Writes nothing.</summary>
+    /// <exception cref="DataDirectoryException">The directory is the Go driver's.</exception>
+    public static void Refuse(PlacementDriverOptions options)
+    {
+        if (IsOurs(options.NodeDirectory))
+        {
+            return;
+        }
+
+        var nodes = ListNodes(options.DataDirectory);
+        var found = FindIn(options.NodeDirectory) ?? (nodes.Any(IsOurs) ? null : nodes.Select(FindIn).FirstOrDefault(path => path is not null));
+        if (found is not null)
+        {
+            throw new DataDirectoryException(
+                $"data directory {Path.GetFullPath(options.DataDirectory)} holds the data of the Go placement driver ({Path.GetFullPath(found)}), " +
+                "which this program cannot read. Nothing was changed. Start the Go driver on it again, start this program with another " +
+                "-data-dir and other ports, and run 'vectron-pd import ADDRESS_OF_THE_GO_DRIVER' (see docs/migration.md)");
+        }
+    }
+
+    private static bool IsOurs(string node) => File.Exists(Path.Combine(node, "identity.json"));
+
+    // The Go driver keeps the state of node N in node-N/nodehost-N.
+    private static string? FindIn(string node)
+    {
+        var path = Path.Combine(node, "nodehost-" + Path.GetFileName(node)[NodePrefix.Length..]);
+        return Directory.Exists(path) ? path : null;
+    }
+
+    private static string[] ListNodes(string root)
+    {
+        try
+        {
+            return [.. Directory.EnumerateDirectories(root, NodePrefix + "*").Order(StringComparer.Ordinal)];
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            // The directory is new, or opening it will report the cause.
+            return [];
+        }
+    }
+}

@@ -1,0 +1,93 @@
+using System.Net;
+using System.Net.Sockets;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
+using Vectron.PlacementDriver.Server.Settings;
+
+namespace Vectron.PlacementDriver.Server.Hosting;
+
+/// <summary>
+/// Decides whether the node serves HTTP. Several nodes on one host share the default port, so only the first one gets it and the
+/// others serve without it. The sockets are opened here and handed to Kestrel, so that no other process can take them in between.
+/// </summary>
+internal sealed partial class HttpPort : IDisposable
+{
+    private readonly Dictionary<EndPoint, Socket> reserved = [];
+
+    public HttpPort(PlacementDriverOptions options, ILogger<HttpPort> logger)
+    {
+        Address = options.HttpListen;
+        if (options is { HttpIsOptional: true, HttpListen: { } http }
+            && (http.Overlaps(options.GrpcListen) || http.Overlaps(options.RaftListen) || !TryReserve(http.Port)))
+        {
+            Log.Taken(logger, http);
+            Address = null;
+            Dispose();
+        }
+    }
+
+    /// <summary>The address to serve HTTP on; null for none.</summary>
+    public HostPort? Address { get; }
+
+    /// <summary>Opens a listening socket, or hands over the reserved one. The caller disposes it.</summary>
+    /// <exception cref="SocketException">The address cannot be used.</exception>
+    public Socket Open(EndPoint endpoint) => reserved.Remove(endpoint, out var socket) ? socket : Listen(endpoint);
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        foreach (var socket in reserved.Values)
+        {
+            socket.Dispose();
+        }
+
+        reserved.Clear();
+    }
+
+    // On Linux two processes can bind the same port. Only listening shows which of them has it.
+    private static Socket Listen(EndPoint endpoint)
+    {
+        var socket = SocketTransportOptions.CreateDefaultBoundListenSocket(endpoint);
+        try
+        {
+            socket.Listen();
+            return socket;
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    // The default host is localhost, which has an IPv4 and an IPv6 address.
+    private bool TryReserve(int port)
+    {
+        foreach (var address in new[] { IPAddress.Loopback, IPAddress.IPv6Loopback })
+        {
+            var endpoint = new IPEndPoint(address, port);
+            try
+            {
+                reserved[endpoint] = Listen(endpoint);
+            }
+            catch (SocketException exception) when (exception.SocketErrorCode is SocketError.AddressAlreadyInUse or SocketError.AccessDenied)
+            {
+                return false;
+            }
+            catch (SocketException)
+            {
+                // The machine does not have this kind of address. Kestrel then uses the other one.
+            }
+        }
+
+        return true;
+    }
+
+    private static partial class Log
+    {
+        [LoggerMessage(
+            3001,
+            LogLevel.Warning,
+            "The default HTTP address {Address} is in use, so this node serves no web page, health checks or metrics. Set -http-addr to a free port, or to none")]
+        public static partial void Taken(ILogger logger, HostPort address);
+    }
+}

@@ -1,0 +1,78 @@
+using System.Text.RegularExpressions;
+
+namespace Vectron.PlacementDriver.Server.Settings;
+
+/// <summary>
+/// Finds variables and parts of appsettings.json that look like settings but have no effect. They are warnings, because the
+/// environment and the file may be shared with other programs.
+/// </summary>
+internal static partial class IgnoredSettings
+{
+    // Read by vectron-pd and by Vectron's gateway.
+    private static readonly string[] OfOtherPrograms = ["VECTRON_PD_ADDRESS", "VECTRON_PD_WORKER_CACHE_MS"];
+
+    // Ways to begin the name of a variable that was meant for this program. The second is the convention of .NET.
+    private static readonly string[] Prefixes = [Spelling.Letters(NodeSettings.VariablePrefix), Spelling.Letters(NodeSettings.Section)];
+
+    /// <summary>A warning for each variable that seems to be meant for this program and is not a setting.</summary>
+    public static IEnumerable<string> InEnvironment(IReadOnlyDictionary<string, string> variables)
+    {
+        var known = NodeSettings.All.SelectMany(setting => new[] { setting.Variable, setting.GoVariable }).Concat(OfOtherPrograms).ToHashSet();
+        foreach (var (name, value) in variables.OrderBy(variable => variable.Key, StringComparer.Ordinal))
+        {
+            if (known.Contains(name) || IsServiceLink(name, value))
+            {
+                continue;
+            }
+
+            // The value is left out, because it may be a secret.
+            if (FindMeant(name) is { } meant)
+            {
+                yield return $"variable {SettingErrors.Show(name)} is not a setting and is ignored; did you mean {meant.Variable}?";
+            }
+            else if (name.StartsWith(NodeSettings.VariablePrefix, StringComparison.OrdinalIgnoreCase))
+            {
+                yield return $"variable {SettingErrors.Show(name)} is not a setting and is ignored; -help lists every setting";
+            }
+        }
+    }
+
+    /// <summary>A warning for everything outside the section of settings, and for settings that hold a list or an object.</summary>
+    public static IEnumerable<string> InFile(IConfiguration file)
+    {
+        foreach (var part in file.GetChildren().Where(part => part.Key != "$schema"))
+        {
+            var ignored = $"{SettingErrors.Show(part.Key)} in appsettings.json is ignored";
+            if (!part.Key.Equals(NodeSettings.Section, StringComparison.OrdinalIgnoreCase))
+            {
+                yield return Spelling.IsClose(part.Key, NodeSettings.Section) ? $"{ignored}; did you mean {NodeSettings.Section}?"
+                    : Spelling.FindSetting(part.Key) is { } meant ? $"{ignored}; did you mean {meant.Key} in the section {NodeSettings.Section}?"
+                    : $"{ignored}: only the section {NodeSettings.Section} is read";
+            }
+            else if (!string.IsNullOrEmpty(part.Value))
+            {
+                yield return $"{ignored}: it must be an object with a key for each setting";
+            }
+        }
+
+        foreach (var setting in NodeSettings.All.Where(setting => file.GetSection(NodeSettings.Section).GetSection(setting.Key).GetChildren().Any()))
+        {
+            yield return $"{NodeSettings.Section}:{setting.Key} in appsettings.json is ignored: it must be one value, written as for -{setting.Flag}";
+        }
+    }
+
+    private static Setting? FindMeant(string name)
+    {
+        var letters = Spelling.Letters(name);
+        return Array.Find(Prefixes, prefix => letters.StartsWith(prefix, StringComparison.Ordinal)) is { } start
+            ? Spelling.FindSetting(letters[start.Length..])
+            : NodeSettings.All.FirstOrDefault(setting => Spelling.IsClose(name, setting.Variable));
+    }
+
+    // Kubernetes sets these variables for every service in the namespace, and the service may be called vectron-pd.
+    private static bool IsServiceLink(string name, string value) =>
+        ServiceLink().IsMatch(name) || (name.EndsWith("_PORT", StringComparison.Ordinal) && value.Contains("://", StringComparison.Ordinal));
+
+    [GeneratedRegex(@"_SERVICE_(HOST|PORT(_\w+)?)$|_PORT_[0-9]+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?$")]
+    private static partial Regex ServiceLink();
+}

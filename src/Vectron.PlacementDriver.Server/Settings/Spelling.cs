@@ -1,0 +1,52 @@
+namespace Vectron.PlacementDriver.Server.Settings;
+
+/// <summary>Finds the name that somebody probably meant. Case and separators do not count.</summary>
+internal static class Spelling
+{
+    // A name that starts with another, such as DataDirectory, is close to it if the shorter one has at least this many letters.
+    private const int ShortestStart = 6;
+
+    /// <summary>The setting whose flag is closest to a name without prefix; null when none is close.</summary>
+    public static Setting? FindSetting(string name)
+    {
+        var given = Letters(name);
+        var candidates = NodeSettings.All.Select(setting => (Setting: setting, Letters: Letters(setting.Flag)))
+            .Where(known => IsClose(given, known.Letters) || StartsAlike(given, known.Letters));
+        return candidates.OrderBy(known => Distance(given, known.Letters)).Select(known => known.Setting).FirstOrDefault();
+    }
+
+    /// <summary>Whether two names differ by no more than a typing mistake or two.</summary>
+    public static bool IsClose(string given, string known)
+    {
+        var (one, other) = (Letters(given), Letters(known));
+        var allowed = other.Length < 7 ? 1 : 2;
+        return Math.Abs(one.Length - other.Length) <= allowed && Distance(one, other) <= allowed;
+    }
+
+    /// <summary>The letters and digits of a name, in upper case.</summary>
+    public static string Letters(string name) => string.Concat(name.Where(char.IsLetterOrDigit)).ToUpperInvariant();
+
+    private static bool StartsAlike(string one, string other) => Math.Min(one.Length, other.Length) >= ShortestStart
+        && (one.StartsWith(other, StringComparison.Ordinal) || other.StartsWith(one, StringComparison.Ordinal));
+
+    // The edit distance, in which swapping two neighbouring letters counts as one edit.
+    private static int Distance(string one, string other)
+    {
+        var edits = new int[one.Length + 1, other.Length + 1];
+        for (var i = 0; i <= one.Length; i++)
+        {
+            for (var j = 0; j <= other.Length; j++)
+            {
+                edits[i, j] = i == 0 || j == 0
+                    ? i + j
+                    : Math.Min(Math.Min(edits[i - 1, j], edits[i, j - 1]) + 1, edits[i - 1, j - 1] + (one[i - 1] == other[j - 1] ? 0 : 1));
+                if (i > 1 && j > 1 && one[i - 1] == other[j - 2] && one[i - 2] == other[j - 1])
+                {
+                    edits[i, j] = Math.Min(edits[i, j], edits[i - 2, j - 2] + 1);
+                }
+            }
+        }
+
+        return edits[one.Length, other.Length];
+    }
+}

@@ -1,0 +1,37 @@
+using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Hosting;
+using Vectron.PlacementDriver.Server.Tests.Settings;
+
+namespace Vectron.PlacementDriver.Server.Tests.Hosting;
+
+public sealed class GoDriverDataTests : IDisposable
+{
+    private readonly DirectoryInfo root = Directory.CreateTempSubdirectory("vectron-pd-go-");
+
+    public void Dispose() => root.Delete(recursive: true);
+
+    [Theory]
+    [InlineData("node-1/nodehost-1/dragonboat.ds")]
+    [InlineData("node-2/nodehost-2/dragonboat.ds")]
+    [InlineData("node-1/nodehost-1/dragonboat.ds", "node-2/identity.json")]
+    public void Refuse_OfNode1BesideTheGoDriversData_NamesThatData(params string[] files) =>
+        Start(files).Should().Throw<DataDirectoryException>().WithMessage($"*{Path.GetDirectoryName(files[0])}*vectron-pd import*");
+
+    [Theory]
+    [InlineData]
+    [InlineData("node-1/lock", "node-notes/readme")]
+    [InlineData("node-1/nodehost-1/dragonboat.ds", "node-1/identity.json")]
+    [InlineData("node-2/nodehost-2/dragonboat.ds", "node-2/identity.json")]
+    public void Refuse_OfNode1InAnEmptyDirectoryOrOurs_LetsItStart(params string[] files) => Start(files).Should().NotThrow();
+
+    private Action Start(string[] files)
+    {
+        foreach (var file in files)
+        {
+            _ = root.CreateSubdirectory(Path.GetDirectoryName(file)!);
+            File.WriteAllText(Path.Combine(root.FullName, file), "");
+        }
+
+        return () => GoDriverData.Refuse(SettingsReading.Read().Options with { DataDirectory = root.FullName });
+    }
+}
