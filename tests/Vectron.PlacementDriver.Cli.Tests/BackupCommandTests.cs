@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Runtime.Versioning;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
@@ -27,6 +28,29 @@ public sealed class BackupCommandTests(ClusterFixture cluster) : IDisposable
 
         GoldenOutput.ShouldEqual("backup-standard", run with { Output = "" }, cluster);
         GoldenOutput.ShouldEqual("backup-check", Nameless(await InProcess.RunAsync("backup", "check", File)), cluster);
+    }
+
+    [Fact]
+    public async Task Backup_IntoAClosedPipe_FailsAndSaysWhy()
+    {
+        // The shell starts the command only after the reading end is closed.
+        using var shell = Process.Start(new ProcessStartInfo(
+            "sh", ["-c", "read go; exec \"$@\"", "sh", CliProcess.Host, CliProcess.Program, "backup", "-", "--address", cluster.Addresses])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        })!;
+        shell.StandardOutput.Close();
+        shell.StandardInput.Close();
+
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        using var ending = patience.Token.Register(shell.Kill);
+        var errors = await shell.StandardError.ReadToEndAsync();
+        await shell.WaitForExitAsync();
+
+        errors.Should().Contain("the backup is incomplete, because standard output cannot be written");
+        shell.ExitCode.Should().Be((int)ExitCode.WrongUsage);
     }
 
     [Fact]

@@ -28,18 +28,26 @@ public sealed class BackupFileTests
         FluentActions.Invoking(() => Check([Header, .. lines])).Should().Throw<InvalidDataException>().WithMessage($"*saved*{sentence}*");
 
     [Theory]
-    [InlineData("\ufeff", "\n", "line 1 begins with a byte-order mark: the file was saved by an editor")]
-    [InlineData("", "\r\n", "line 1 has a Windows line ending: the file was saved by an editor")]
-    public void Check_OfABackupThatAnEditorSaved_NamesTheCause(string begin, string end, string expected) =>
-        FluentActions.Invoking(() => Read($"{begin}{Header}{end}")).Should().Throw<InvalidDataException>().WithMessage($"saved: {expected}*");
+    [InlineData("utf-8", "", "\n", "")]
+    [InlineData("utf-8", "", "\n", "\n\n")]
+    [InlineData("utf-8", "", "\r\n", "\r\n")]
+    [InlineData("utf-8", "\ufeff", "\n", "\n")]
+    [InlineData("utf-16", "\ufeff", "\r\n", "\r\n")]
+    [InlineData("utf-16BE", "\ufeff", "\n", "")]
+    public void Check_OfABackupThatAnEditorSaved_PassesOnTheOriginal(string encoding, string start, string lineEnd, string fileEnd)
+    {
+        var original = WithEnd(Header, """{"worker":{"id":1,"zone":"Zürich"}}""");
+        using var saved = new MemoryStream(Encoding.GetEncoding(encoding).GetBytes(start + original.TrimEnd().ReplaceLineEndings(lineEnd) + fileEnd));
+        using var copy = new MemoryStream();
+
+        BackupFile.Check(saved, "saved", copy).Should().Be(Read(original));
+
+        copy.ToArray().Should().Equal(Encoding.UTF8.GetBytes(original));
+    }
 
     [Fact]
-    public void Check_OfABackupInUtf16_NamesTheCause()
-    {
-        using var file = new MemoryStream([.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes(Header + "\n")]);
-
-        FluentActions.Invoking(() => BackupFile.Check(file, "saved")).Should().Throw<InvalidDataException>().WithMessage("saved: line 1 is in UTF-16*");
-    }
+    public void Check_OfTwoBackupsInOneFile_SaysThatItGoesOn() =>
+        FluentActions.Invoking(() => Read($"{WithEnd(Header)}\n{WithEnd(Header)}")).Should().Throw<InvalidDataException>().WithMessage("*goes on after its last line");
 
     [Fact]
     public void Check_OfACompressedBackup_SaysThatItMustBeDecompressed()
@@ -59,7 +67,7 @@ public sealed class BackupFileTests
     [InlineData("line 1", """{"format":5,"version":1}""")]
     [InlineData("of another version", """{"format":"vectron placement driver snapshot"}""")]
     [InlineData("of another version", """{"format":"vectron placement driver snapshot","version":0}""")]
-    [InlineData("of another version", """{"format":"vectron placement driver snapshot","version":3}""")]
+    [InlineData("of another version", """{"format":"vectron placement driver snapshot","version":99}""")]
     [InlineData("line 1", """{"format":"vectron placement driver snapshot","version":"1"}""")]
     [InlineData("line 2", Header, "5")]
     [InlineData("line 2", Header, "[]")]
@@ -76,11 +84,13 @@ public sealed class BackupFileTests
     public void Check_OfAnEndOfAnotherShape_NamesTheLine(string end) =>
         FluentActions.Invoking(() => Read($"{Header}\n{end}\n")).Should().Throw<InvalidDataException>().WithMessage("saved: line 2*");
 
-    private static BackupSummary Check(params string[] lines)
+    private static BackupSummary Check(params string[] lines) => Read(WithEnd(lines));
+
+    private static string WithEnd(params string[] lines)
     {
         var text = string.Concat(lines.Select(line => line + "\n"));
         var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
-        return Read($$$"""{{{text}}}{"end":{"lines":{{{lines.Length}}},"sha256":"{{{hash}}}"}}""" + "\n");
+        return $$$"""{{{text}}}{"end":{"lines":{{{lines.Length}}},"sha256":"{{{hash}}}"}}""" + "\n";
     }
 
     private static BackupSummary Read(string text) => BackupFile.Check(new MemoryStream(Encoding.UTF8.GetBytes(text)), "saved");

@@ -39,6 +39,19 @@ public sealed class RestoreCommandTests(ClusterFixture cluster) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Restore_OfABackupThatAnEditorSaved_AcceptsWhatTheCheckAccepts()
+    {
+        await using var fresh = await ProcessCluster.StartAsync(1, "-cluster-id", "9");
+        await File.WriteAllTextAsync(Backup, "\ufeff" + (await File.ReadAllTextAsync(Backup)).TrimEnd().ReplaceLineEndings("\r\n"));
+
+        (await InProcess.RunAsync("backup", "check", Backup)).ExitCode.Should().Be(0);
+        var restore = await RunAsync(fresh.Nodes[0].Addresses.Grpc, "restore", Backup, "--yes");
+
+        restore.ExitCode.Should().Be(0, restore.Errors);
+        (await fresh.Nodes[0].CollectionsAsync()).Should().Contain("docs");
+    }
+
+    [Fact]
     [Trait("Category", "Long")]
     public async Task Restore_IntoANewCluster_KeepsItFrozenUntilItIsLeft()
     {

@@ -44,13 +44,15 @@ public sealed class TestAuthority : IAsyncDisposable
     /// <param name="notAfter">When it ends; in ten days by default.</param>
     /// <param name="usages">Extended key usages; both sides of TLS by default.</param>
     /// <param name="alsoUri">A second name.</param>
+    /// <param name="host">Its host name.</param>
+    /// <param name="curve">The curve of its key; P-256 by default.</param>
     public X509Certificate2 Sign(
-        string? uri, DateTimeOffset? notAfter = null, Oid[]? usages = null, string? alsoUri = null)
+        string? uri, DateTimeOffset? notAfter = null, Oid[]? usages = null, string? alsoUri = null, string host = "localhost", ECCurve? curve = null)
     {
-        using var leaf = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var leaf = ECDsa.Create(curve ?? ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest("CN=vectron test", leaf, HashAlgorithmName.SHA256);
         var names = new SubjectAlternativeNameBuilder();
-        names.AddDnsName("localhost");
+        names.AddDnsName(host);
         names.AddIpAddress(IPAddress.Loopback);
         foreach (var name in new[] { uri, alsoUri }.OfType<string>())
         {

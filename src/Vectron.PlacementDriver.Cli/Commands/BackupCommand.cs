@@ -1,5 +1,7 @@
 using System.CommandLine;
 using System.IO.Pipelines;
+using System.IO.Pipes;
+using Microsoft.Win32.SafeHandles;
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
@@ -95,8 +97,15 @@ internal static class BackupCommand
             () =>
             {
                 using var saved = pipe.Reader.AsStream();
-                using var output = Console.OpenStandardOutput();
-                return BackupFile.Check(saved, "standard output", output);
+                using var output = OpenStandardOutput();
+                try
+                {
+                    return BackupFile.Check(saved, "standard output", output);
+                }
+                catch (IOException failure)
+                {
+                    throw new IOException($"the backup is incomplete, because standard output cannot be written: {failure.Message}", failure);
+                }
             },
             cancellationToken);
         await using (var saving = pipe.Writer.AsStream())
@@ -105,6 +114,28 @@ internal static class BackupCommand
         }
 
         return new BackupReport(await checking);
+    }
+
+    // The console's stream ignores writes to a pipe whose reader has ended, and the backup would seem to be saved.
+    private static Stream OpenStandardOutput()
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            return Console.OpenStandardOutput();
+        }
+
+        // The stream has to own the descriptor: disposing it waits until that is closed.
+        var descriptor = new SafePipeHandle(1, ownsHandle: true);
+        try
+        {
+            return new AnonymousPipeClientStream(PipeDirection.Out, descriptor);
+        }
+        catch (IOException)
+        {
+            // It is a file or a device, whose errors the console's stream reports.
+            descriptor.SetHandleAsInvalid();
+            return Console.OpenStandardOutput();
+        }
     }
 
     private static async Task SaveAsync(Session session, FileStream output, CancellationToken cancellationToken)

@@ -7,8 +7,9 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 internal static class BackupFile
 {
     private const string Format = "vectron placement driver snapshot";
-    private const int Version = 2;
-    private const int LongestLine = 64 * 1024 * 1024;
+
+    // The newest feature level, which is also the version of the format.
+    private const int Version = 3;
 
     /// <summary>The file name that means standard input or output.</summary>
     public const string Standard = "-";
@@ -25,18 +26,18 @@ internal static class BackupFile
     /// <summary>Checks a whole stream, and copies it line by line while reading.</summary>
     /// <param name="source">The backup.</param>
     /// <param name="name">Its name, for messages.</param>
-    /// <param name="copy">Receives the same bytes, even if the backup turns out to be damaged; null for no copy.</param>
+    /// <param name="copy">Receives the lines as the cluster wrote them, even if the backup turns out to be damaged; null for no copy.</param>
     /// <exception cref="InvalidDataException">It is damaged, truncated or not a backup; the message says which.</exception>
     /// <exception cref="IOException">It cannot be read, or the copy cannot be written.</exception>
     public static BackupSummary Check(Stream source, string name, Stream? copy = null)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        using var input = new BufferedStream(source, 1 << 16);
+        using var lines = BackupLines.Read(source, name).GetEnumerator();
         var summary = new BackupSummary(name, 0);
         var seen = new HashSet<(string Kind, ulong Id)>();
-        for (var number = 1L; ReadLine(input, name) is { } line; number++)
+        for (var number = 1L; lines.MoveNext(); number++)
         {
-            RequireUntouched(line, name, number);
+            var line = lines.Current;
             copy?.Write(line);
             summary = summary with { Bytes = summary.Bytes + line.Length };
             using var json = Parse(line, name, number);
@@ -50,7 +51,7 @@ internal static class BackupFile
                 if (json.RootElement.TryGetProperty("end", out var end))
                 {
                     RequireEnd(end, number, Convert.ToHexStringLower(hash.GetHashAndReset()), name);
-                    return ReadLine(input, name) is null
+                    return !lines.MoveNext()
                         ? summary with { Sha256 = end.GetProperty("sha256").GetString()! }
                         : throw new InvalidDataException($"{name} is damaged: it goes on after its last line");
                 }
@@ -67,45 +68,6 @@ internal static class BackupFile
         }
 
         throw new InvalidDataException($"{name} is cut short: its last line, with the checksum, is missing");
-    }
-
-    private static byte[]? ReadLine(Stream input, string name)
-    {
-        using var line = new MemoryStream();
-        for (int next; (next = input.ReadByte()) >= 0;)
-        {
-            line.WriteByte((byte)next);
-            if (next == '\n')
-            {
-                break;
-            }
-
-            if (line.Length > LongestLine)
-            {
-                throw new InvalidDataException($"{name}: a line is longer than {LongestLine} bytes: this is not a backup");
-            }
-        }
-
-        return line.Length == 0 ? null : line.ToArray();
-    }
-
-    // The checksum covers the raw bytes. Without this check, an editor's changes would look like damage.
-    private static void RequireUntouched(byte[] line, string name, long number)
-    {
-        if (number == 1 && line.AsSpan().StartsWith((ReadOnlySpan<byte>)[0x1F, 0x8B]))
-        {
-            throw new InvalidDataException($"{name} is compressed with gzip: decompress it first");
-        }
-
-        var change = line.AsSpan().StartsWith((ReadOnlySpan<byte>)[0xEF, 0xBB, 0xBF]) ? "begins with a byte-order mark"
-            : line.AsSpan().StartsWith((ReadOnlySpan<byte>)[0xFF, 0xFE]) || line.AsSpan().StartsWith((ReadOnlySpan<byte>)[0xFE, 0xFF]) ? "is in UTF-16"
-            : line.AsSpan().EndsWith("\r\n"u8) ? "has a Windows line ending"
-            : null;
-        if (change is not null)
-        {
-            throw new InvalidDataException(
-                $"{name}: line {number} {change}: the file was saved by an editor or copied as text. Use the original, copied as binary");
-        }
     }
 
     private static JsonDocument Parse(byte[] line, string name, long number)

@@ -41,21 +41,18 @@ internal static class RestoreCommand
 
     private static (BackupSummary Backup, Stream File) Open(string path)
     {
-        if (path != BackupFile.Standard)
-        {
-            return (BackupFile.Check(path), new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, 1 << 16));
-        }
-
-        if (!Console.IsInputRedirected)
+        var isStandard = path == BackupFile.Standard;
+        if (isStandard && !Console.IsInputRedirected)
         {
             throw new UsageException("standard input is a terminal: redirect it from a backup, or name one");
         }
 
-        // Standard input cannot be read twice, so keep a copy. Compressed, even the largest backup that a cluster accepts fits in memory.
+        // Keep a copy, so that the cluster gets exactly the lines that were checked. Compressed, even the largest backup that a
+        // cluster accepts fits in memory.
         var kept = new MemoryStream();
         using var compressor = new GZipStream(kept, CompressionLevel.Fastest, leaveOpen: true);
-        using var input = Console.OpenStandardInput();
-        var backup = BackupFile.Check(input, "standard input", compressor);
+        using var input = isStandard ? Console.OpenStandardInput() : File.OpenRead(path);
+        var backup = BackupFile.Check(input, isStandard ? "standard input" : path, compressor);
         compressor.Dispose();
         kept.Position = 0;
         return (backup, new GZipStream(kept, CompressionMode.Decompress));

@@ -14,17 +14,21 @@ internal sealed class Credentials
     private readonly string? tokenFile;
     private readonly ulong clusterId;
     private readonly ulong nodeId;
+    private readonly string advertisedHost;
+    private readonly bool hasPeers;
     private volatile CredentialSet current;
     private string seen;
 
-    private Credentials(TlsFiles files, string? tokenFile, ulong clusterId, ulong nodeId)
+    private Credentials(TlsFiles files, PlacementDriverOptions options)
     {
         this.files = files;
-        this.tokenFile = tokenFile;
-        this.clusterId = clusterId;
-        this.nodeId = nodeId;
+        tokenFile = options.AuthTokensFile;
+        clusterId = options.ClusterId;
+        nodeId = options.NodeId;
+        advertisedHost = options.GrpcAdvertised.Host;
+        hasPeers = options.InitialMembers.Length > 1;
         seen = Fingerprint();
-        current = Load();
+        current = Load(former: null);
     }
 
     /// <summary>The credentials in use.</summary>
@@ -36,7 +40,7 @@ internal sealed class Credentials
     /// <summary>Reads the files that the settings name; null when TLS is off.</summary>
     /// <exception cref="CredentialException">They cannot be used.</exception>
     public static Credentials? Open(PlacementDriverOptions options) => options.Tls is { } files
-        ? new Credentials(files, options.AuthTokensFile, options.ClusterId, options.NodeId)
+        ? new Credentials(files, options)
         : null;
 
     /// <summary>Checks the files again, and loads them if they have changed.</summary>
@@ -52,12 +56,12 @@ internal sealed class Credentials
 
         seen = found;
         var former = current;
-        current = Load();
+        current = Load(former.Tls);
         former.Supersede();
         return true;
     }
 
-    private CredentialSet Load()
+    private CredentialSet Load(TlsMaterial? former)
     {
         var tls = TlsMaterial.Load(files);
         var result = CertificateValidator.Validate(tls.Certificate, presented: null, tls.Authorities, clusterId, CertificateValidator.Server);
@@ -69,8 +73,38 @@ internal sealed class Credentials
                 : $"{files.Certificate} is for {result.Identity}, must be for {Identity.Scheme}{clusterId}/{expected}");
         }
 
+        if (FindMissingUse(tls, former) is { } fault)
+        {
+            throw new CredentialException($"{files.Certificate} cannot be used: {fault}");
+        }
+
         return new CredentialSet(tls, tokenFile is null ? TokenList.Empty : TokenList.Parse(tokenFile, ReadTokens()));
     }
+
+    // A node that starts alone calls no other node, so its certificate may be for servers only. A renewed certificate must be good
+    // for everything that the former one was, because nodes may have been added since.
+    private string? FindMissingUse(TlsMaterial tls, TlsMaterial? former)
+    {
+        if (FindClientFault(tls) is { } fault && (hasPeers || (former is not null && FindClientFault(former) is null)))
+        {
+            return $"{fault}; a node also calls other nodes, so its certificate needs both serverAuth and clientAuth";
+        }
+
+        if (former is not null && NamesHost(former) && !NamesHost(tls))
+        {
+            return $"it does not name the host {advertisedHost}, which clients are told to dial and which the certificate in use names";
+        }
+
+        return TrialHandshake.FindFault(tls) is { } failure ? $"a TLS handshake with it fails: {failure}" : null;
+    }
+
+    private string? FindClientFault(TlsMaterial tls) =>
+        CertificateValidator.Validate(tls.Certificate, presented: null, tls.Authorities, clusterId, CertificateValidator.Client) is { Identity: null } refused
+            ? refused.Reason
+            : null;
+
+    private bool NamesHost(TlsMaterial tls) =>
+        Uri.CheckHostName(advertisedHost) != UriHostNameType.Unknown && tls.Certificate.MatchesHostname(advertisedHost);
 
     private string ReadTokens()
     {

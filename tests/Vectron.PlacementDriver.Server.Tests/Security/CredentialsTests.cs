@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Settings;
@@ -49,6 +50,46 @@ public sealed class CredentialsTests : IAsyncLifetime
         credentials.Current.Superseded.IsCompleted.Should().BeFalse();
         credentials.Current.Tls.Certificate.SerialNumber.Should().NotBe(before.Tls.Certificate.SerialNumber);
         credentials.Current.Tokens.Count.Should().Be(1);
+    }
+
+    [Fact]
+    public void Refresh_OfACertificateForServersOnly_KeepsTheFormer()
+    {
+        var credentials = Open();
+        var before = credentials.Current;
+        IssueForServersOnly();
+
+        credentials.Invoking(one => one.Refresh()).Should().Throw<CredentialException>().WithMessage("*node.pem cannot be used*serverAuth and clientAuth");
+
+        credentials.Current.Should().BeSameAs(before);
+    }
+
+    [Fact]
+    public void Open_OfACertificateForServersOnly_IsRefusedUnlessTheNodeIsAlone()
+    {
+        var alone = Options();
+        var oneOfThree = alone with { InitialMembers = [.. Enumerable.Range(1, 3).Select(id => new Member((ulong)id, new HostPort("localhost", id)))] };
+        IssueForServersOnly();
+
+        FluentActions.Invoking(() => Credentials.Open(oneOfThree)).Should().Throw<CredentialException>().WithMessage("*serverAuth and clientAuth");
+        var credentials = Credentials.Open(alone)!;
+        IssueForServersOnly();
+        credentials.Refresh().Should().BeTrue();
+    }
+
+    [Theory]
+    [InlineData("elsewhere.test", "nistP256", "does not name the host localhost")]
+    [InlineData("localhost", "secp256k1", "a TLS handshake with it fails")]
+    public void Refresh_OfACertificateThatConnectionsFailWith_KeepsTheFormer(string host, string curve, string reason)
+    {
+        var credentials = Open();
+        var before = credentials.Current;
+        using var signed = authority.Sign("vectron://1/peer/1", host: host, curve: ECCurve.CreateFromFriendlyName(curve));
+        Put(signed);
+
+        credentials.Invoking(one => one.Refresh()).Should().Throw<CredentialException>().WithMessage($"*{reason}*");
+
+        credentials.Current.Should().BeSameAs(before);
     }
 
     [Fact]
@@ -196,6 +237,18 @@ public sealed class CredentialsTests : IAsyncLifetime
     private Credentials Open() => Credentials.Open(Options())!;
 
     private void Issue() => authority.Issue("node", "vectron://1/peer/1");
+
+    private void IssueForServersOnly()
+    {
+        using var signed = authority.Sign("vectron://1/peer/1", usages: [CertificateValidator.Server]);
+        Put(signed);
+    }
+
+    private void Put(X509Certificate2 signed)
+    {
+        authority.Write("node.key", signed.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem());
+        authority.Write("node.pem", signed.ExportCertificatePem());
+    }
 
     private PlacementDriverOptions Options()
     {

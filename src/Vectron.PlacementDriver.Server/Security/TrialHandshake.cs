@@ -1,0 +1,103 @@
+using System.IO.Pipelines;
+using System.Net.Security;
+using System.Security.Authentication;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+
+namespace Vectron.PlacementDriver.Server.Security;
+
+/// <summary>
+/// Makes a TLS handshake in memory, with a certificate on both sides. A certificate with a valid chain may still be of no use to the
+/// TLS library, because of the kind or size of its key.
+/// </summary>
+internal static class TrialHandshake
+{
+    /// <summary>Why the handshake fails; null when it succeeds.</summary>
+    public static string? FindFault(TlsMaterial tls) => TryAsync(tls).GetAwaiter().GetResult();
+
+    // The pipes run their readers inline, so the whole handshake runs on the caller's thread.
+    private static async Task<string?> TryAsync(TlsMaterial tls)
+    {
+        var inline = new PipeOptions(readerScheduler: PipeScheduler.Inline, pauseWriterThreshold: 0, useSynchronizationContext: false);
+        var (up, down) = (new Pipe(inline), new Pipe(inline));
+        using var server = new SslStream(new PipeEnd(up.Reader, down.Writer));
+        using var client = new SslStream(new PipeEnd(down.Reader, up.Writer));
+        var faults = await Task.WhenAll(
+            RunAsync(down, () => server.AuthenticateAsServerAsync(new SslServerAuthenticationOptions
+            {
+                ServerCertificateContext = tls.ServerContext,
+                EnabledSslProtocols = TlsListener.Protocols,
+                ClientCertificateRequired = true,
+                AllowTlsResume = false,
+                CertificateChainPolicy = Offline(),
+                RemoteCertificateValidationCallback = (_, certificate, _, _) => tls.Certificate.Equals(certificate),
+            })),
+            RunAsync(up, () => client.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
+            {
+                EnabledSslProtocols = TlsListener.Protocols,
+                ClientCertificateContext = tls.ServerContext,
+                AllowTlsResume = false,
+                CertificateChainPolicy = Offline(),
+                RemoteCertificateValidationCallback = (_, certificate, _, _) => tls.Certificate.Equals(certificate),
+            }))).ConfigureAwait(false);
+        return faults[0] ?? faults[1];
+    }
+
+    private static X509ChainPolicy Offline() => new()
+    {
+        TrustMode = X509ChainTrustMode.CustomRootTrust,
+        RevocationMode = X509RevocationMode.NoCheck,
+        DisableCertificateDownloads = true,
+    };
+
+    // A side that fails closes its pipe, so that the other one does not wait for it.
+    private static async Task<string?> RunAsync(Pipe output, Func<Task> handshake)
+    {
+        try
+        {
+            await handshake().ConfigureAwait(false);
+            return null;
+        }
+        catch (Exception exception) when (exception is AuthenticationException or IOException or CryptographicException or NotSupportedException)
+        {
+            await output.Writer.CompleteAsync().ConfigureAwait(false);
+            return exception.GetBaseException().Message;
+        }
+    }
+
+    private sealed class PipeEnd(PipeReader reader, PipeWriter writer) : Stream
+    {
+        private readonly Stream input = reader.AsStream();
+        private readonly Stream output = writer.AsStream();
+
+        public override bool CanRead => true;
+
+        public override bool CanWrite => true;
+
+        public override bool CanSeek => false;
+
+        public override long Length => throw new NotSupportedException();
+
+        public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
+
+        public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
+            input.ReadAsync(buffer, cancellationToken);
+
+        public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) =>
+            output.WriteAsync(buffer, cancellationToken);
+
+        public override Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public override int Read(byte[] buffer, int offset, int count) => input.Read(buffer, offset, count);
+
+        public override void Write(byte[] buffer, int offset, int count) => output.Write(buffer, offset, count);
+
+        public override void Flush()
+        {
+        }
+
+        public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+        public override void SetLength(long value) => throw new NotSupportedException();
+    }
+}
