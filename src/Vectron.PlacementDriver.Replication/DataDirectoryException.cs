@@ -15,4 +15,11 @@ public sealed class DataDirectoryException : IOException
         : base(message, innerException)
     {
     }
+
+    /// <summary>The message without <see cref="Advice"/>, for bytes that came from elsewhere than this node's directory.</summary>
+    internal string Problem => Message.Replace($". {Advice}", "", StringComparison.Ordinal);
+
+    /// <summary>Creates an exception for damage that cannot be repaired, and adds <see cref="Advice"/>.</summary>
+    internal static DataDirectoryException Damaged(string problem, Exception? innerException = null) =>
+        new($"{problem.TrimEnd('.')}. {Advice}", innerException);
 }

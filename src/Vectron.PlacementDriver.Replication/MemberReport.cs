@@ -43,6 +43,9 @@ public sealed record MemberReport(ulong NodeId, string RaftAddress, string Incar
     /// </summary>
     public long CertificateEndUnixMs { get; init; }
 
+    /// <summary>Says how slow its disk has recently been; empty when it is fast enough.</summary>
+    public string SlowDisk { get; init; } = "";
+
     /// <summary>Recent problems that an operator has to fix, one sentence each.</summary>
     public ImmutableArray<string> Notices { get; init; } = [];
 }

@@ -17,7 +17,7 @@ public sealed record RaftTimings
     /// <summary>How long a node that receives a snapshot may take for each chunk, and to install the whole.</summary>
     public TimeSpan Snapshot { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>Deadline of a Hello and of a Resign.</summary>
+    /// <summary>Deadline of a Resign, and of a Hello in addition to <see cref="Connect"/>.</summary>
     public TimeSpan Hello { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>Deadline of a request for the hashes of a peer's state: a large state takes seconds to hash.</summary>
@@ -35,8 +35,11 @@ public sealed record RaftTimings
     /// <summary>Pause between two HTTP/2 pings on a peer connection, and the time a ping may take.</summary>
     public TimeSpan KeepAlivePing { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Deadline of a vote: a candidate waits for every peer, so a hung one must not cost it the election.</summary>
-    public TimeSpan Vote => ElectionTimeoutMin / 4;
+    /// <summary>Deadline of a pre-vote in the first election. The answer needs no disk.</summary>
+    public TimeSpan PreVote => ElectionTimeoutMin / 4;
+
+    /// <summary>Deadline of a vote in the first election. The voter writes to its disk once.</summary>
+    public TimeSpan Vote => ElectionTimeoutMin;
 
     /// <summary>
     /// Deadline of an append. A leader with only one follower left resigns when a single append is late, so an append gets
@@ -47,6 +50,12 @@ public sealed record RaftTimings
     /// <summary>How long a round waits for a small snapshot to arrive; meanwhile it holds a read lock of the log.</summary>
     public TimeSpan SnapshotWait => ElectionTimeoutMin * 0.3;
 
-    /// <summary>Deadline of a connection attempt.</summary>
-    public TimeSpan Connect => ElectionTimeoutMin / 4;
+    /// <summary>
+    /// Deadline of a connection attempt, name resolution included. The attempt outlives a call with a shorter deadline, and the next
+    /// call uses the connection.
+    /// </summary>
+    public TimeSpan Connect => ElectionTimeoutMax * 2;
+
+    /// <summary>A write to the log that takes longer than this is reported as slow.</summary>
+    public TimeSpan SlowWrite => ElectionTimeoutMin * 0.4;
 }

@@ -69,6 +69,9 @@ public static class ReplicationMetrics
         "vectron.pd.wal.append.size", "By", "Bytes of one write into the log.",
         advice: new InstrumentAdvice<long> { HistogramBucketBoundaries = [256, 1024, 4096, 16_384, 65_536, 262_144, 1_048_576] });
 
+    internal static readonly Counter<long> SlowWrites = Count(
+        "vectron.pd.wal.flush.slow", "{flush}", "Flushes of the log that took longer than 40% of the shortest election timeout.");
+
     internal static readonly Histogram<double> PeerAppendTime = Time(
         "vectron.pd.peer.append.duration", "One append request to a peer and its answer, heartbeats included, by peer.");
 
@@ -112,7 +115,7 @@ public static class ReplicationMetrics
         "vectron.pd.states.differing", "{comparison}", "Times that a node's state differed from the majority's, by node; found by the leader.");
 
     internal static readonly Counter<long> Quarantines = Count(
-        "vectron.pd.quarantines", "{quarantine}", "1 once this node's state was found to differ: it has stopped serving.");
+        "vectron.pd.quarantines", "{quarantine}", "1 once this node's state or history was found to differ: it has stopped serving.");
 
     /// <summary>
     /// Makes every counter visible at zero, so that a rate over its first increment is not lost. Call it once the exporter listens.
@@ -122,7 +125,7 @@ public static class ReplicationMetrics
         foreach (var counter in new[]
         {
             QueueFull, SteadyHeartbeats, AppendsReceived, StaleAppends, OverlapSkipped, LeaderChanges, ElectionsWon, SnapshotsSaved,
-            SnapshotsFailed, SnapshotsSent, SnapshotsInstalled, StatesCompared, StatesDiffering, Quarantines,
+            SnapshotsFailed, SnapshotsSent, SnapshotsInstalled, StatesCompared, StatesDiffering, Quarantines, SlowWrites,
         })
         {
             counter.Add(0);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Net;
 using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Replication;
@@ -59,6 +60,12 @@ public sealed record ReplicationOptions
 
     /// <summary>The largest snapshot in bytes that this node accepts from a peer.</summary>
     internal long LargestSnapshot { get; init; } = 4L << 30;
+
+    /// <summary>Called before each synchronous write to the log, so that a test can slow the disk down; null for nothing.</summary>
+    internal Action? BeforeLogWrite { get; init; }
+
+    /// <summary>Opens a connection to a peer, so that a test can replace the network; null for TCP.</summary>
+    internal Func<DnsEndPoint, CancellationToken, ValueTask<Stream>>? Dial { get; init; }
 
     /// <summary>This node's own entry among the initial members.</summary>
     /// <exception cref="InvalidOperationException">The node is not among them.</exception>

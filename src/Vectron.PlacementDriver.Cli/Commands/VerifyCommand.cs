@@ -75,9 +75,15 @@ internal static class VerifyCommand
         catch (PlacementDriverException failure)
         {
             var why = failure.Detail.Length > 0 ? failure.Detail : failure.Message;
+
+            // A node that is down serves nothing. One that answers the other nodes may serve anything.
             return (node, null, new Finding(
-                Severity.Warning, "node-silent", $"{NameOf(node)} was not compared: {why}",
-                "run this where the nodes' own addresses can be dialed, for example in a container; see also: vectron-pd doctor"));
+                node.Problem.Length == 0 ? Severity.Error : Severity.Warning,
+                "node-silent",
+                $"{NameOf(node)} was not compared: {why}",
+                node.WaitingFor.Length > 0
+                    ? "see its log, and vectron-pd doctor"
+                    : "run this where the nodes' own addresses can be dialed, for example in a container; see also: vectron-pd doctor"));
         }
     }
 

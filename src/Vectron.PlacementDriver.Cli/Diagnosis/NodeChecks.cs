@@ -99,6 +99,15 @@ internal static class NodeChecks
                 "free space, or give its data directory a larger disk");
         }
 
+        if (node.SlowDisk.Length > 0)
+        {
+            yield return new Finding(
+                Severity.Warning,
+                "disk-slow",
+                $"the disk of {name} is slow: {node.SlowDisk}",
+                "give its data directory a faster disk, or raise -election-timeout-min and -election-timeout-max on all nodes");
+        }
+
         foreach (var notice in node.Notices)
         {
             yield return new Finding(Severity.Error, "noticed", notice, $"see the log of {name}");

@@ -17,13 +17,15 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, ulong
         node.Broken.IsCompleted ? "the log or the state machine failed; the process is stopping"
         : WhyBlocked is { Length: > 0 } never ? never
         : !node.Local.IsAdmitted ? node.FirstStart.WaitingFor
+        : node.Disk.Stall is { Length: > 0 } stall ? stall
         : node.Leader is null
             ? $"no leader is known: an election is under way, or a majority of the nodes cannot be reached{WhereItIsLookedFor}"
             : node.StateMachine.SnapshotProblem;
 
     /// <summary>Why this node cannot serve until an operator intervenes; empty when it may.</summary>
     public string WhyBlocked =>
-        quarantine.Reason is { Length: > 0 } difference ? difference
+        node.History.Reason is { Length: > 0 } conflict ? conflict
+        : quarantine.Reason is { Length: > 0 } difference ? difference
         : node.Engine.WasRemoved ? "this node was removed from the cluster: stop it"
         : node is { Local: { IsAdmitted: false, Members.Version: not MemberList.NoVersion } }
             ? "this node is not a member of the cluster: add it (vectron-pd members add) or stop it"

@@ -26,10 +26,12 @@ internal sealed partial class DurableLog
         await waitingForDisk.WaitAsync(cancellationToken);
         try
         {
+            Disk.Begin();
             await flush(cancellationToken);
         }
         finally
         {
+            Disk.End();
             _ = waitingForDisk.Release();
         }
     }

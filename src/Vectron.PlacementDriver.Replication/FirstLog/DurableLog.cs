@@ -36,11 +36,12 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
     private long lastTerm;
 
     private DurableLog(
-        Options options, LibraryStateMachine stateMachine, LogSeal seal, Func<CancellationToken, Task>? beforeFlush)
+        Options options, LibraryStateMachine stateMachine, LogSeal seal, DiskWatch disk, Func<CancellationToken, Task>? beforeFlush)
         : base(options, stateMachine)
     {
         this.stateMachine = stateMachine;
         this.seal = seal;
+        Disk = disk;
         location = options.Location;
         space = new FreeSpace(location);
         flush = beforeFlush is null ? FlushAsync : async cancellationToken =>
@@ -54,26 +55,30 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
     public Task<Exception> Failed => failed.Task;
 
     /// <inheritdoc/>
+    public DiskWatch Disk { get; }
+
+    /// <inheritdoc/>
     public TracedEntries Traced { get; } = new();
 
     /// <summary>Opens the log of a data directory, or creates it.</summary>
     /// <param name="directory">The data directory.</param>
     /// <param name="machine">The state machine, already restored.</param>
+    /// <param name="disk">Measures the flushes.</param>
     /// <param name="pageSize">The size of the log's pages.</param>
     /// <param name="logger">Where to log.</param>
     /// <param name="beforeFlush">Awaited before each flush of a follower's append; null for nothing.</param>
     /// <param name="isReading">Whether the log is only read, so that nothing is applied.</param>
     /// <exception cref="DataDirectoryException">A file is damaged; the message names it.</exception>
     public static DurableLog Open(
-        DataDirectory directory, ReplicatedStateMachine machine, int pageSize, ILogger logger, Func<CancellationToken, Task>? beforeFlush,
-        bool isReading = false)
+        DataDirectory directory, ReplicatedStateMachine machine, DiskWatch disk, int pageSize, ILogger logger,
+        Func<CancellationToken, Task>? beforeFlush, bool isReading = false)
     {
         LogFiles.Prepare(directory.FirstLogPath, directory.IsMarked);
         var seal = LogSeal.Open(directory.SealPath);
         try
         {
             LogCheck.Run(directory.FirstLogPath, seal.Current, logger);
-            return new DurableLog(OptionsFor(directory.FirstLogPath, pageSize), new LibraryStateMachine(machine, seal, isReading), seal, beforeFlush);
+            return new DurableLog(OptionsFor(directory.FirstLogPath, pageSize), new LibraryStateMachine(machine, seal, isReading), seal, disk, beforeFlush);
         }
         catch
         {

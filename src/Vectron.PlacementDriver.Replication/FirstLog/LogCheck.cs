@@ -28,7 +28,7 @@ internal static class LogCheck
         var last = BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(sizeof(uint) + sizeof(long)));
         if (version != LogFiles.CheckpointVersion)
         {
-            throw new DataDirectoryException($"{path} is damaged: it has version {version}, not {LogFiles.CheckpointVersion}");
+            throw DataDirectoryException.Damaged($"{path} is damaged: it has version {version}, not {LogFiles.CheckpointVersion}");
         }
 
         // No entry that is being replaced can be committed. If the log has committed more, the first release went on with it, which

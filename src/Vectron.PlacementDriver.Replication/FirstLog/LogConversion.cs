@@ -32,13 +32,13 @@ internal static class LogConversion
 
     /// <summary>Converts the log of a directory. The first log stays where it is.</summary>
     /// <exception cref="DataDirectoryException">The first log is damaged.</exception>
-    public static void Run(DataDirectory directory, ReplicatedStateMachine machine, int pageSize, ILogger logger) =>
-        Task.Run(() => RunAsync(directory, machine, pageSize, logger)).GetAwaiter().GetResult();
+    public static void Run(DataDirectory directory, ReplicatedStateMachine machine, DiskWatch disk, int pageSize, ILogger logger) =>
+        Task.Run(() => RunAsync(directory, machine, disk, pageSize, logger)).GetAwaiter().GetResult();
 
-    private static async Task RunAsync(DataDirectory directory, ReplicatedStateMachine machine, int pageSize, ILogger logger)
+    private static async Task RunAsync(DataDirectory directory, ReplicatedStateMachine machine, DiskWatch disk, int pageSize, ILogger logger)
     {
         var unfinished = Directory.CreateDirectory(directory.UnfinishedLogPath).FullName;
-        var first = DurableLog.Open(directory, machine, pageSize, logger, beforeFlush: null, isReading: true);
+        var first = DurableLog.Open(directory, machine, disk, pageSize, logger, beforeFlush: null, isReading: true);
         await using (first)
         {
             await first.InitializeAsync(CancellationToken.None);
@@ -53,6 +53,7 @@ internal static class LogConversion
 
             using var end = new LogEnd(Path.Combine(unfinished, LogEnd.FileName));
             end.Reach(segments.End, first.LastCommittedEntryIndex);
+            end.Synchronize();
             StorageLog.LogConverted(logger, first.LastEntryIndex - content.BaseIndex, content.BaseIndex);
         }
 

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Vectron.PlacementDriver.Replication.Integrity;
 
-/// <summary>Log messages of the comparison of states. Event ids 2400-2499.</summary>
+/// <summary>Log messages of the comparison of states and histories. Event ids 2400-2499.</summary>
 internal static partial class IntegrityLog
 {
     [LoggerMessage(2400, LogLevel.Critical, "Node {NodeId} has stopped serving: {Reason}")]
@@ -18,4 +18,15 @@ internal static partial class IntegrityLog
 
     [LoggerMessage(2403, LogLevel.Debug, "States after log entry {Index} are equal on {Nodes} nodes")]
     public static partial void Equal(ILogger logger, long index, int nodes);
+
+    [LoggerMessage(2404, LogLevel.Critical, "Node {NodeId} refuses every call: {Reason}")]
+    public static partial void HistoryConflicts(ILogger logger, ulong nodeId, string reason);
+
+    [LoggerMessage(2405, LogLevel.Error, "{Path} cannot be written, so do not restart this node before you have salvaged it: {Reason}")]
+    public static partial void ConflictNotRecorded(ILogger logger, string path, string reason);
+
+    [LoggerMessage(2406, LogLevel.Warning,
+        "The leader's snapshot of index {Index} is from a later term than this node's log, which ends at {LastIndex}. That is normal after a " +
+        "long absence. In case other nodes have lost writes, the replaced state is kept in {Path}, where salvage can read it")]
+    public static partial void HistoryKeptAside(ILogger logger, long index, long lastIndex, string path);
 }

@@ -42,6 +42,7 @@ internal sealed class MemberSurvey(RaftNode node, StatusReporter status, Replica
             DiskTotalBytes = disk.TotalSize,
             CertificateEndUnixMs = options.CertificateEnd?.Invoke().ToUnixTimeMilliseconds() ?? 0,
             MaxFeatureLevel = (uint)options.MaxFeatureLevel,
+            SlowDisk = node.Disk.Slowness,
             Notices = { options.Notices?.Invoke() ?? [] },
         };
     }
@@ -104,6 +105,7 @@ internal sealed class MemberSurvey(RaftNode node, StatusReporter status, Replica
             DiskTotalBytes = answer.DiskTotalBytes,
             CertificateEndUnixMs = answer.CertificateEndUnixMs,
             MaxFeatureLevel = Math.Max(FeatureLevels.First, (int)answer.MaxFeatureLevel),
+            SlowDisk = answer.SlowDisk,
             Notices = [.. answer.Notices],
         };
 }

@@ -29,7 +29,7 @@ internal sealed class PeerHello(LocalPeer local, RaftTimings timings, TimeProvid
     {
         using var channel = local.Connect(nodeId, address);
         var client = new PeerService.PeerServiceClient(channel);
-        var deadline = (time.GetUtcNow() + timings.Hello).UtcDateTime;
+        var deadline = (time.GetUtcNow() + timings.Connect + timings.Hello).UtcDateTime;
         var request = new HelloRequest { Sender = local.Describe(isEmpty) };
         try
         {

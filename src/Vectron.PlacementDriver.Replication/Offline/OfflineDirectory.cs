@@ -74,8 +74,10 @@ public static class OfflineDirectory
         foreach (var file in Directory.EnumerateFiles(from, "*", SearchOption.AllDirectories))
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var copy = Path.Combine(to, Path.GetRelativePath(from, file));
-            if (!Path.GetFileName(file).StartsWith("lock", StringComparison.Ordinal))
+            var relative = Path.GetRelativePath(from, file);
+            var copy = Path.Combine(to, relative);
+            if (!Path.GetFileName(file).StartsWith("lock", StringComparison.Ordinal)
+                && !relative.StartsWith(ReplacedCopies.FolderName + Path.DirectorySeparatorChar, StringComparison.Ordinal))
             {
                 _ = Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
                 File.Copy(file, copy);

@@ -1,7 +1,6 @@
 using System.Threading.Channels;
 using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.Membership;
-using Google.Protobuf;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Members;
 using Vectron.PlacementDriver.Replication.Storage;
@@ -14,7 +13,6 @@ internal sealed partial class RaftEngine
     private readonly Channel<TaskCompletionSource> changes = Channel.CreateUnbounded<TaskCompletionSource>();
     private Task following = Task.CompletedTask;
     private long removedIn = MemberList.NoVersion;
-    private long askedToStandIn = -2;
 
     /// <summary>Whether this node found out that it is no longer a member, and its list has not changed since.</summary>
     public bool WasRemoved => Volatile.Read(ref removedIn) is not MemberList.NoVersion and var version && version == members.Current.Version;
@@ -35,32 +33,6 @@ internal sealed partial class RaftEngine
         {
             await MembersFollowedAsync();
         }
-    }
-
-    /// <summary>Records that the leader of a term has resigned and asked this node to stand for election.</summary>
-    public void WasAskedToStandIn(long term) => Volatile.Write(ref askedToStandIn, term);
-
-    /// <summary>
-    /// Creates a candidate's vote request. It includes the candidate's member list, for voters that do not know
-    /// yet that they are members.
-    /// </summary>
-    public VoteRequest NewVoteRequest(long term, long lastIndex, long lastTerm)
-    {
-        var list = members.Current;
-        var request = new VoteRequest
-        {
-            Term = term,
-            LastIndex = lastIndex,
-            LastTerm = lastTerm,
-            AskedToStand = term - Volatile.Read(ref askedToStandIn) is 0 or 1, // The pre-vote names the old term, the vote the new one.
-        };
-        if (list.Version > 0)
-        {
-            request.ConfigurationVersion = list.Version;
-            request.Configuration = UnsafeByteOperations.UnsafeWrap(list.Bytes);
-        }
-
-        return request;
     }
 
     /// <summary>Records that this node is no longer a member.</summary>

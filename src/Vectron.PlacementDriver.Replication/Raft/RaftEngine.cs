@@ -17,6 +17,9 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// </summary>
 internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
 {
+    // A new leader's first round repeats at most this many entries of earlier terms that it does not know to be committed.
+    private const int MaxRepeated = 16;
+
     private readonly INodeLog log;
     private readonly LocalPeer local;
     private readonly MemberList members;
@@ -39,6 +42,7 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
         Logger = new LibraryLog(logger);
         AuditTrail = log;
         Pipeline = new Pipeline(this);
+        VoteRounds = new VoteRounds(timings, () => Members.Count);
         Traced = log.Traced;
         LeaderChanged += OnLeaderChanged;
     }
@@ -67,6 +71,9 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
     /// </summary>
     public long LeadershipTerm => Volatile.Read(ref leadershipTerm);
 
+    /// <summary>Where the library would begin the first round of this node's latest leadership, and where that round should begin.</summary>
+    public (long LibraryStart, long Start) FirstRound { get; private set; }
+
     /// <summary>Cancelled when the node stops.</summary>
     public CancellationToken Lifetime => LifecycleToken;
 
@@ -91,7 +98,7 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
         await FollowMembersAsync(members.Current, cancellationToken);
         members.ConfigurationChanged += OnMembersChangedAsync;
         following = FollowChangesAsync();
-        if (Members.Count == 1)
+        if (Members.Count == 1 && !Members.Single().IsRemote)
         {
             // The library lets a single node lead again in its old term, in which it may have written entries that were lost.
             _ = await AuditTrail.IncrementTermAsync(local.Identity.MemberId, cancellationToken);
@@ -123,25 +130,6 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
     /// <summary>Removes a member.</summary>
     public Task<bool> RemoveAsync(PeerIdentity member, CancellationToken cancellationToken) =>
         RemoveMemberAsync(member.MemberId, members, removed => removed.Identity, cancellationToken);
-
-    /// <summary>Answers a candidate's pre-vote request.</summary>
-    public ValueTask<Result<PreVoteResult>> AnswerPreVoteAsync(PeerCaller caller, VoteRequest request, CancellationToken cancellationToken) =>
-        PreVoteAsync(IdOf(caller), request.Term + 1, request.LastIndex, request.LastTerm, stateVersion: 0, cancellationToken);
-
-    /// <summary>Answers a candidate's vote request.</summary>
-    public async ValueTask<Result<bool>> AnswerVoteAsync(PeerCaller caller, VoteRequest request, CancellationToken cancellationToken)
-    {
-        var vote = await VoteAsync(IdOf(caller), request.Term, request.LastIndex, request.LastTerm, stateVersion: 0, cancellationToken);
-        if (vote.Value)
-        {
-            log.Voted(request.Term, IdOf(caller));
-        }
-
-        return vote;
-    }
-
-    /// <summary>Records that this node is a candidate in a term and has voted for itself.</summary>
-    public void VotedForItself(long term) => log.Voted(term, local.Identity.MemberId);
 
     ValueTask IRaftEngine.ReplicateAsync(BinaryLogEntry entry, CancellationToken cancellationToken) =>
         Pipeline.ReachesMajority(entry.Term) ? ReplicateAheadAsync(entry, cancellationToken) : ReplicateAsync(entry, cancellationToken);
@@ -222,9 +210,16 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
         }
         else
         {
+            var last = AuditTrail.LastEntryIndex;
+            FirstRound = (last + 1, Math.Max(AuditTrail.LastCommittedEntryIndex + 1, last - MaxRepeated));
             Volatile.Write(ref leadershipTerm, AuditTrail.Term);
             ReplicationMetrics.ElectionsWon.Add(1);
             ConsensusLog.Leads(Logger, self, AuditTrail.Term);
+        }
+
+        if (leader is not null)
+        {
+            VoteRounds.Reset();
         }
 
         // Every failed election raises this event again; the loss of the leader is logged only once.

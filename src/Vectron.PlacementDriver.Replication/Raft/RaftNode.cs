@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Vectron.PlacementDriver.Replication.Integrity;
 using Vectron.PlacementDriver.Replication.Members;
 using Vectron.PlacementDriver.Replication.Storage;
 using Vectron.PlacementDriver.Replication.Transport;
@@ -17,7 +18,7 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// <para>Reading: <see cref="ProveLeadershipAsync"/> on the leader, the peers' ReadIndex on a follower, then
 /// <see cref="WaitForApplyAsync"/>.</para>
 /// </remarks>
-internal sealed class RaftNode : IConsensus, IAsyncDisposable
+internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
 {
     private readonly ReplicationOptions options;
     private readonly CancellationTokenSource lifetime = new();
@@ -44,13 +45,15 @@ internal sealed class RaftNode : IConsensus, IAsyncDisposable
             StorageLog.NeighboursFound(logger, Directory.Path, Directory.Neighbours);
         }
 
+        HistoryConflict? conflict;
         try
         {
+            conflict = HistoryKeeper.Read(Directory);
             members = new MemberList(Directory, logger);
             Snapshots = new SnapshotStore(Directory.SnapshotPath, logger);
             new FreeSpace(Directory.Path).Require();
             StateMachine = new ReplicatedStateMachine(state, Snapshots, members, options.SnapshotInterval, time, logger);
-            log = NodeLogs.Open(Directory, StateMachine, options, logger, beforeFlush);
+            log = NodeLogs.Open(Directory, StateMachine, options, logger, beforeFlush, time);
             Directory.Mark(hasMembers: false);
         }
         catch (Exception e)
@@ -63,9 +66,10 @@ internal sealed class RaftNode : IConsensus, IAsyncDisposable
         Engine = new RaftEngine(
             options.Timings, log, Local, members,
             (engine, identity) => new PeerMember(identity, engine, Local, Snapshots, options.Timings, time, logger), logger);
-        gate = new AppendGate(Engine, logger);
+        gate = new AppendGate(Engine, logger) { Conflict = conflict };
         receiver = new SnapshotReceiver(Engine, gate, Snapshots, options.LargestSnapshot, logger);
         elections = new ElectionControl(Engine);
+        History = new HistoryKeeper(Directory, Snapshots, Engine, elections, gate, logger);
         PeerServer = new PeerServer(
             Engine, elections, Local, new CallGuard(Local, logger), gate, receiver, PeerHandlers, new UnknownCallers(Local, time, logger));
         Hello = new PeerHello(Local, options.Timings, time);
@@ -86,6 +90,12 @@ internal sealed class RaftNode : IConsensus, IAsyncDisposable
 
     /// <summary>Applies the log and writes snapshots.</summary>
     public ReplicatedStateMachine StateMachine { get; }
+
+    /// <summary>Measures the writes to the log.</summary>
+    public DiskWatch Disk => log.Disk;
+
+    /// <summary>Protects this node's history from a leader with another one.</summary>
+    public HistoryKeeper History { get; }
 
     /// <summary>How this node identifies itself to its peers.</summary>
     public LocalPeer Local { get; }
@@ -113,37 +123,6 @@ internal sealed class RaftNode : IConsensus, IAsyncDisposable
 
     /// <summary>Completes with the reason when the log or the state machine is broken; never otherwise.</summary>
     public Task<Exception> Broken => watchdog.Broken;
-
-    /// <summary>Whether this node leads and has committed an entry of its own term.</summary>
-    public bool IsLeader => !LeadershipToken.IsCancellationRequested;
-
-    /// <summary>Cancelled when this node's leadership ends, and from the start when it does not lead.</summary>
-    public CancellationToken LeadershipToken =>
-        Broken.IsCompleted ? new CancellationToken(canceled: true) : Engine.LeadershipToken;
-
-    /// <summary>The term of this node's latest leadership; 0 when it never led. The only term to stamp proposals with.</summary>
-    public long LeadershipTerm => Engine.LeadershipTerm;
-
-    /// <summary>The member that leads, as far as this node knows; null during an election.</summary>
-    public PeerMember? Leader => Engine.Leader;
-
-    /// <inheritdoc />
-    public IPeerCalls? LeaderCalls => Engine.LeadingMember?.Channel;
-
-    /// <summary>The log's term.</summary>
-    public long Term => log.Term;
-
-    /// <summary>The last entry in the log.</summary>
-    public long LastIndex => log.LastEntryIndex;
-
-    /// <summary>The last entry known to be committed.</summary>
-    public long CommitIndex => log.LastCommittedEntryIndex;
-
-    /// <summary>The last entry that the state contains.</summary>
-    public long AppliedIndex => log.LastAppliedIndex;
-
-    /// <summary>The index of the newest snapshot; 0 when there is none.</summary>
-    public long SnapshotIndex => Snapshots.Current?.Index ?? 0;
 
     /// <summary>Cancelled when the node stops.</summary>
     public CancellationToken Lifetime => lifetime.Token;
@@ -183,6 +162,7 @@ internal sealed class RaftNode : IConsensus, IAsyncDisposable
         Engine.LeadershipChanged += PublishMembersWhenDue;
         StateMachine.SnapshotFailed += LetAnotherLead;
         await Engine.StartAsync(cancellationToken);
+        await History.StandAsideIfDueAsync();
         background = Task.WhenAll(
             watchdog.RunAsync(Lifetime),
             StopQuietlyAsync(FirstStart.RunAsync(Lifetime)),
@@ -287,7 +267,7 @@ internal sealed class RaftNode : IConsensus, IAsyncDisposable
 
     private void PublishMembersWhenDue()
     {
-        if (Leader is { IsRemote: false } && Membership.IsListDue)
+        if (Engine.Leader is { IsRemote: false } && Membership.IsListDue)
         {
             _ = Task.Run(() => Membership.PublishListAsync(Lifetime));
         }

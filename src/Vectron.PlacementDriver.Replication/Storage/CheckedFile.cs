@@ -32,7 +32,7 @@ internal static class CheckedFile
         var length = new FileInfo(path).Length;
         return length <= LargestFile
             ? Decode(File.ReadAllBytes(path), path, kind, version, type)
-            : throw new DataDirectoryException($"{path} is damaged: {length} bytes are too many for it");
+            : throw DataDirectoryException.Damaged($"{path} is damaged: {length} bytes are too many for it");
     }
 
     /// <summary>Reads the bytes of such a file.</summary>
@@ -49,7 +49,7 @@ internal static class CheckedFile
         var heading = end < 0 ? [] : Encoding.ASCII.GetString(bytes[..end]).Split(' ');
         if (heading.Length != 3 || heading[0] != kind || !int.TryParse(heading[1], out var found) || found < 1)
         {
-            throw new DataDirectoryException($"{name} is damaged: it does not begin as a {kind} file");
+            throw DataDirectoryException.Damaged($"{name} is damaged: it does not begin as a {kind} file");
         }
 
         if (found > version)
@@ -61,16 +61,16 @@ internal static class CheckedFile
         var json = bytes[(end + 1)..];
         if (Heading(kind, found, json) != Encoding.ASCII.GetString(bytes[..(end + 1)]))
         {
-            throw new DataDirectoryException($"{name} is damaged: its checksum does not match");
+            throw DataDirectoryException.Damaged($"{name} is damaged: its checksum does not match");
         }
 
         try
         {
-            return JsonSerializer.Deserialize(json, type) ?? throw new DataDirectoryException($"{name} is damaged: it is empty");
+            return JsonSerializer.Deserialize(json, type) ?? throw DataDirectoryException.Damaged($"{name} is damaged: it is empty");
         }
         catch (JsonException e)
         {
-            throw new DataDirectoryException($"{name} is damaged: {e.Message}", e);
+            throw DataDirectoryException.Damaged($"{name} is damaged: {e.Message}", e);
         }
     }
 

@@ -57,6 +57,9 @@ internal sealed class DataDirectory : IDisposable
     /// <summary>A second record of where the first log ends and of the node's vote.</summary>
     public string SealPath => System.IO.Path.Combine(Path, "log.seal");
 
+    /// <summary>The record of a conflict with the leader's history.</summary>
+    public string ConflictPath => System.IO.Path.Combine(Path, "conflict.json");
+
     private string IdentityPath => IdentityPathIn(Path);
 
     private string MarkerPath => System.IO.Path.Combine(Path, "marker.json");
@@ -135,7 +138,7 @@ internal sealed class DataDirectory : IDisposable
         }
         else if (LearnedClusterUid != uid)
         {
-            throw new DataDirectoryException($"{UidPath} belongs to cluster {LearnedClusterUid}, the log to cluster {uid}");
+            throw DataDirectoryException.Damaged($"{UidPath} belongs to cluster {LearnedClusterUid}, the log to cluster {uid}");
         }
     }
 

@@ -13,7 +13,7 @@ internal static partial class DurableFile
     public const string UnfinishedSuffix = ".tmp";
 
     private const int BufferSize = 1 << 20;
-    private const int OpenDirectoryReadOnly = 0;
+    private const int ReadOnly = 0;
 
     /// <summary>Creates a file with write-through: when a write returns, its data is on disk or the write has failed.</summary>
     public static FileStream Create(string path) => new(path, new FileStreamOptions
@@ -71,20 +71,40 @@ internal static partial class DurableFile
             return; // NTFS journals names; there is no directory handle to flush.
         }
 
-        using var directory = Open(path, OpenDirectoryReadOnly);
+        using var directory = Open(path, ReadOnly);
         if (directory.IsInvalid)
         {
-            throw Failure("open", path);
+            throw Failure("open", $"directory {path}");
         }
 
-        if (Fsync(directory) != 0)
+        Synchronize(directory, $"directory {path}");
+    }
+
+    /// <summary>Flushes what was written to an open file to disk.</summary>
+    /// <exception cref="IOException">The disk reported an error.</exception>
+    public static void Synchronize(SafeFileHandle file, string name)
+    {
+        if (!OperatingSystem.IsWindows() && Fsync(file) != 0)
         {
-            throw Failure("fsync", path);
+            throw Failure("fsync", name);
         }
     }
 
-    private static IOException Failure(string call, string path) =>
-        new($"{call} of directory {path} failed: {Marshal.GetLastPInvokeErrorMessage()}");
+    /// <summary>Gives a file a second name; false when it is gone, or the file system has no hard links.</summary>
+    public static bool TryLink(string path, string name) => !OperatingSystem.IsWindows() && Link(path, name) == 0;
+
+    /// <summary>Opens a file for reading, even if this process has opened it exclusively.</summary>
+    public static FileStream OpenWithoutLock(string path) =>
+        OperatingSystem.IsWindows() ? new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite)
+        : Open(path, ReadOnly) is { IsInvalid: false } file ? new FileStream(file, FileAccess.Read)
+        : throw Failure("open", path);
+
+    private static IOException Failure(string call, string name) =>
+        new($"{call} of {name} failed: {Marshal.GetLastPInvokeErrorMessage()}");
+
+    [LibraryImport("libc", EntryPoint = "link", StringMarshalling = StringMarshalling.Utf8)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int Link(string path, string name);
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

@@ -23,6 +23,9 @@ internal interface INodeLog : IPersistentState, IAsyncDisposable
     /// <summary>Completes with the error once the disk or the state machine has failed; otherwise it never completes.</summary>
     Task<Exception> Failed { get; }
 
+    /// <summary>Measures the writes.</summary>
+    DiskWatch Disk { get; }
+
     /// <summary>The traced entries among those that this node appended as leader.</summary>
     TracedEntries Traced { get; }
 
@@ -33,6 +36,19 @@ internal interface INodeLog : IPersistentState, IAsyncDisposable
     /// <summary>Copies about one chunk of entries into a request; false when a snapshot has replaced them.</summary>
     /// <exception cref="OperationCanceledException">Also thrown when the log is about to be closed.</exception>
     ValueTask<bool> CopyAsync(long first, long last, AppendEntriesRequest request, CancellationToken cancellationToken);
+
+    /// <summary>Whether a term or a vote is being written.</summary>
+    bool IsWritingVote => false;
+
+    /// <summary>Announces a vote request, so that the log can store the candidate's term and the vote with one write.</summary>
+    void Expect(VoteCandidate candidate)
+    {
+    }
+
+    /// <summary>Called when the request that <see cref="Expect"/> announced has been answered.</summary>
+    void Forget(VoteCandidate candidate)
+    {
+    }
 
     /// <summary>Called once this node has given its vote, which is in the log by then.</summary>
     void Voted(long term, ClusterMemberId candidate)

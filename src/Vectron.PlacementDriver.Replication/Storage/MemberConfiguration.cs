@@ -58,9 +58,9 @@ internal sealed class MemberConfiguration : IClusterConfiguration<PeerIdentity>
     /// <summary>Creates a configuration from stored members.</summary>
     /// <exception cref="DataDirectoryException">A member is missing or listed twice.</exception>
     public static MemberConfiguration Check(ImmutableArray<PeerIdentity> members, string name, long version) =>
-        members.IsDefault || members.Contains(null!) ? throw new DataDirectoryException($"{name} is damaged: a member is missing")
+        members.IsDefault || members.Contains(null!) ? throw DataDirectoryException.Damaged($"{name} is damaged: a member is missing")
         : members.DistinctBy(KeyOf).Count() < members.Length
-            ? throw new DataDirectoryException($"{name} is damaged: a member is listed twice")
+            ? throw DataDirectoryException.Damaged($"{name} is damaged: a member is listed twice")
         : new MemberConfiguration(members, version);
 
     /// <summary>The member with this node id, whatever its incarnation; null when there is none.</summary>

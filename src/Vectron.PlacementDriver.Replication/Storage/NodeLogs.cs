@@ -14,11 +14,13 @@ internal static class NodeLogs
     /// <param name="options">The node's options.</param>
     /// <param name="logger">Where to log.</param>
     /// <param name="beforeFlush">Awaited before a follower's entries are written; null for nothing.</param>
+    /// <param name="time">Measures the writes; null for the system's clock.</param>
     /// <exception cref="DataDirectoryException">The log is damaged.</exception>
     public static INodeLog Open(
         DataDirectory directory, ReplicatedStateMachine machine, ReplicationOptions options, ILogger logger,
-        Func<CancellationToken, Task>? beforeFlush = null)
+        Func<CancellationToken, Task>? beforeFlush = null, TimeProvider? time = null)
     {
+        var disk = new DiskWatch(options, time ?? TimeProvider.System, logger);
         if (!LogSegments.Exist(directory.LogPath))
         {
             var hasFirst = Directory.Exists(directory.FirstLogPath);
@@ -26,16 +28,16 @@ internal static class NodeLogs
                 ? machine.FeatureLevel < FeatureLevels.SegmentLog || !LogConversion.HasRoom(directory, logger)
                 : options.MaxFeatureLevel < FeatureLevels.SegmentLog)
             {
-                return DurableLog.Open(directory, machine, options.LogPageSize, logger, beforeFlush);
+                return DurableLog.Open(directory, machine, disk, options.LogPageSize, logger, beforeFlush);
             }
 
             if (hasFirst)
             {
-                LogConversion.Run(directory, machine, options.LogPageSize, logger);
+                LogConversion.Run(directory, machine, disk, options.LogPageSize, logger);
             }
         }
 
-        var log = SegmentLog.Open(directory.LogPath, machine, logger, beforeFlush);
+        var log = SegmentLog.Open(directory, machine, disk, logger, beforeFlush);
         DeleteFirst(directory);
         return log;
     }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Security.Cryptography;
+using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Replication.Raft;
 
 namespace Vectron.PlacementDriver.Replication.Storage;
@@ -48,14 +49,14 @@ internal static class SnapshotFile
         var header = ReadHeader(file, path);
         if (file.Length - SnapshotFileHeader.Size != header.Length)
         {
-            throw new DataDirectoryException(
+            throw DataDirectoryException.Damaged(
                 $"{path} is damaged: {file.Length - SnapshotFileHeader.Size} of {header.Length} bytes are there");
         }
 
         var hash = Convert.ToHexStringLower(SHA256.HashData(file));
         if (SnapshotFileHeader.For(header.Index, header.Term, header.Length, hash) != header)
         {
-            throw new DataDirectoryException($"{path} is damaged: its checksum does not match");
+            throw DataDirectoryException.Damaged($"{path} is damaged: its checksum does not match");
         }
 
         return header;
@@ -78,7 +79,10 @@ internal static class SnapshotFile
             RequireSound();
             if (e is InvalidDataException)
             {
-                throw new DataDirectoryException($"{path} cannot be restored: {e.Message}", e);
+                var problem = $"{path} cannot be restored: {e.Message}";
+                throw UnreadableStateException.FindHigherLevel(e) is null
+                    ? DataDirectoryException.Damaged(problem, e)
+                    : new DataDirectoryException($"{problem}. Its data is intact: keep it, and start the version that the other nodes run", e);
             }
 
             throw;
@@ -102,6 +106,6 @@ internal static class SnapshotFile
         var header = new byte[SnapshotFileHeader.Size];
         return file.ReadAtLeast(header, header.Length, throwOnEndOfStream: false) == header.Length
             ? SnapshotFileHeader.Decode(header, path)
-            : throw new DataDirectoryException($"{path} is damaged: it ends within its header");
+            : throw DataDirectoryException.Damaged($"{path} is damaged: it ends within its header");
     }
 }

@@ -13,6 +13,7 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 [JsonSerializable(typeof(DirectoryMarker))]
 [JsonSerializable(typeof(ClusterUid))]
 [JsonSerializable(typeof(StateMismatch))]
+[JsonSerializable(typeof(HistoryConflict))]
 [JsonSerializable(typeof(MemberList.FileContent))]
 [JsonSerializable(typeof(MemberConfiguration.EntryContent))]
 internal sealed partial class StorageJson : JsonSerializerContext;

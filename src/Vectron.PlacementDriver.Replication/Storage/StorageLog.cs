@@ -41,4 +41,15 @@ internal static partial class StorageLog
 
     [LoggerMessage(2109, LogLevel.Information, "The log was converted to the present format: {Count} entries after index {Index}")]
     public static partial void LogConverted(ILogger logger, long count, long index);
+
+    [LoggerMessage(2111, LogLevel.Warning,
+        "A write to the log took {Milliseconds} ms, and should take less than {Limit} ms. Use a faster disk, or raise the election timeouts")]
+    public static partial void SlowWrite(ILogger logger, long milliseconds, long limit);
+
+    [LoggerMessage(2112, LogLevel.Warning,
+        "{Path} was missing or damaged and is written again. The log is whole up to entry {Index}, but this node cannot tell whether it went further")]
+    public static partial void EndUnknown(ILogger logger, string path, long index);
+
+    [LoggerMessage(2113, LogLevel.Error, "A file that the log no longer needs could not be deleted; the next snapshot tries again: {Reason}")]
+    public static partial void NotDeleted(ILogger logger, string reason);
 }

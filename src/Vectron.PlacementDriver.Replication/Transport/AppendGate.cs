@@ -3,12 +3,13 @@ using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Raft;
+using Vectron.PlacementDriver.Replication.Storage;
 
 namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
 /// All entries and snapshots from a leader enter this node here: one at a time, appends in the order in which the leader sent
-/// them, and without writing again what this node already has.
+/// them, and without writing again what this node already has. After a <see cref="Conflict"/>, nothing enters any more.
 /// </summary>
 internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposable
 {
@@ -16,10 +17,35 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
     private long lastTerm;
     private long lastSequence;
     private volatile bool installing;
+    private volatile HistoryConflict? conflict;
+
+    /// <summary>Raised once, when a leader's log contradicts this node's committed entries.</summary>
+    public event Action<HistoryConflict>? ConflictFound;
+
+    /// <summary>Raised before a snapshot is installed that may belong to another history. If a handler throws, it is not installed.</summary>
+    public event Action<SnapshotHeader>? Replacing;
+
+    /// <summary>The conflict that was found, now or before the last restart; null when there is none.</summary>
+    public HistoryConflict? Conflict
+    {
+        get => conflict;
+        set => conflict = value;
+    }
+
+    /// <summary>Refuses a peer's call after a conflict.</summary>
+    /// <exception cref="RpcException">FAILED_PRECONDITION, with the conflict.</exception>
+    public void RequireNoConflict()
+    {
+        if (conflict is { } known)
+        {
+            throw new RpcException(new Status(StatusCode.FailedPrecondition, $"it has stopped serving, and says: {known.Describe()}"));
+        }
+    }
 
     /// <summary>Handles an append. Everything that it acknowledges is on disk.</summary>
     /// <exception cref="RpcException">
-    /// ABORTED when a later append of this leader has been seen; INVALID_ARGUMENT when the request is invalid.
+    /// ABORTED when a later append of this leader has been seen; INVALID_ARGUMENT when the request is invalid; FAILED_PRECONDITION
+    /// after a conflict.
     /// </exception>
     public async Task<AppendEntriesResponse> AppendAsync(
         AppendEntriesRequest request, PeerCaller caller, CancellationToken cancellationToken)
@@ -36,6 +62,7 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
         try
         {
             RequireOrder(request);
+            RequireOneHistory(await HistoryCheck.FindAsync(engine, request, caller.From, cancellationToken));
             ReplicationMetrics.AppendsReceived.Add(1);
             var overlap = await AppendOverlap.FindAsync(engine, request, cancellationToken);
             if (overlap.Skipped > 0)
@@ -64,12 +91,18 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
         await gate.WaitAsync(cancellationToken);
         try
         {
+            RequireOneHistory(await HistoryCheck.FindAsync(engine, header, caller.From, cancellationToken));
             if (header.Term >= engine.Term && header.SnapshotIndex <= engine.CommitIndex)
             {
                 return new InstallSnapshotResponse { Term = engine.Term, Outcome = AppendOutcome.Replicated };
             }
 
             installing = true;
+            if (header.Term >= engine.Term && !await HistoryCheck.ContinuesAsync(engine, header, cancellationToken))
+            {
+                Replacing?.Invoke(header);
+            }
+
             var result = await engine.TakeSnapshotAsync(caller, header, snapshot);
             if (result.Value is not HeartbeatResult.Rejected)
             {
@@ -87,6 +120,17 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
 
     /// <inheritdoc />
     public void Dispose() => gate.Dispose();
+
+    private void RequireOneHistory(HistoryConflict? found)
+    {
+        if (found is not null && conflict is null)
+        {
+            conflict = found;
+            ConflictFound?.Invoke(found);
+        }
+
+        RequireNoConflict();
+    }
 
     private void RequireOrder(AppendEntriesRequest request)
     {

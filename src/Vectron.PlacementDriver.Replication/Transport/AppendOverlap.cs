@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 /// How much of an append this node already has. The library writes the entries that it is given and truncates everything after
 /// them, without looking for a conflict. So a repeated or late append would remove acknowledged entries. Entries with the same
 /// index and term are equal (Raft's log matching), and every later leader has the entries up to the commit index (leader
-/// completeness). Neither kind is written again.
+/// completeness). Neither kind is written again. <see cref="HistoryCheck"/> makes sure of the second.
 /// </summary>
 /// <param name="Skipped">The number of entries in the request that this node already has.</param>
 /// <param name="PrevIndex">The index before the first entry that is missing here.</param>
@@ -15,7 +15,6 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 internal readonly record struct AppendOverlap(int Skipped, long PrevIndex, long PrevTerm)
 {
     /// <summary>Compares a request with the log. Nothing else may append meanwhile.</summary>
-    /// <exception cref="Grpc.Core.RpcException">INVALID_ARGUMENT: the request contradicts a committed entry.</exception>
     public static async ValueTask<AppendOverlap> FindAsync(
         IRaftEngine log, AppendEntriesRequest request, CancellationToken cancellationToken)
     {
@@ -40,12 +39,6 @@ internal readonly record struct AppendOverlap(int Skipped, long PrevIndex, long 
 
         var commitTerm = (await log.ReadTermsAsync(commit, commit, cancellationToken))[0];
         var skipped = (int)Math.Min(commit - request.PrevIndex, request.Entries.Count);
-        if (skipped > 0 && request.PrevIndex + skipped == commit && request.Entries[skipped - 1].Term != commitTerm)
-        {
-            throw PeerRequestCheck.Invalid(
-                $"entries[{skipped - 1}].term is {request.Entries[skipped - 1].Term}, but index {commit} is committed here with term {commitTerm}");
-        }
-
         return new AppendOverlap(skipped, commit, commitTerm);
     }
 

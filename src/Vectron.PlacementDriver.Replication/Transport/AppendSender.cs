@@ -60,7 +60,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     public long MatchIndexIn(long term) => position.MatchIndexIn(term);
 
     /// <inheritdoc cref="FollowerProgress.SentIn"/>
-    public long? SentIndexIn(long term) => Sent(term)?.Index;
+    public long? SentIndexIn(long term) => position.SentIn(term)?.Index;
 
     /// <summary>Sends the entries after <paramref name="prevIndex"/>, or a heartbeat when there are none.</summary>
     public async Task<Result<ReplicationStatus>> SendAsync<TEntry, TList>(
@@ -123,7 +123,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     /// </summary>
     public async Task FeedAsync(IRaftEngine log, long term, CancellationToken cancellationToken)
     {
-        if (Sent(term) is not { } from)
+        if (position.SentIn(term) is not { } from)
         {
             return;
         }
@@ -139,7 +139,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
             // A later leader's entries and commits arrive only after its term does. So if the log still has this term after both were
             // read, they are those of this leadership's log.
             request.CommitIndex = log.CommitIndex;
-            if (log.Term != term || Sent(term) != from)
+            if (log.Term != term || position.SentIn(term) != from)
             {
                 return;
             }
@@ -177,9 +177,6 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
 
         return next - from;
     }
-
-    // A peer that takes only one append at a time gets nothing ahead of the rounds.
-    private FollowerProgress.Place? Sent(long term) => channel.TakesMany ? position.SentIn(term) : null;
 
     private static async ValueTask<LogEntry> CopyAsync<TEntry>(TEntry entry, CancellationToken cancellationToken)
         where TEntry : IRaftLogEntry

@@ -6,9 +6,6 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 /// <summary>The calls to one peer, over the real or the simulated network. Failed calls throw an <see cref="RpcException"/>.</summary>
 internal interface IPeerCalls
 {
-    /// <inheritdoc cref="PeerChannel.TakesMany"/>
-    bool TakesMany { get; }
-
     /// <inheritdoc cref="PeerChannel.AppendEntriesAsync"/>
     Task<AppendEntriesResponse> AppendEntriesAsync(AppendEntriesRequest request, CancellationToken cancellationToken);
 

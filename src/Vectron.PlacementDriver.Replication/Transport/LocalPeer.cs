@@ -46,7 +46,7 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
 
     /// <summary>Opens a connection to a node.</summary>
     public GrpcChannel Connect(ulong nodeId, PeerAddress address) =>
-        PeerChannel.Open(nodeId, address, options.Timings, options.SecureConnection);
+        PeerConnection.Open(nodeId, address, options.Timings, options.SecureConnection, options.Dial);
 
     /// <summary>Returns what identifies both ends of a call to a peer.</summary>
     public PeerCaller CallTo(PeerIdentity peer) => new(

@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
@@ -16,8 +15,6 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
     /// <summary>The largest chunk of a snapshot, and the approximate limit for a batch of entries, in bytes.</summary>
     public const int ChunkSize = 1 << 20;
 
-    private static readonly TimeSpan StreamRetryDelay = TimeSpan.FromSeconds(10);
-
     private static readonly AskTermRequest AnyTerm = new();
 
     private readonly PeerIdentity peer;
@@ -31,7 +28,6 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
     private readonly Lock streaming = new();
     private AppendStream? stream;
     private Identification? streamsAs;
-    private long withoutStreamsSince;
     private Identification? identification;
 
     /// <summary>Creates the channel. It connects on first use.</summary>
@@ -47,72 +43,20 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
         bulkClient = new Client(bulk);
     }
 
-    /// <summary>Creates a gRPC channel with the settings for peers.</summary>
-    public static GrpcChannel Open(
-        ulong nodeId, PeerAddress address, RaftTimings timings, Action<SocketsHttpHandler, ulong>? secure)
-    {
-        var handler = new SocketsHttpHandler
-        {
-            ConnectCallback = (context, cancellationToken) => ConnectAsync(context, timings.Connect, cancellationToken),
-
-            // This limit includes the TLS handshake, which takes a few more messages and some computing.
-            ConnectTimeout = secure is null ? Timeout.InfiniteTimeSpan : timings.Connect * 2,
-            EnableMultipleHttp2Connections = false,
-            PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,
-            KeepAlivePingDelay = timings.KeepAlivePing,
-            KeepAlivePingTimeout = timings.KeepAlivePing,
-            KeepAlivePingPolicy = HttpKeepAlivePingPolicy.Always,
-            UseProxy = false,
-        };
-        secure?.Invoke(handler, nodeId);
-        return GrpcChannel.ForAddress(
-            secure is null ? $"http://{address}" : $"https://{address}",
-            new GrpcChannelOptions
-            {
-                MaxReceiveMessageSize = null,
-                MaxSendMessageSize = null,
-                MaxRetryAttempts = 1,
-                DisposeHttpClient = true,
-                HttpHandler = handler,
-            });
-    }
-
     /// <summary>Asks whether the peer would vote for this node.</summary>
-    public Task<PreVoteResponse> PreVoteAsync(VoteRequest request, CancellationToken cancellationToken) =>
-        CallAsync(options => controlClient.PreVoteAsync(request, options), timings.Vote, cancellationToken);
+    public Task<PreVoteResponse> PreVoteAsync(VoteRequest request, TimeSpan deadline, CancellationToken cancellationToken) =>
+        CallAsync(options => controlClient.PreVoteAsync(request, options), deadline, cancellationToken);
 
     /// <summary>Asks for the peer's vote.</summary>
-    public Task<VoteResponse> VoteAsync(VoteRequest request, CancellationToken cancellationToken) =>
-        CallAsync(options => controlClient.VoteAsync(request, options), timings.Vote, cancellationToken);
+    public Task<VoteResponse> VoteAsync(VoteRequest request, TimeSpan deadline, CancellationToken cancellationToken) =>
+        CallAsync(options => controlClient.VoteAsync(request, options), deadline, cancellationToken);
 
     /// <summary>
-    /// Whether the peer accepts further appends before it has answered earlier ones. A peer with an earlier version does not.
-    /// It is asked again now and then, because it may have been restarted with a later version.
+    /// Sends entries or a heartbeat. The next call may start before the answer has arrived: requests reach the peer in the order of
+    /// the calls.
     /// </summary>
-    public bool TakesMany => Volatile.Read(ref withoutStreamsSince) == 0;
-
-    /// <summary>
-    /// Sends entries or a heartbeat. If the peer <see cref="TakesMany"/>, the next call may start before the answer has
-    /// arrived: requests reach the peer in the order of the calls.
-    /// </summary>
-    public async Task<AppendEntriesResponse> AppendEntriesAsync(AppendEntriesRequest request, CancellationToken cancellationToken)
-    {
-        if (Stream() is { } open)
-        {
-            try
-            {
-                var response = await open.SendAsync(request).WaitAsync(cancellationToken);
-                Volatile.Write(ref withoutStreamsSince, 0);
-                return response;
-            }
-            catch (RpcException e) when (e.StatusCode is StatusCode.Unimplemented)
-            {
-                Volatile.Write(ref withoutStreamsSince, time.GetTimestamp());
-            }
-        }
-
-        return await CallAsync(options => controlClient.AppendEntriesAsync(request, options), timings.Append, cancellationToken);
-    }
+    public async Task<AppendEntriesResponse> AppendEntriesAsync(AppendEntriesRequest request, CancellationToken cancellationToken) =>
+        await Stream().SendAsync(request).WaitAsync(cancellationToken);
 
     /// <summary>Asks the peer to give up its leadership.</summary>
     public Task<ResignResponse> ResignAsync(CancellationToken cancellationToken) =>
@@ -198,32 +142,6 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
         await stream.CompleteAsync();
     }
 
-    // With a connect callback, the gRPC library leaves connections to HttpClient. Its own connection handling can get stuck for
-    // good, with every call waiting for a connection that nobody opens. This happens when a connection is closed right after it
-    // was accepted, as by a proxy whose target is down, while another call asks for one.
-    private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, TimeSpan limit, CancellationToken cancellationToken)
-    {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        end.CancelAfter(limit);
-        try
-        {
-            await socket.ConnectAsync(context.DnsEndPoint, end.Token);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            // HttpClient's own timeout would end the call as cancelled, which does not show that it never reached the peer.
-            socket.Dispose();
-            throw new SocketException((int)SocketError.TimedOut);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-    }
-
     /// <inheritdoc />
     public void Dispose()
     {
@@ -244,13 +162,8 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
     }
 
     // The stream's metadata names the caller as of its opening. If that has changed, a new stream follows once this one is idle.
-    private AppendStream? Stream()
+    private AppendStream Stream()
     {
-        if (Volatile.Read(ref withoutStreamsSince) is not 0 and var since && time.GetElapsedTime(since) < StreamRetryDelay)
-        {
-            return null;
-        }
-
         lock (streaming)
         {
             var identity = Identify();

@@ -18,7 +18,7 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 /// One member as the library sees it. Whatever goes wrong in a call is thrown as a <see cref="MemberUnavailableException"/>, or
 /// as the cancellation of the caller's own token. Any other exception would kill or hang the node.
 /// </summary>
-internal sealed class PeerMember : Disposable, IRaftClusterMember, IElector
+internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IElector
 {
     // The library commits the middle index of the first answers that make a majority. With more members than this, fewer than a
     // majority may have it, unless each answer covers the whole round. That of a snapshot does not, nor that of a part of a long list.
@@ -115,8 +115,15 @@ internal sealed class PeerMember : Disposable, IRaftClusterMember, IElector
     {
         get
         {
-            // After a refused append, nothing is known to be sent, and the library goes back as far as it has to.
+            // The library begins after a new leader's first entry, which no member has yet, so every member would refuse the first round.
             var term = cluster.LeadershipTerm;
+            var (libraryStart, start) = cluster.FirstRound;
+            if (replication.NextIndex == libraryStart && appends?.MatchIndexIn(term) == 0)
+            {
+                replication.NextIndex = start;
+            }
+
+            // After a refused append, nothing is known to be sent, and the library goes back as far as it has to.
             if (cluster.Members.Count > LargestSizeThatCountsParts && appends?.SentIndexIn(term) is { } sent)
             {
                 replication.NextIndex = Math.Max(replication.NextIndex, Math.Min(sent, appends.MatchIndexIn(term)) + 1);
@@ -124,33 +131,6 @@ internal sealed class PeerMember : Disposable, IRaftClusterMember, IElector
 
             return ref replication;
         }
-    }
-
-    /// <inheritdoc />
-    public async Task<Result<PreVoteResult>> PreVoteAsync(long term, long lastLogIndex, long lastLogTerm, CancellationToken cancellationToken)
-    {
-        if (Channel is null)
-        {
-            return new Result<PreVoteResult> { Term = term, Value = PreVoteResult.Accepted };
-        }
-
-        var request = cluster.NewVoteRequest(term, lastLogIndex, lastLogTerm);
-        var response = await GuardAsync(linked => Channel.PreVoteAsync(request, linked), cancellationToken);
-        return new Result<PreVoteResult> { Term = response.Term, Value = Read(response.Outcome) };
-    }
-
-    /// <inheritdoc />
-    public async Task<Result<bool>> VoteAsync(long term, long lastLogIndex, long lastLogTerm, CancellationToken cancellationToken)
-    {
-        if (Channel is null)
-        {
-            cluster.VotedForItself(term);
-            return new Result<bool> { Term = term, Value = true };
-        }
-
-        var request = cluster.NewVoteRequest(term, lastLogIndex, lastLogTerm);
-        var response = await GuardAsync(linked => Channel.VoteAsync(request, linked), cancellationToken);
-        return new Result<bool> { Term = response.Term, Value = response.Granted };
     }
 
     /// <inheritdoc />
@@ -262,13 +242,6 @@ internal sealed class PeerMember : Disposable, IRaftClusterMember, IElector
 
     private static Result<ReplicationStatus> Answer(long term, HeartbeatResult result, long lastIndex) =>
         new() { Term = term, Value = new ReplicationStatus { Result = result, LastIndex = lastIndex } };
-
-    private static PreVoteResult Read(PreVoteOutcome outcome) => outcome switch
-    {
-        PreVoteOutcome.Accepted => PreVoteResult.Accepted,
-        PreVoteOutcome.RejectedByLeader => PreVoteResult.RejectedByLeader,
-        _ => PreVoteResult.RejectedByFollower,
-    };
 
     private async Task<T> GuardAsync<T>(Func<CancellationToken, Task<T>> call, CancellationToken cancellationToken)
     {

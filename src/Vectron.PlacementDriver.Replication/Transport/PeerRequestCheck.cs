@@ -84,7 +84,7 @@ internal static class PeerRequestCheck
         }
         catch (DataDirectoryException e)
         {
-            throw Invalid(e.Message);
+            throw Invalid(e.Problem);
         }
     }
 }

@@ -191,6 +191,8 @@ internal sealed class PeerServer(
         {
             throw NotServing();
         }
+
+        gate.RequireNoConflict();
     }
 
     private RpcException NotServing() =>

@@ -129,7 +129,7 @@ internal sealed class SnapshotReceiver(
         }
         catch (DataDirectoryException e)
         {
-            throw PeerRequestCheck.Invalid(e.Message.Replace(path, "the received snapshot", StringComparison.Ordinal));
+            throw PeerRequestCheck.Invalid(e.Problem.Replace(path, "the received snapshot", StringComparison.Ordinal));
         }
 
         if (stored.Index != header.SnapshotIndex || stored.Term != header.SnapshotTerm)

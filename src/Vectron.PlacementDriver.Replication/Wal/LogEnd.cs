@@ -1,13 +1,14 @@
 using System.Buffers.Binary;
 using System.IO.Hashing;
 using Microsoft.Win32.SafeHandles;
+using Vectron.PlacementDriver.Replication.Storage;
 
 namespace Vectron.PlacementDriver.Replication.Wal;
 
 /// <summary>
 /// A small file that says how far the log was certainly written, and up to which entry it is committed. It is written without
-/// waiting for the disk, so after a power failure it may be behind, and a damaged one counts as empty. If the log ends before the
-/// position here, it was cut off.
+/// waiting for the disk, except the first time, so after a power failure it may be behind. If the log ends before the position here,
+/// it was cut off.
 /// </summary>
 internal sealed class LogEnd : IDisposable
 {
@@ -17,11 +18,13 @@ internal sealed class LogEnd : IDisposable
     private const int Size = 3 * sizeof(long);
 
     private readonly Lock sync = new();
+    private readonly string path;
     private readonly SafeFileHandle file;
 
     /// <summary>Opens the file, or creates it.</summary>
     public LogEnd(string path)
     {
+        this.path = path;
         file = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.Read);
         Span<byte> bytes = stackalloc byte[Size];
         if (RandomAccess.Read(file, bytes, 0) == Size && HashOf(bytes) == BinaryPrimitives.ReadUInt64LittleEndian(bytes[(2 * sizeof(long))..]))
@@ -30,6 +33,9 @@ internal sealed class LogEnd : IDisposable
             CommitIndex = BinaryPrimitives.ReadInt64LittleEndian(bytes[sizeof(long)..]);
         }
     }
+
+    /// <summary>Whether the file was missing or damaged, so that nothing is known.</summary>
+    public bool IsUnknown => Position == 0;
 
     /// <summary>Everything before this position was written.</summary>
     public long Position { get; private set; }
@@ -54,6 +60,13 @@ internal sealed class LogEnd : IDisposable
             BinaryPrimitives.WriteUInt64LittleEndian(bytes[(2 * sizeof(long))..], HashOf(bytes));
             RandomAccess.Write(file, bytes, 0);
         }
+    }
+
+    /// <summary>Waits until the file is on disk, so that a power failure cannot leave it empty.</summary>
+    public void Synchronize()
+    {
+        DurableFile.Synchronize(file, path);
+        DurableFile.SynchronizeDirectory(Path.GetDirectoryName(path)!);
     }
 
     /// <inheritdoc/>

@@ -114,7 +114,7 @@ internal static class LogRecords
         var term = BinaryPrimitives.ReadInt64LittleEndian(bytes[10..]);
         if (index > log.LastIndex + 1)
         {
-            throw new DataDirectoryException($"entry {index} follows entry {log.LastIndex}");
+            throw DataDirectoryException.Damaged($"entry {index} follows entry {log.LastIndex}");
         }
 
         if (index <= log.BaseIndex)

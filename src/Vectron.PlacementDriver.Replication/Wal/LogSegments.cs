@@ -51,15 +51,15 @@ internal sealed class LogSegments : IDisposable
 
     /// <summary>Checks all files and reads them.</summary>
     /// <param name="folder">The log's folder. Without files in it, an empty log begins.</param>
-    /// <param name="known">The position up to which the log was certainly written.</param>
+    /// <param name="known">The position up to which the log was certainly written; null if it was begun but the record of that is lost.</param>
     /// <param name="log">Gets the content.</param>
     /// <param name="logger">Where to report an incomplete write.</param>
     /// <exception cref="DataDirectoryException">A file is missing or damaged; the message names it.</exception>
-    public static LogSegments Open(string folder, long known, LogContent log, ILogger logger)
+    public static LogSegments Open(string folder, long? known, LogContent log, ILogger logger)
     {
         var opened = new LogSegments(folder);
         var files = FilesIn(folder);
-        if (files.Length == 0 && known > 0)
+        if (files.Length == 0 && known != 0)
         {
             throw new DataDirectoryException($"the log in {folder} has lost its files. {DataDirectoryException.Advice}");
         }
@@ -125,25 +125,28 @@ internal sealed class LogSegments : IDisposable
         }
     }
 
-    /// <summary>Keeps <see cref="DeleteUpTo"/> from deleting anything until <see cref="EndReading"/>.</summary>
+    /// <summary>Keeps <see cref="ReleaseUpTo"/> from giving up anything until <see cref="EndReading"/>.</summary>
     public void BeginReading() => Interlocked.Increment(ref readers);
 
     /// <inheritdoc cref="BeginReading"/>
     public void EndReading() => Interlocked.Decrement(ref readers);
 
-    /// <summary>Deletes the segments that hold only entries up to an index, unless somebody is reading.</summary>
-    public void DeleteUpTo(long index)
+    /// <summary>Gives up the segments that hold only entries up to an index, unless somebody is reading.</summary>
+    /// <returns>Their files, the oldest first, for the caller to delete; null for none.</returns>
+    public List<string>? ReleaseUpTo(long index)
     {
+        List<string>? released = null;
         while (segments.Count > 1 && segments[1].BaseIndex <= index && Volatile.Read(ref readers) == 0)
         {
-            // The oldest first: what is left after a crash has no gap.
-            File.Delete(PathOf(segments[0].Position));
+            (released ??= []).Add(PathOf(segments[0].Position));
             lock (sync)
             {
                 segments.RemoveAt(0);
                 CloseLastRead();
             }
         }
+
+        return released;
     }
 
     /// <inheritdoc/>
@@ -156,7 +159,8 @@ internal sealed class LogSegments : IDisposable
         }
     }
 
-    private static string[] FilesIn(string folder) => Directory.Exists(folder)
+    /// <summary>The segments in a folder, the oldest first.</summary>
+    public static string[] FilesIn(string folder) => Directory.Exists(folder)
         ? [.. Directory.EnumerateFiles(folder, "*" + Extension).Order(StringComparer.Ordinal)]
         : [];
 
@@ -189,11 +193,12 @@ internal sealed class LogSegments : IDisposable
 
     private string PathOf(long position) => Path.Combine(folder, position.ToString($"D{NameDigits}", CultureInfo.InvariantCulture) + Extension);
 
-    private void Read(string path, long position, bool isLast, long known, LogContent log, ILogger logger)
+    private void Read(string path, long position, bool isLast, long? known, LogContent log, ILogger logger)
     {
         if (segments.Count > 0 && position != End)
         {
-            throw new DataDirectoryException($"the log in {folder} has a gap before {path}. {DataDirectoryException.Advice}");
+            throw DataDirectoryException.Damaged(
+                $"the log has a gap before {path}: {PathOf(End)} is missing, or {PathOf(segments[^1].Position)} was cut off");
         }
 
         var bytes = File.ReadAllBytes(path);
@@ -207,10 +212,21 @@ internal sealed class LogSegments : IDisposable
 
         End = position + read;
         var isLost = read == 0 && segments.Count == 0 && position > 0; // Earlier files go only once this one was begun.
+        if (isLast && End < known && read > 0 && read == bytes.Length)
+        {
+            throw DataDirectoryException.Damaged($"the log has lost its last {known - End} bytes: {PathOf(End)} is missing, or {path} was cut off");
+        }
+
         if (isLost || (isLast && End < known) || (read < bytes.Length && (!isLast || LogFrame.FollowsIn(bytes.AsSpan(read), End))))
         {
-            throw new DataDirectoryException(
-                $"the log is damaged: {path} is not whole after byte {read}. {DataDirectoryException.Advice}");
+            throw DataDirectoryException.Damaged($"the log is damaged: {path} is not whole after byte {read}");
+        }
+
+        if (known is null && (read == 0 || read < bytes.Length))
+        {
+            throw DataDirectoryException.Damaged(
+                $"{path} is not whole after byte {read}, and {Path.Combine(folder, LogEnd.FileName)}, which says how far the log went, is missing or " +
+                $"damaged. Acknowledged writes may be lost. To accept that, {(read == 0 ? "remove the first file" : $"truncate the first file to {read} bytes")}");
         }
 
         if (read == 0)
@@ -227,7 +243,7 @@ internal sealed class LogSegments : IDisposable
             StorageLog.IncompleteWriteRemoved(logger, path, bytes.Length - read);
         }
 
-        if (read < bytes.Length || (isLast && End > known))
+        if (read < bytes.Length || (isLast && End > (known ?? 0)))
         {
             DurableFile.Write(path, bytes.AsSpan(0, read));
         }

@@ -1,11 +1,17 @@
 using DotNext.Net.Cluster;
 using DotNext.Net.Cluster.Consensus.Raft;
+using Vectron.PlacementDriver.Replication.Storage;
 
 namespace Vectron.PlacementDriver.Replication.Wal;
 
 /// <summary>This node's term and vote. Both are on disk before anybody hears of them.</summary>
 internal sealed partial class SegmentLog
 {
+    private VoteCandidate? expected;
+    private volatile bool isWritingVote;
+
+    bool INodeLog.IsWritingVote => isWritingVote;
+
     long IPersistentState.Term
     {
         get
@@ -16,6 +22,10 @@ internal sealed partial class SegmentLog
             }
         }
     }
+
+    void INodeLog.Expect(VoteCandidate candidate) => Volatile.Write(ref expected, candidate);
+
+    void INodeLog.Forget(VoteCandidate candidate) => Interlocked.CompareExchange(ref expected, null, candidate);
 
     bool IPersistentState.IsVotedFor(in ClusterMemberId id)
     {
@@ -30,7 +40,7 @@ internal sealed partial class SegmentLog
 
     ValueTask IPersistentState.UpdateTermAsync(long term, bool resetLastVote, CancellationToken token)
     {
-        _ = Vote(vote => new LogVote(term, resetLastVote ? null : vote.Candidate));
+        _ = Vote(vote => new LogVote(term, resetLastVote ? FindLikelyVote(term) : vote.Candidate));
         return ValueTask.CompletedTask;
     }
 
@@ -40,6 +50,15 @@ internal sealed partial class SegmentLog
         return ValueTask.CompletedTask;
     }
 
+    // The library stores the term first and the vote second. With the vote already here, its second write has nothing to do. The library
+    // still decides whether to grant the vote, and a vote that is stored but never granted elects nobody.
+    private ClusterMemberId? FindLikelyVote(long term) =>
+        Volatile.Read(ref expected) is { } candidate && candidate.Term == term && term > content.Vote.Term
+        && (candidate.LastTerm, candidate.LastIndex).CompareTo((content.LastTerm, content.LastIndex)) >= 0
+            ? candidate.Id
+            : null;
+
+    // The library makes one such call at a time.
     private long Vote(Func<LogVote, LogVote> change)
     {
         LogVote vote;
@@ -48,6 +67,7 @@ internal sealed partial class SegmentLog
             vote = change(content.Vote);
             if (vote != content.Vote)
             {
+                isWritingVote = true;
                 content.Vote = vote;
                 LogRecords.Write(waiting, vote);
             }
@@ -55,6 +75,7 @@ internal sealed partial class SegmentLog
 
         // Also when nothing has changed: an earlier write may have failed.
         Write();
+        isWritingVote = false;
         return vote.Term;
     }
 }

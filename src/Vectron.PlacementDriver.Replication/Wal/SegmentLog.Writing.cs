@@ -131,12 +131,14 @@ internal sealed partial class SegmentLog
         }
 
         var began = Stopwatch.GetTimestamp();
+        Disk.Begin();
         if (segments.IsFull)
         {
             segments.Begin(nextStart);
         }
 
         var position = segments.Write(written);
+        Disk.End();
         foreach (var (entry, offset) in writtenEntries)
         {
             entry.Position = position + offset;
@@ -192,17 +194,15 @@ internal sealed partial class SegmentLog
             }
         }
 
-        if (isNew)
+        if (isNew && segments.BytesOfLast > WorthASegment)
         {
-            if (segments.BytesOfLast > WorthASegment)
-            {
-                segments.Begin(nextStart);
-            }
-
-            machine.DeleteSnapshotsBelow(index);
+            segments.Begin(nextStart);
         }
 
-        segments.DeleteUpTo(index);
+        if (segments.ReleaseUpTo(index) is var released && (isNew || released is not null))
+        {
+            cleaner.Delete(released, index);
+        }
     }
 
     // After the start, and when a leader's snapshot was installed. It may be from after the end of this log, or from another history.
@@ -234,11 +234,10 @@ internal sealed partial class SegmentLog
                 }
             }
 
-            segments.DeleteUpTo(index);
+            cleaner.Delete(segments.ReleaseUpTo(index), index);
             isWriting = false;
         }
 
-        machine.DeleteSnapshotsBelow(index);
         lock (sync)
         {
             Volatile.Write(ref commitIndex, Math.Max(commitIndex, index));

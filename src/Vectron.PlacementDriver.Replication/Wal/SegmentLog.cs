@@ -3,7 +3,6 @@ using System.Diagnostics;
 using DotNext.IO.Log;
 using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
-using Microsoft.Extensions.Logging;
 using Vectron.PlacementDriver.Replication.Diagnostics;
 using Vectron.PlacementDriver.Replication.Proposals;
 using Vectron.PlacementDriver.Replication.Storage;
@@ -30,6 +29,7 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
     private readonly LogEnd end;
     private readonly LogSegments segments;
     private readonly LogApplier applier;
+    private readonly LogCleaner cleaner;
     private readonly ReplicatedStateMachine machine;
     private readonly Func<CancellationToken, Task>? beforeFlush;
     private readonly FreeSpace space;
@@ -47,12 +47,12 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
     private bool leads;
 
     private SegmentLog(
-        string folder, LogContent content, LogSegments segments, LogEnd end, ReplicatedStateMachine machine,
-        Func<CancellationToken, Task>? beforeFlush)
+        string folder, LogContent content, LogSegments segments, LogEnd end, ReplicatedStateMachine machine, DiskWatch disk,
+        LogCleaner cleaner, Func<CancellationToken, Task>? beforeFlush)
         : base(new Options { Location = MakeUnusedFolder(folder) }, new UnusedStateMachine())
     {
         (this.folder, this.content, this.segments, this.end) = (folder, content, segments, end);
-        (this.machine, this.beforeFlush) = (machine, beforeFlush);
+        (this.machine, Disk, this.cleaner, this.beforeFlush) = (machine, disk, cleaner, beforeFlush);
         space = new FreeSpace(folder);
         nextStart = StartOfNext();
         applier = new LogApplier(machine, FindDue, applied => end.Reach(position: 0, applied));
@@ -62,6 +62,9 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
 
     /// <inheritdoc/>
     public Task<Exception> Failed => applier.Failed;
+
+    /// <inheritdoc/>
+    public DiskWatch Disk { get; }
 
     /// <inheritdoc/>
     public TracedEntries Traced { get; } = new();
@@ -100,38 +103,11 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
         }
     }
 
-    /// <summary>Opens the log and checks all of it. Nothing is applied yet.</summary>
-    /// <param name="folder">Its folder.</param>
-    /// <param name="machine">The state machine, already restored.</param>
-    /// <param name="logger">Where to log.</param>
-    /// <param name="beforeFlush">Awaited before a follower's entries are written; null for nothing.</param>
-    /// <exception cref="DataDirectoryException">The log is damaged; the message names the file.</exception>
-    public static SegmentLog Open(
-        string folder, ReplicatedStateMachine machine, ILogger logger, Func<CancellationToken, Task>? beforeFlush = null)
-    {
-        _ = Directory.CreateDirectory(folder);
-        var content = new LogContent();
-        var end = new LogEnd(Path.Combine(folder, LogEnd.FileName));
-        try
-        {
-            // With a snapshot, the log was begun at least: its first frame has the node's vote.
-            var segments = LogSegments.Open(folder, Math.Max(end.Position, machine.Snapshot is null ? 0 : 1), content, logger);
-            return (machine.Snapshot?.Index ?? 0) >= content.BaseIndex
-                ? new SegmentLog(folder, content, segments, end, machine, beforeFlush)
-                : throw new DataDirectoryException(
-                    $"the log in {folder} begins after a snapshot of index {content.BaseIndex}, which is missing. {DataDirectoryException.Advice}");
-        }
-        catch
-        {
-            end.Dispose();
-            throw;
-        }
-    }
-
     /// <summary>Applies the committed entries.</summary>
     /// <exception cref="DataDirectoryException">An entry cannot be applied, for instance because it is from a newer version.</exception>
     public override async Task InitializeAsync(CancellationToken cancellationToken)
     {
+        await cleaner.Done;
         applier.Signal();
         try
         {
@@ -259,14 +235,6 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
     /// <inheritdoc/>
     public new ValueTask WaitForApplyAsync(long index, CancellationToken cancellationToken) => applier.WaitAsync(index, cancellationToken);
 
-    // Anew each time: whatever was in it does not matter.
-    private static string MakeUnusedFolder(string folder)
-    {
-        var unused = Path.Combine(folder, "unused");
-        DurableFile.DeleteDirectory(unused);
-        return Directory.CreateDirectory(unused).FullName;
-    }
-
     /// <inheritdoc/>
     protected override async ValueTask DisposeAsyncCore()
     {
@@ -278,6 +246,7 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
             end.Dispose();
         }
 
+        await cleaner.Done;
         await base.DisposeAsyncCore();
     }
 }

@@ -56,8 +56,9 @@ internal static class LogSetup
         }
     }
 
-    // The gRPC library logs an error when a client gives up a call before its request has arrived.
+    // The gRPC library logs an error when a client gives up a call before its request has arrived. It also does when the deadline
+    // ends the response just as the answer is written, so that the web server refuses the write.
     private static bool IsAbandonedCall(LogEvent entry) =>
-        entry.Exception is IOException
+        entry.Exception is IOException or InvalidOperationException { Source: "Microsoft.AspNetCore.Server.Kestrel.Core" }
         && entry.Properties.GetValueOrDefault("SourceContext") is ScalarValue { Value: "Grpc.AspNetCore.Server.ServerCallHandler" };
 }

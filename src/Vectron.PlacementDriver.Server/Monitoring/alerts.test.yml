@@ -160,7 +160,7 @@ tests:
           - exp_labels: {severity: critical, job: vectron-pd, instance: "pd1:8001", node: "3"}
             exp_annotations:
               summary: "pd1:8001 found, or has, a state that differs from the majority's"
-              description: "The node that differs takes itself out of service. Keep its data directory, report it, and readmit the node with an empty one."
+              description: "The node that differs takes itself out of service. Keep its data directory, which may hold the only copy of some writes, and do what its log says."
 
   - name: a node far behind
     interval: 15s

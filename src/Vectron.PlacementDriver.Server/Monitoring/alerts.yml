@@ -36,7 +36,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} found, or has, a state that differs from the majority's"
-          description: "The node that differs takes itself out of service. Keep its data directory, report it, and readmit the node with an empty one."
+          description: "The node that differs takes itself out of service. Keep its data directory, which may hold the only copy of some writes, and do what its log says."
 
       - alert: VectronPeerUnreachable
         expr: vectron_pd_peer_reachable == 0

@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Grpc.Core.Interceptors;
+using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Nodes;
@@ -10,8 +11,8 @@ internal sealed class Faults : Interceptor
     /// <summary>Awaited with the method's name before each call is answered.</summary>
     public Func<string, Task>? Before { get; set; }
 
-    /// <summary>Whether the node is of a version that takes streams of appends.</summary>
-    public bool KnowsStreams { get; set; } = true;
+    /// <summary>Sees each answer to an append in a stream.</summary>
+    public Action<AppendEntriesResponse>? Answered { get; set; }
 
     /// <summary>Drops everything from now on, or lets it through again.</summary>
     public bool CutOff { get; set; }
@@ -37,9 +38,8 @@ internal sealed class Faults : Interceptor
     public override Task DuplexStreamingServerHandler<TRequest, TResponse>(
         IAsyncStreamReader<TRequest> requestStream, IServerStreamWriter<TResponse> responseStream, ServerCallContext context,
         DuplexStreamingServerMethod<TRequest, TResponse> continuation) =>
-        KnowsStreams
-            ? continuation(new PassedStream<TRequest>(requestStream, () => PassAsync(context, "AppendEntries")), responseStream, context)
-            : throw new RpcException(new Status(StatusCode.Unimplemented, "a method of a later version"));
+        continuation(
+            new PassedStream<TRequest>(requestStream, () => PassAsync(context, "AppendEntries")), new SeenAnswers<TResponse>(responseStream, this), context);
 
     private Task PassAsync(ServerCallContext context) => PassAsync(context, context.Method.Split('/')[^1]);
 
@@ -53,6 +53,19 @@ internal sealed class Faults : Interceptor
         if (Before is { } before)
         {
             await before(method);
+        }
+    }
+
+    private sealed class SeenAnswers<T>(IServerStreamWriter<T> stream, Faults faults) : IServerStreamWriter<T>
+    {
+        public WriteOptions? WriteOptions { get => stream.WriteOptions; set => stream.WriteOptions = value; }
+
+        public Task WriteAsync(T message) => WriteAsync(message, CancellationToken.None);
+
+        public Task WriteAsync(T message, CancellationToken cancellationToken)
+        {
+            faults.Answered?.Invoke((AppendEntriesResponse)(object)message!);
+            return stream.WriteAsync(message, cancellationToken);
         }
     }
 

@@ -1,9 +1,12 @@
+using System.Net;
 using System.Text;
 using Grpc.Core;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Raft;
@@ -34,6 +37,9 @@ internal sealed class TestNode : IAsyncDisposable
 
     /// <summary>The node that every caller's certificate is to prove; null for callers without.</summary>
     public ulong? ProvenCaller { get; set; }
+
+    /// <summary>Replaces the sockets that it listens on; null for loopback.</summary>
+    public IConnectionListenerFactory? Listeners { get; set; }
 
     public string Folder => Path.Combine(Options.DataDirectory, $"node-{Options.NodeId}");
 
@@ -99,7 +105,7 @@ internal sealed class TestNode : IAsyncDisposable
 
     /// <summary>A peer's client to this node, with the metadata of whoever the test wants to be.</summary>
     public PeerService.PeerServiceClient Connect() =>
-        new(PeerChannel.Open(Options.NodeId, Options.Address, Options.Timings, Options.SecureConnection));
+        new(PeerConnection.Open(Options.NodeId, Options.Address, Options.Timings, Options.SecureConnection));
 
     /// <summary>The metadata of a call from another node to this one.</summary>
     public Metadata From(TestNode other) => PeerMetadata.Write(other.Raft.Local.CallTo(Raft.Local.Identity));
@@ -112,12 +118,22 @@ internal sealed class TestNode : IAsyncDisposable
         }
     }
 
+    private static void Http2(ListenOptions endpoint) => endpoint.Protocols = HttpProtocols.Http2;
+
     private async Task<WebApplication> ListenAsync()
     {
         var builder = WebApplication.CreateSlimBuilder();
         _ = builder.Logging.ClearProviders();
-        _ = builder.WebHost.ConfigureKestrel(kestrel => kestrel.ListenLocalhost(
-            Options.Address.Port, endpoint => endpoint.Protocols = HttpProtocols.Http2));
+        if (Listeners is null)
+        {
+            _ = builder.WebHost.ConfigureKestrel(kestrel => kestrel.ListenLocalhost(Options.Address.Port, Http2));
+        }
+        else
+        {
+            _ = builder.Services.RemoveAll<IConnectionListenerFactory>().AddSingleton(Listeners);
+            _ = builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, Options.Address.Port, Http2));
+        }
+
         _ = builder.Services.AddSingleton(Raft.PeerServer).AddSingleton(Faults);
         _ = builder.Services.AddGrpc(grpc =>
         {

@@ -20,8 +20,6 @@ internal sealed class ForwardingFollower(Func<ProposeRequest, Task<ProposeRespon
 
     public CancellationToken Lifetime => CancellationToken.None;
 
-    public bool TakesMany => true;
-
     /// <summary>Creates a batcher that sends through this node, without starting it.</summary>
     public ProposalBatcher CreateBatcher(ProposalQueue queue, LeaderWatch leaders, TimeProvider time)
     {

@@ -197,20 +197,6 @@ public sealed partial class PipelineTests
     }
 
     [Fact]
-    public async Task Entries_ToAMemberThatTakesOneAppendAtATime_AreLeftToTheRounds()
-    {
-        await IsLevelAsync(first);
-        first.TakesMany = false;
-
-        Append("b");
-        first.Requests.Should().Equal("0/0: a/5");
-        pipeline.ReachesMajority(5).Should().BeFalse();
-        _ = first.RoundAsync(5, 0, 0, (5, "a"), (5, "b"));
-
-        first.Requests.Last().Should().Be("0/0: a/5 b/5");
-    }
-
-    [Fact]
     public async Task Entries_ThatASnapshotHasReplaced_AreLeftToTheRounds()
     {
         await IsLevelAsync(first);

@@ -2,7 +2,10 @@ using Grpc.Core;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
-/// <summary>Pre-vote, vote and the timeout that begins them, as Raft says.</summary>
+/// <summary>
+/// Changes leaders by Raft's plain vote, so that proposals and reads meet new terms. It is no model of the library's elections:
+/// <see cref="Network.RandomFaultTests"/> runs those.
+/// </summary>
 internal sealed class SimulatedElections
 {
     private const double Lower = 500;
@@ -14,7 +17,6 @@ internal sealed class SimulatedElections
     private readonly SimulatedRaft raft;
     private readonly SimulatedPeers peers;
     private SimulatedEvent? timeout;
-    private long heard = long.MinValue / 2;
 
     public SimulatedElections(EventLoop loop, SimulatedProcess process, SimulatedRaft raft, SimulatedPeers peers)
     {
@@ -23,15 +25,7 @@ internal sealed class SimulatedElections
     }
 
     /// <summary>A leader lives.</summary>
-    public void HeardFromLeader()
-    {
-        heard = loop.Now;
-        Wait();
-    }
-
-    /// <summary>Whether this node would vote for another.</summary>
-    public (long Term, bool Granted) PreVote(long term, long lastIndex, long lastTerm) =>
-        (raft.Term, !raft.IsLeading && loop.Now - heard > TimeSpan.FromMilliseconds(Lower).Ticks && term >= raft.Term && IsUpToDate(lastIndex, lastTerm));
+    public void HeardFromLeader() => Wait();
 
     /// <summary>Votes for another, or does not.</summary>
     public (long Term, bool Granted) Vote(ulong candidate, long term, long lastIndex, long lastTerm)
@@ -72,26 +66,19 @@ internal sealed class SimulatedElections
         }
 
         raft.StepDown(raft.Term);
-        var term = raft.Term;
-        if (!await WinsAsync("pre-vote", node => node.Raft.Elections.PreVote(term, raft.LastIndex, raft.TermAt((int)raft.LastIndex)))
-            || raft.Term != term || raft.IsLeading)
-        {
-            return;
-        }
-
-        raft.Disk.Term = ++term;
+        var term = ++raft.Disk.Term;
         raft.Disk.VotedFor = process.NodeId;
         var (lastIndex, lastTerm) = (raft.LastIndex, raft.TermAt((int)raft.LastIndex));
-        if (await WinsAsync("vote", node => node.Raft.Elections.Vote(process.NodeId, term, lastIndex, lastTerm))
+        if (await WinsAsync(node => node.Raft.Elections.Vote(process.NodeId, term, lastIndex, lastTerm))
             && raft.Term == term && !raft.IsLeading && raft.LeaderId == 0)
         {
             raft.Lead();
         }
     }
 
-    private async Task<bool> WinsAsync(string what, Func<SimulatedNode, (long Term, bool Granted)> ask)
+    private async Task<bool> WinsAsync(Func<SimulatedNode, (long Term, bool Granted)> ask)
     {
-        var asked = peers.Senders.Keys.Select(node => AskAsync(node, what, ask)).ToList();
+        var asked = peers.Senders.Keys.Select(node => AskAsync(node, ask)).ToList();
         var (members, votes) = (asked.Count + 1, 1);
         while (asked.Count > 0)
         {
@@ -114,11 +101,11 @@ internal sealed class SimulatedElections
         return false;
     }
 
-    private async Task<(long Term, bool Granted)> AskAsync(ulong node, string what, Func<SimulatedNode, (long Term, bool Granted)> ask)
+    private async Task<(long Term, bool Granted)> AskAsync(ulong node, Func<SimulatedNode, (long Term, bool Granted)> ask)
     {
         try
         {
-            return await peers.Network.CallAsync(process, node, what, VoteDeadline, (other, _) => Task.FromResult(ask(other)), CancellationToken.None);
+            return await peers.Network.CallAsync(process, node, "vote", VoteDeadline, (other, _) => Task.FromResult(ask(other)), CancellationToken.None);
         }
         catch (RpcException)
         {

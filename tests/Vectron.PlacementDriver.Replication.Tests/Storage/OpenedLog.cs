@@ -12,17 +12,17 @@ internal sealed class OpenedLog : IAsyncDisposable
     private readonly DataDirectory directory;
     private readonly MemberList members;
 
-    private OpenedLog(string? path, int featureLevel, Func<CancellationToken, Task>? beforeFlush)
+    private OpenedLog(string? path, int featureLevel, Func<CancellationToken, Task>? beforeFlush, ulong nodeId)
     {
         own = path is null ? new TestFolder() : null;
-        directory = DataDirectory.Open(path ?? own!.Path, 7, 1);
+        directory = DataDirectory.Open(path ?? own!.Path, 7, nodeId);
         members = new MemberList(directory, NullLogger.Instance);
         State = new KeyValueState { FeatureLevel = featureLevel };
         Machine = new ReplicatedStateMachine(
             State, new SnapshotStore(directory.SnapshotPath, NullLogger.Instance), members, 100, TimeProvider.System, NullLogger.Instance);
         var options = new ReplicationOptions
         {
-            NodeId = 1,
+            NodeId = nodeId,
             ClusterNumber = 7,
             InitialMembers = [],
             DataDirectory = directory.Path,
@@ -50,10 +50,11 @@ internal sealed class OpenedLog : IAsyncDisposable
     /// <param name="path">Where it is; null for a new folder, which goes with the log.</param>
     /// <param name="featureLevel">The cluster's level, which decides on the kind of log.</param>
     /// <param name="beforeFlush">Awaited before each wait for the disk.</param>
+    /// <param name="nodeId">The node whose log it is.</param>
     public static async Task<OpenedLog> OpenAsync(
-        string? path = null, int featureLevel = FeatureLevels.Newest, Func<CancellationToken, Task>? beforeFlush = null)
+        string? path = null, int featureLevel = FeatureLevels.Newest, Func<CancellationToken, Task>? beforeFlush = null, ulong nodeId = 1)
     {
-        var opened = new OpenedLog(path, featureLevel, beforeFlush);
+        var opened = new OpenedLog(path, featureLevel, beforeFlush, nodeId);
         await opened.Log.InitializeAsync(CancellationToken.None);
         return opened;
     }

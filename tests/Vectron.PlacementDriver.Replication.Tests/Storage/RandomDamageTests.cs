@@ -51,7 +51,8 @@ public sealed class RandomDamageTests(ITestOutputHelper output)
             }
             catch (DataDirectoryException refusal)
             {
-                refusal.Message.Should().Contain(NameFor(damage), $"seed {seed + i}: {damage}");
+                refusal.Message.Should().Contain(NameFor(damage), $"seed {seed + i}: {damage}")
+                    .And.MatchRegex("readmit the node|run the newer program", $"a refusal names a way out (seed {seed + i}: {damage})");
                 refused++;
             }
             finally

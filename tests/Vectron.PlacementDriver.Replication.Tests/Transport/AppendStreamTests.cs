@@ -155,29 +155,6 @@ public sealed class AppendStreamTests
         (await second).Outcome.Should().Be(AppendOutcome.ReplicatedWithLeaderTerm);
     }
 
-    [Fact]
-    public async Task Append_ToAPeerThatKnowsNoStreams_GoesAloneUntilItDoes()
-    {
-        await using var follower = await LoneFollower.StartAsync(node => node.Faults.KnowsStreams = false);
-        await using var leader = await TestCluster.StartAsync(1);
-        var time = new SkippingTime();
-        using var channel = new PeerChannel(follower.Node.Raft.Local.Identity, leader.Leader.Raft.Local, TestCluster.Timings, time);
-
-        (await AppendAsync("a=1", 0)).Outcome.Should().Be(AppendOutcome.ReplicatedWithLeaderTerm);
-        (await AppendAsync("b=2", 1)).Outcome.Should().Be(AppendOutcome.ReplicatedWithLeaderTerm);
-        channel.TakesMany.Should().BeFalse();
-        follower.Node.Faults.KnowsStreams = true;
-        (await AppendAsync("c=3", 2)).Outcome.Should().Be(AppendOutcome.ReplicatedWithLeaderTerm);
-        channel.TakesMany.Should().BeFalse("it is asked now and then only");
-        time.Skip(TimeSpan.FromSeconds(11));
-
-        (await AppendAsync("d=4", 3)).Outcome.Should().Be(AppendOutcome.ReplicatedWithLeaderTerm);
-        channel.TakesMany.Should().BeTrue();
-
-        Task<AppendEntriesResponse> AppendAsync(string text, long prevIndex) => channel.AppendEntriesAsync(
-            follower.Request(1, prevIndex, Math.Min(1, prevIndex), 0, Entry(1, text)), CancellationToken.None);
-    }
-
     [Theory]
     [InlineData(1, 2, 1, 2, true)]
     [InlineData(2, 2, 1, 2, false)] // another term

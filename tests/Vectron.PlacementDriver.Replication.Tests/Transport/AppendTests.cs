@@ -131,14 +131,14 @@ public sealed class AppendTests
     }
 
     [Fact]
-    public async Task AppendEntries_AgainstACommittedEntry_IsInvalidAndChangesNothing()
+    public async Task AppendEntries_AgainstACommittedEntry_IsRefusedAndChangesNothing()
     {
         await using var follower = await LoneFollower.StartAsync();
         _ = await follower.AppendAsync(1, 0, 0, 1, Entry(1, "a=1"));
 
         var act = () => follower.AppendAsync(2, 0, 0, 1, Entry(2, "a=other"));
 
-        (await act.Should().ThrowAsync<RpcException>()).Which.Status.Should().BeEquivalentTo(new { StatusCode = StatusCode.InvalidArgument });
+        (await act.Should().ThrowAsync<RpcException>()).Which.StatusCode.Should().Be(StatusCode.FailedPrecondition);
         await Until.True(() => follower.Node.Raft.AppliedIndex == 1);
         follower.Node.State.Values.Should().Contain("a", "1");
     }

@@ -146,12 +146,20 @@ public sealed class RandomLogTests : IAsyncDisposable
             await opened.DisposeAsync();
         }
 
-        // What is on disk while the process runs is what a kill leaves.
-        foreach (var file in Directory.EnumerateFiles(from, "*", SearchOption.AllDirectories).Where(file => !Path.GetFileName(file).StartsWith("lock")))
+        // What is on disk while the process runs is what a kill leaves. The newest files go first, because the oldest may be deleted meanwhile.
+        var files = Directory.GetFiles(from, "*", SearchOption.AllDirectories).OrderDescending(StringComparer.Ordinal);
+        foreach (var file in files.Where(file => !Path.GetFileName(file).StartsWith("lock")))
         {
             var copy = Path.Combine(folders[^1].Path, Path.GetRelativePath(from, file));
             _ = Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
-            File.Copy(file, copy);
+            try
+            {
+                File.Copy(file, copy);
+            }
+            catch (FileNotFoundException)
+            {
+                // The log no longer needed it.
+            }
         }
 
         if (!isStopped)
@@ -172,12 +180,14 @@ public sealed class RandomLogTests : IAsyncDisposable
         await CommitAsync(committed);
     }
 
-    // What tells how far the log goes may be lost, and the next write may have begun.
+    // What tells how far the log goes may be far behind, and the next write may have begun.
     private void FailPower(string log)
     {
         if (random.Next(2) == 0)
         {
             File.WriteAllBytes(Path.Combine(log, "end"), []);
+            using var behind = new Replication.Wal.LogEnd(Path.Combine(log, "end"));
+            behind.Reach(position: 1, commitIndex: 0);
         }
 
         if (random.Next(2) == 0)

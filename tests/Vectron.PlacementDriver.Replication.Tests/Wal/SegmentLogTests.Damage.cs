@@ -29,7 +29,6 @@ public sealed partial class SegmentLogTests
         await RefusesAsync(LastSegment);
     }
 
-    // After a power failure the file that tells how far the log goes may be behind, or empty.
     [Fact]
     public async Task Open_WithDamageBeforeAValidWrite_IsRefusedAlsoIfTheEndIsUnknown()
     {
@@ -78,6 +77,92 @@ public sealed partial class SegmentLogTests
         File.Delete(LastSegment);
 
         await RefusesAsync(LogPath);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(int.MaxValue)]
+    public async Task Open_WithACutSegmentAndAnUnknownEnd_IsRefusedNamingBothFiles(int cutBytes)
+    {
+        await using (var opened = await OpenedLog.OpenAsync(folder.Path))
+        {
+            await AppendAsync(opened.Log, 1, [1]);
+            await AppendAsync(opened.Log, 2, [1]);
+        }
+
+        File.WriteAllBytes(Path.Combine(LogPath, "end"), []);
+        File.WriteAllBytes(LastSegment, [.. File.ReadAllBytes(LastSegment).SkipLast(cutBytes)]);
+
+        await RefusesAsync(LastSegment);
+        await RefusesAsync(Path.Combine(LogPath, "end"));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task Open_WithoutALaterSegment_NamesTheFileThatIsMissing(int lost)
+    {
+        await WriteThreeSegmentsAsync();
+        var path = Segments()[lost];
+
+        File.Delete(path);
+
+        await RefusesAsync($"{path} is missing");
+    }
+
+    [Fact]
+    public async Task Open_WithoutTheFirstSegment_SaysThatTheOldestFileIsLost()
+    {
+        await WriteThreeSegmentsAsync();
+
+        File.Delete(Segments()[0]);
+
+        await RefusesAsync("has lost its oldest file");
+    }
+
+    [Fact]
+    public async Task Append_WhenAnOldSegmentCannotBeDeleted_IsAcknowledged()
+    {
+        await WriteThreeSegmentsAsync();
+        var (oldest, second) = (Segments()[0], Segments()[1]);
+        await using (var opened = await OpenedLog.OpenAsync(folder.Path))
+        {
+            await ApplyAsync(opened, 3);
+            File.Delete(oldest);
+            _ = Directory.CreateDirectory(oldest);
+
+            await AppendAsync(opened.Log, 4, [1]);
+
+            opened.Machine.RequestSnapshot();
+            await ApplyAsync(opened, 4);
+            await AppendAsync(opened.Log, 5, [1]);
+            opened.Machine.Snapshot!.Index.Should().Be(4);
+            opened.Log.Failed.IsCompleted.Should().BeFalse();
+        }
+
+        File.Exists(second).Should().BeTrue("deleting it would leave a gap");
+    }
+
+    private static async Task ApplyAsync(OpenedLog opened, long index)
+    {
+        _ = await opened.Log.CommitAsync(index, CancellationToken.None);
+        await opened.Log.WaitForApplyAsync(index, CancellationToken.None);
+        await opened.Machine.Snapshotting;
+    }
+
+    private string[] Segments() => [.. Directory.GetFiles(LogPath, "*.log").Order(StringComparer.Ordinal)];
+
+    // One entry in each.
+    private async Task WriteThreeSegmentsAsync()
+    {
+        await using var opened = await OpenedLog.OpenAsync(folder.Path);
+        for (var index = 1; index <= 3; index++)
+        {
+            var content = System.Text.Encoding.UTF8.GetBytes("key=".PadRight(index < 3 ? 16 << 20 : 5, 'x'));
+            await opened.Log.AppendAsync(new DotNext.Net.Cluster.Consensus.Raft.BinaryLogEntry { Content = content, Term = 1 }, index, CancellationToken.None);
+        }
+
+        Segments().Should().HaveCount(3);
     }
 
     private async Task RefusesAsync(string path)

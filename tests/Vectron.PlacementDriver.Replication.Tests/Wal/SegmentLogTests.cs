@@ -165,7 +165,7 @@ public sealed partial class SegmentLogTests : IDisposable
             await opened.Log.WaitForApplyAsync(6);
             await opened.Machine.Snapshotting;
             await AppendAsync(opened.Log, 9, [2]);
-            Directory.GetFiles(LogPath, "*.log").Should().ContainSingle("the first segment is not needed any more");
+            await Until.True(() => Directory.GetFiles(LogPath, "*.log").Length == 1);
         }
 
         await using var again = await OpenedLog.OpenAsync(folder.Path);

@@ -19,6 +19,12 @@ public sealed class LogSetupTests : ILogEventSink
         var calls = logger.ForContext("SourceContext", "Grpc.AspNetCore.Server.ServerCallHandler");
 
         calls.Error(new IOException("The client reset the request stream."), "given up");
+        calls.Error(
+            new InvalidOperationException("Invalid ordering of calling StartAsync or CompleteAsync and Advance.")
+            {
+                Source = typeof(Microsoft.AspNetCore.Server.Kestrel.Core.KestrelServerOptions).Assembly.GetName().Name,
+            },
+            "expired");
         calls.Error(new InvalidOperationException("a bug"), "failed");
         logger.Error(new IOException("No space left on device"), "full");
 

@@ -1,0 +1,103 @@
+using Grpc.Core;
+using Microsoft.Extensions.Logging;
+using Vectron.PlacementDriver.Protocol.Peer.V1;
+using Vectron.PlacementDriver.Replication.Raft;
+using Vectron.PlacementDriver.Replication.Storage;
+using Vectron.PlacementDriver.Replication.Transport;
+
+namespace Vectron.PlacementDriver.Replication.Integrity;
+
+/// <summary>
+/// Protects a history that only this node may still have. After a conflict with the leader's log, the node stays out of the cluster,
+/// also after a restart. Before a snapshot that may be of another history replaces the log, a copy is kept.
+/// </summary>
+internal sealed class HistoryKeeper
+{
+    private const string Kind = "vectron-conflict";
+    private const int Version = 1;
+
+    private readonly DataDirectory directory;
+    private readonly SnapshotStore snapshots;
+    private readonly RaftEngine engine;
+    private readonly ElectionControl elections;
+    private readonly AppendGate gate;
+    private readonly ILogger logger;
+
+    /// <summary>Begins to watch a gate.</summary>
+    public HistoryKeeper(
+        DataDirectory directory, SnapshotStore snapshots, RaftEngine engine, ElectionControl elections, AppendGate gate, ILogger logger)
+    {
+        (this.directory, this.snapshots, this.engine) = (directory, snapshots, engine);
+        (this.elections, this.gate, this.logger) = (elections, gate, logger);
+        gate.ConflictFound += Record;
+        gate.Replacing += KeepAside;
+    }
+
+    /// <summary>Why this node must not serve; empty while it may.</summary>
+    public string Reason => gate.Conflict?.Describe() ?? "";
+
+    /// <summary>Reads the conflict that an earlier run has recorded; null when there is none.</summary>
+    /// <exception cref="DataDirectoryException">The record is damaged.</exception>
+    public static HistoryConflict? Read(DataDirectory directory)
+    {
+        var path = directory.ConflictPath;
+        try
+        {
+            return File.Exists(path) ? CheckedFile.Read(path, Kind, Version, StorageJson.Default.HistoryConflict) : null;
+        }
+        catch (DataDirectoryException e)
+        {
+            throw new DataDirectoryException(
+                $"{e.Problem}. It recorded a conflict with the leader's history: keep the data directory, and save its state with salvage", e);
+        }
+    }
+
+    /// <summary>After a conflict, reports it and keeps this node out of elections. Otherwise does nothing.</summary>
+    public async Task StandAsideIfDueAsync()
+    {
+        if (gate.Conflict is null)
+        {
+            return;
+        }
+
+        ReplicationMetrics.Quarantines.Add(1);
+        IntegrityLog.HistoryConflicts(logger, directory.Identity.NodeId, Reason);
+        try
+        {
+            await elections.StandAsideAsync(engine.Lifetime);
+        }
+        catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
+        {
+            // The node is stopping.
+        }
+    }
+
+    private void Record(HistoryConflict conflict)
+    {
+        try
+        {
+            CheckedFile.Write(directory.ConflictPath, Kind, Version, conflict, StorageJson.Default.HistoryConflict);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            IntegrityLog.ConflictNotRecorded(logger, directory.ConflictPath, e.Message);
+        }
+
+        _ = StandAsideIfDueAsync();
+    }
+
+    private void KeepAside(SnapshotHeader header)
+    {
+        try
+        {
+            var copy = ReplacedCopies.Add(directory, snapshots, engine.AuditTrail.LastCommittedEntryIndex);
+            IntegrityLog.HistoryKeptAside(logger, header.SnapshotIndex, engine.AuditTrail.LastEntryIndex, copy);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            var reason = $"the log that the snapshot replaces cannot be kept aside: {e.Message}";
+            TransportLog.SnapshotNotTaken(logger, header.SnapshotIndex, reason);
+            throw new RpcException(new Status(StatusCode.ResourceExhausted, reason));
+        }
+    }
+}

@@ -1,0 +1,75 @@
+using System.Globalization;
+using Microsoft.Extensions.Logging;
+
+namespace Vectron.PlacementDriver.Replication.Storage;
+
+/// <summary>Measures the log's synchronous writes, one at a time, and reports slow ones in the log, in a metric and to operators.</summary>
+internal sealed class DiskWatch(ReplicationOptions options, TimeProvider time, ILogger logger)
+{
+    // A single slow write happens on any busy machine.
+    private const int WritesWorthReporting = 3;
+    private const long NotWriting = long.MinValue;
+
+    private static readonly TimeSpan Memory = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan PauseBetweenWarnings = TimeSpan.FromMinutes(1);
+
+    private readonly Queue<(long At, TimeSpan Took)> slow = new();
+    private long began = NotWriting;
+    private long? warnedAt;
+
+    /// <summary>Says that the present write has taken longer than any node waits for it; empty otherwise.</summary>
+    public string Stall => Volatile.Read(ref began) is not NotWriting and var since && time.GetElapsedTime(since) is var waited
+        && waited > options.Timings.Append * 2
+            ? string.Create(CultureInfo.InvariantCulture, $"the disk has not finished a write to the log for {waited.TotalSeconds:F0} s")
+            : "";
+
+    /// <summary>Says that several writes of the last minutes were slow; empty otherwise.</summary>
+    public string Slowness
+    {
+        get
+        {
+            lock (slow)
+            {
+                return slow.Count == WritesWorthReporting && time.GetElapsedTime(slow.Peek().At) <= Memory
+                    ? string.Create(
+                        CultureInfo.InvariantCulture,
+                        $"recent writes to the log took up to {slow.Max(write => write.Took).TotalMilliseconds:F0} ms, and should take less than {options.Timings.SlowWrite.TotalMilliseconds:F0} ms")
+                    : "";
+            }
+        }
+    }
+
+    /// <summary>Called before a write.</summary>
+    public void Begin()
+    {
+        Volatile.Write(ref began, time.GetTimestamp());
+        options.BeforeLogWrite?.Invoke();
+    }
+
+    /// <summary>Called after that write.</summary>
+    public void End()
+    {
+        var took = time.GetElapsedTime(Interlocked.Exchange(ref began, NotWriting));
+        if (took <= options.Timings.SlowWrite)
+        {
+            return;
+        }
+
+        ReplicationMetrics.SlowWrites.Add(1);
+        var now = time.GetTimestamp();
+        lock (slow)
+        {
+            slow.Enqueue((now, took));
+            if (slow.Count > WritesWorthReporting)
+            {
+                _ = slow.Dequeue();
+            }
+        }
+
+        if (warnedAt is not { } last || time.GetElapsedTime(last, now) >= PauseBetweenWarnings)
+        {
+            warnedAt = now;
+            StorageLog.SlowWrite(logger, (long)took.TotalMilliseconds, (long)options.Timings.SlowWrite.TotalMilliseconds);
+        }
+    }
+}

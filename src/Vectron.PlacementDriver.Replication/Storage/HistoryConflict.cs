@@ -1,0 +1,17 @@
+namespace Vectron.PlacementDriver.Replication.Storage;
+
+/// <summary>A leader's log contradicts an entry that is committed on this node.</summary>
+/// <param name="CommitIndex">The last entry that this node knows to be committed.</param>
+/// <param name="CommitTerm">That entry's term.</param>
+/// <param name="LeaderNodeId">The leader.</param>
+/// <param name="LeaderIndex">An entry in the leader's log that does not fit this node's committed entries.</param>
+/// <param name="LeaderTerm">That entry's term.</param>
+internal sealed record HistoryConflict(long CommitIndex, long CommitTerm, ulong LeaderNodeId, long LeaderIndex, long LeaderTerm)
+{
+    /// <summary>What happened and what to do.</summary>
+    public string Describe() =>
+        $"this node's history conflicts with the leader's: it has committed the log up to entry {CommitIndex} of term {CommitTerm}, and entry " +
+        $"{LeaderIndex} of term {LeaderTerm} on node {LeaderNodeId} does not fit. Other nodes have lost acknowledged writes, probably because one " +
+        "was reset to an older copy of its data directory. Keep this node's data directory: it may hold the only copy of those writes. Stop " +
+        "the node and save its state with vectron-placementdriver salvage";
+}

@@ -1,0 +1,74 @@
+using System.Net;
+using System.Net.Sockets;
+using Grpc.Net.Client;
+
+namespace Vectron.PlacementDriver.Replication.Transport;
+
+/// <summary>Opens connections to peers.</summary>
+internal static class PeerConnection
+{
+    /// <summary>Creates a gRPC channel with the settings for peers.</summary>
+    public static GrpcChannel Open(
+        ulong nodeId, PeerAddress address, RaftTimings timings, Action<SocketsHttpHandler, ulong>? secure,
+        Func<DnsEndPoint, CancellationToken, ValueTask<Stream>>? dial = null)
+    {
+        var handler = new SocketsHttpHandler
+        {
+            ConnectCallback = (context, cancellationToken) => ConnectAsync(dial ?? DialAsync, context.DnsEndPoint, timings.Connect, cancellationToken),
+
+            // This limit includes the TLS handshake, which takes a few more messages and some computing.
+            ConnectTimeout = secure is null ? Timeout.InfiniteTimeSpan : timings.Connect * 2,
+            EnableMultipleHttp2Connections = false,
+            PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,
+            KeepAlivePingDelay = timings.KeepAlivePing,
+            KeepAlivePingTimeout = timings.KeepAlivePing,
+            KeepAlivePingPolicy = HttpKeepAlivePingPolicy.Always,
+            UseProxy = false,
+        };
+        secure?.Invoke(handler, nodeId);
+        return GrpcChannel.ForAddress(
+            secure is null ? $"http://{address}" : $"https://{address}",
+            new GrpcChannelOptions
+            {
+                MaxReceiveMessageSize = null,
+                MaxSendMessageSize = null,
+                MaxRetryAttempts = 1,
+                DisposeHttpClient = true,
+                HttpHandler = handler,
+            });
+    }
+
+    // With a connect callback, the gRPC library leaves connections to HttpClient. Its own connection handling can get stuck for
+    // good, with every call waiting for a connection that nobody opens. This happens when a connection is closed right after it
+    // was accepted, as by a proxy whose target is down, while another call asks for one.
+    private static async ValueTask<Stream> ConnectAsync(
+        Func<DnsEndPoint, CancellationToken, ValueTask<Stream>> dial, DnsEndPoint peer, TimeSpan limit, CancellationToken cancellationToken)
+    {
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        end.CancelAfter(limit);
+        try
+        {
+            return await dial(peer, end.Token);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            // HttpClient's own timeout would end the call as cancelled, which does not show that it never reached the peer.
+            throw new SocketException((int)SocketError.TimedOut);
+        }
+    }
+
+    private static async ValueTask<Stream> DialAsync(DnsEndPoint peer, CancellationToken cancellationToken)
+    {
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        try
+        {
+            await socket.ConnectAsync(peer, cancellationToken);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+}

@@ -1,0 +1,64 @@
+using Microsoft.Extensions.Logging;
+using Vectron.PlacementDriver.Replication.Storage;
+
+namespace Vectron.PlacementDriver.Replication.Wal;
+
+/// <summary>How the log is opened.</summary>
+internal sealed partial class SegmentLog
+{
+    /// <summary>Opens the log and checks all of it. Nothing is applied yet.</summary>
+    /// <param name="directory">The data directory.</param>
+    /// <param name="machine">The state machine, already restored.</param>
+    /// <param name="disk">Measures the writes.</param>
+    /// <param name="logger">Where to log.</param>
+    /// <param name="beforeFlush">Awaited before a follower's entries are written; null for nothing.</param>
+    /// <exception cref="DataDirectoryException">The log is damaged; the message names the file.</exception>
+    public static SegmentLog Open(
+        DataDirectory directory, ReplicatedStateMachine machine, DiskWatch disk, ILogger logger, Func<CancellationToken, Task>? beforeFlush = null)
+    {
+        var folder = Directory.CreateDirectory(directory.LogPath).FullName;
+        var content = new LogContent();
+        var endPath = Path.Combine(folder, LogEnd.FileName);
+        var end = new LogEnd(endPath);
+        LogSegments? segments = null;
+        try
+        {
+            var isEndLost = end.IsUnknown && (directory.IsMarked || machine.Snapshot is not null);
+            segments = LogSegments.Open(folder, isEndLost ? null : end.Position, content, logger);
+            var snapshotIndex = machine.Snapshot?.Index ?? 0;
+            if (snapshotIndex < content.BaseIndex)
+            {
+                throw DataDirectoryException.Damaged(
+                    $"entries {snapshotIndex + 1} to {content.BaseIndex} are missing: either the log in {folder} has lost its oldest file, or " +
+                    $"{directory.SnapshotPath} has lost its newest snapshot");
+            }
+
+            if (isEndLost && LogSegments.HasContent(folder))
+            {
+                StorageLog.EndUnknown(logger, endPath, content.LastIndex);
+            }
+
+            if (end.IsUnknown)
+            {
+                end.Reach(segments.End, commitIndex: 0);
+                end.Synchronize();
+            }
+
+            return new SegmentLog(folder, content, segments, end, machine, disk, new LogCleaner(machine, logger), beforeFlush);
+        }
+        catch
+        {
+            segments?.Dispose();
+            end.Dispose();
+            throw;
+        }
+    }
+
+    // Anew each time: whatever was in it does not matter.
+    private static string MakeUnusedFolder(string folder)
+    {
+        var unused = Path.Combine(folder, "unused");
+        DurableFile.DeleteDirectory(unused);
+        return Directory.CreateDirectory(unused).FullName;
+    }
+}

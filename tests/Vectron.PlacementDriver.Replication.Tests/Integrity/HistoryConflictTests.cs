@@ -1,0 +1,113 @@
+using Grpc.Core;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Protocol.Peer.V1;
+using Vectron.PlacementDriver.Replication.Tests.Nodes;
+using Vectron.PlacementDriver.Replication.Tests.Storage;
+using static Vectron.PlacementDriver.Replication.Tests.Nodes.LoneFollower;
+
+namespace Vectron.PlacementDriver.Replication.Tests.Integrity;
+
+/// <summary>A node has committed three entries of term 2, and then meets a leader that has lost them.</summary>
+public sealed class HistoryConflictTests
+{
+    [Theory]
+    [InlineData(1, 2, new long[] { 3 })] // The leader's log is shorter.
+    [InlineData(2, 3, new long[0])]
+    [InlineData(3, 3, new long[0])] // It is as long.
+    [InlineData(1, 2, new long[] { 3, 3, 3, 3 })] // It is longer.
+    [InlineData(3, 1, new long[] { 3 })] // It has entries of an earlier term.
+    [InlineData(1, 2, new long[] { 2 })] // A second leader of the same term has written another entry.
+    public async Task Append_ThatContradictsACommittedEntry_TakesTheNodeOutOfTheClusterForGood(long prevIndex, long prevTerm, long[] terms)
+    {
+        await using var follower = await StartCommittedAsync();
+
+        var append = () => follower.AppendAsync(3, prevIndex, prevTerm, 1, [.. terms.Select(term => Entry(term, "other=1"))]);
+
+        var refusal = (await append.Should().ThrowAsync<RpcException>()).Which.Status;
+        refusal.StatusCode.Should().Be(StatusCode.FailedPrecondition);
+        refusal.Detail.Should().Contain("up to entry 3 of term 2").And.Contain("salvage").And.NotContain("empty");
+        follower.Node.Log.Says("Critical", "salvage").Should().BeTrue();
+        await follower.Node.RestartAsync();
+        follower.Node.State.Values.Keys.Should().Equal("a", "b", "c");
+        var fitting = () => follower.Node.Connect().AppendEntriesAsync(
+            follower.Request(3, 3, 2, 3), Replication.Transport.PeerMetadata.Write(follower.Caller)).ResponseAsync;
+        (await fitting.Should().ThrowAsync<RpcException>()).Which.Status.Detail.Should().Be(refusal.Detail);
+    }
+
+    [Theory]
+    [InlineData(2, 3)]
+    [InlineData(3, 3)]
+    [InlineData(9, 1)]
+    public async Task Snapshot_ThatContradictsACommittedEntry_IsRefused(long index, long term)
+    {
+        await using var follower = await StartCommittedAsync();
+
+        var install = () => InstallAsync(follower, index, term);
+
+        (await install.Should().ThrowAsync<RpcException>()).Which.Status.Detail.Should().Contain("salvage");
+        follower.Node.State.Values.Keys.Should().Equal("a", "b", "c");
+    }
+
+    [Theory]
+    [InlineData(FeatureLevels.First)]
+    [InlineData(FeatureLevels.SegmentLog)]
+    public async Task Snapshot_ThatMayBeOfAnotherHistory_IsInstalledAfterTheOldOneWasKept(int featureLevel)
+    {
+        await using var follower = await StartCommittedAsync(featureLevel);
+
+        _ = await InstallAsync(follower, 9, 3);
+
+        follower.Node.State.Values.Keys.Should().Equal("other");
+        var copy = Copies(follower).Should().ContainSingle().Subject;
+        follower.Node.Log.Says("Warning", copy, "salvage").Should().BeTrue();
+        await follower.Node.StopAsync();
+        using var root = new TestFolder();
+        Directory.Move(copy, Path.Combine(root.Path, "node-2"));
+        await using var kept = await OpenedLog.OpenAsync(root.Path, featureLevel, nodeId: 2);
+        _ = await kept.Log.CommitAsync(kept.Log.LastEntryIndex, CancellationToken.None);
+        await kept.Log.WaitForApplyAsync(3, CancellationToken.None);
+        kept.State.Values.Keys.Should().Equal("a", "b", "c");
+    }
+
+    [Fact]
+    public async Task Snapshot_OfTheTermInWhichTheLogEnds_KeepsNothing()
+    {
+        await using var follower = await StartCommittedAsync();
+
+        _ = await InstallAsync(follower, 9, 2);
+
+        follower.Node.State.Values.Keys.Should().Equal("other");
+        Copies(follower).Should().BeEmpty();
+    }
+
+    [Fact]
+    public async Task Copies_AfterManySnapshots_AreTheNewestTwo()
+    {
+        await using var follower = await StartCommittedAsync();
+
+        for (var term = 3; term <= 6; term++)
+        {
+            _ = await InstallAsync(follower, 10 * term, term);
+        }
+
+        Copies(follower).Select(copy => Path.GetFileName(copy).TrimStart('0')).Should().BeEquivalentTo("40", "50");
+        Copies(follower).Should().OnlyContain(copy => Directory.GetFiles(Path.Combine(copy, "snapshots")).Length == 1);
+    }
+
+    private static async Task<LoneFollower> StartCommittedAsync(int featureLevel = FeatureLevels.Newest)
+    {
+        var follower = await StartAsync(node => node.Options = node.Options with { MaxFeatureLevel = featureLevel });
+        _ = await follower.AppendAsync(2, 0, 0, 3, Entry(2, "a=1"), Entry(2, "b=1"), Entry(2, "c=1"));
+        await Until.True(() => follower.Node.Raft.AppliedIndex == 3);
+        return follower;
+    }
+
+    private static Task<InstallSnapshotResponse> InstallAsync(LoneFollower follower, long index, long term)
+    {
+        var bytes = follower.Snapshot(index, term, "other", "1");
+        return follower.InstallAsync(new InstallSnapshotRequest { Header = follower.Header(Math.Max(3, term), index, term, bytes.Length) }, Chunk(bytes));
+    }
+
+    private static string[] Copies(LoneFollower follower) =>
+        Path.Combine(follower.Node.Folder, "replaced") is var folder && Directory.Exists(folder) ? Directory.GetDirectories(folder) : [];
+}

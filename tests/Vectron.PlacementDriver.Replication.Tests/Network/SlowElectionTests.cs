@@ -1,0 +1,44 @@
+namespace Vectron.PlacementDriver.Replication.Tests.Network;
+
+/// <summary>Elections with the default timings, on disks and networks that are slow but good enough to serve.</summary>
+public sealed class SlowElectionTests
+{
+    [Theory]
+    [InlineData(250, 0, 0)]
+    [InlineData(0, 100, 0)]
+    [InlineData(0, 0, 1_200)]
+    public async Task Cluster_OnSlowDisksOrASlowNetwork_StartsAndReplacesItsLeader(int writeMs, int oneWayMs, int connectMs)
+    {
+        await using var cluster = new MemoryCluster(3);
+        (cluster.Network.Delay, cluster.Network.ConnectTime) = (TimeSpan.FromMilliseconds(oneWayMs), TimeSpan.FromMilliseconds(connectMs));
+        foreach (var node in cluster.Nodes)
+        {
+            cluster.SetWriteTime(node, TimeSpan.FromMilliseconds(writeMs));
+        }
+
+        await cluster.StartAsync();
+        var leader = await cluster.CommitAsync(cluster.Nodes, "before");
+        await leader.StopAsync();
+
+        var next = await cluster.CommitAsync([.. cluster.Nodes.Where(node => node != leader)], "after");
+
+        next.State.Values.Keys.Should().Contain(["before", "after"]);
+    }
+
+    [Fact]
+    public async Task SlowWrites_AreReportedInTheLogAndToOperators()
+    {
+        await using var cluster = new MemoryCluster(1);
+        await cluster.StartAsync();
+        var node = cluster.Nodes[0];
+        cluster.SetWriteTime(node, TimeSpan.FromMilliseconds(210));
+
+        for (var i = 0; i < 3; i++)
+        {
+            _ = await node.PutAsync($"key{i}", "1");
+        }
+
+        node.Log.Lines.Should().ContainSingle(line => line.StartsWith("Warning 2111 A write to the log took", StringComparison.Ordinal));
+        node.Raft.Disk.Slowness.Should().Contain("should take less than 200 ms");
+    }
+}
