@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Serilog;
+using Vectron.PlacementDriver.Server.Backups;
 using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Page;
@@ -49,6 +50,7 @@ internal static class PlacementDriverApp
             .AddSingleton<CallGate>()
             .AddSingleton<ConnectionLimit>()
             .AddSingleton<ConnectionGuard>()
+            .AddHostedService<BackupSchedule>()
             .AddHostedService<StartupAnnouncement>()
             .AddHostedService<CallDrain>();
 

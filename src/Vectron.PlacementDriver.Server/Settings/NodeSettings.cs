@@ -101,6 +101,13 @@ internal static class NodeSettings
     public static readonly Setting ShutdownTimeout = new(
         "shutdown-timeout", "8s", "Time to finish calls and transfer leadership when asked to stop.");
 
+    public static readonly Setting BackupDir = new(
+        "backup-dir", "", "Directory for scheduled backups of the placement; none are taken without it.");
+
+    public static readonly Setting BackupInterval = new("backup-interval", "1h", "Time between two scheduled backups.");
+
+    public static readonly Setting BackupKeep = new("backup-keep", "24", "Number of scheduled backups that this node keeps.");
+
     public static readonly Setting ShardsPerCollection = new(
         "shards-per-collection", "16", "Shards of a new collection. Seeds a new cluster only.")
     {
@@ -134,8 +141,8 @@ internal static class NodeSettings
     [
         GrpcAddr, RaftAddr, NodeId, ClusterId, InitialMembers, DataDir, HttpAddr, AdvertiseGrpcAddr, AdvertiseRaftAddr,
         Insecure, TlsCert, TlsKey, TlsCa, AuthTokens, TokenFile, MaxFeatureLevel, LogLevel, LogFormat, OtlpEndpoint, TracePercent, ElectionTimeoutMin, ElectionTimeoutMax, HeartbeatInterval, SnapshotInterval,
-        MaxQueue, MaxConnections, MaxStreams, WorkerRateLimit, GatewayRateLimit, ShutdownTimeout, ShardsPerCollection, ReplicationFactor, UnhealthyAfter, DownAfter, ForgottenAfter, MaxWorkers, MaxCollections,
-        MaxShards,
+        MaxQueue, MaxConnections, MaxStreams, WorkerRateLimit, GatewayRateLimit, ShutdownTimeout, BackupDir, BackupInterval, BackupKeep,
+        ShardsPerCollection, ReplicationFactor, UnhealthyAfter, DownAfter, ForgottenAfter, MaxWorkers, MaxCollections, MaxShards,
     ];
 
     private static readonly ImmutableDictionary<string, Setting> ByFlag =

@@ -56,6 +56,9 @@ internal static class OptionsReader
             WorkerRateLimit = reader.Count(NodeSettings.WorkerRateLimit, 1, 10_000_000),
             GatewayRateLimit = reader.Count(NodeSettings.GatewayRateLimit, 1, 10_000_000),
             ShutdownTimeout = reader.Duration(NodeSettings.ShutdownTimeout, Milliseconds(100), Seconds(3_600)),
+            BackupDirectory = reader.OptionalPath(NodeSettings.BackupDir),
+            BackupInterval = reader.Duration(NodeSettings.BackupInterval, Seconds(1), Seconds(2_592_000)),
+            BackupKeep = reader.Count(NodeSettings.BackupKeep, 2, 10_000),
             Seed = ReadSeed(reader),
         };
         new SettingsValidator(values, errors).Validate(options, reader.Switch(NodeSettings.Insecure));

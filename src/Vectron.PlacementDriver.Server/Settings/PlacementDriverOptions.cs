@@ -90,6 +90,15 @@ internal sealed record PlacementDriverOptions
     /// <summary>How long a graceful stop may take.</summary>
     public TimeSpan ShutdownTimeout { get; init; } = TimeSpan.FromSeconds(8);
 
+    /// <summary>The directory for scheduled backups; null for none.</summary>
+    public string? BackupDirectory { get; init; }
+
+    /// <summary>Time between two scheduled backups.</summary>
+    public TimeSpan BackupInterval { get; init; } = TimeSpan.FromHours(1);
+
+    /// <summary>How many scheduled backups this node keeps.</summary>
+    public int BackupKeep { get; init; } = 24;
+
     /// <summary>The initial replicated settings of a new cluster.</summary>
     public ClusterSettings Seed { get; init; } = ClusterSettings.Default;
 

@@ -20,6 +20,15 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
         CheckReachability(options);
         CheckTimings(options);
         CheckSeed(options);
+        CheckBackups(options);
+    }
+
+    private void CheckBackups(PlacementDriverOptions options)
+    {
+        if (options.BackupDirectory is null && (values[NodeSettings.BackupInterval].IsExplicit || values[NodeSettings.BackupKeep].IsExplicit))
+        {
+            errors.Warnings.Add("no backups are taken, because -backup-dir is not set");
+        }
     }
 
     private void CheckSeed(PlacementDriverOptions options)

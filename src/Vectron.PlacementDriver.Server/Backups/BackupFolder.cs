@@ -1,0 +1,140 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Serialization;
+
+namespace Vectron.PlacementDriver.Server.Backups;
+
+/// <summary>
+/// The scheduled backups of one node. Other nodes and clusters may use the same folder, and people may keep files there, so a file
+/// counts as this node's only if its name says so. Names start with the time, so that the newest backup is listed last.
+/// </summary>
+internal sealed partial class BackupFolder(string path, ulong nodeId)
+{
+    private const string TimeFormat = "yyyyMMdd'T'HHmmss'Z'";
+    private const string UnfinishedSuffix = ".unfinished";
+    private const int BufferBytes = 1 << 20;
+
+    // The second line of a backup names the cluster, and ends well within this many bytes.
+    private const int StartBytes = 1 << 20;
+
+    /// <summary>When this node took its newest backup of a cluster; null when there is none.</summary>
+    public DateTimeOffset? FindNewest(ClusterIdentity cluster) =>
+        Directory.Exists(path) ? List(cluster).Select(backup => (DateTimeOffset?)backup.Time).FirstOrDefault() : null;
+
+    /// <summary>Writes a backup and checks it. It gets its name only after it has passed the check.</summary>
+    /// <returns>Its path.</returns>
+    /// <exception cref="IOException">It cannot be written, or the file does not hold what was written.</exception>
+    public string Save(PlacementSnapshot state, DateTimeOffset now)
+    {
+        var cluster = state.Identity!;
+        _ = OperatingSystem.IsWindows()
+            ? Directory.CreateDirectory(path)
+            : Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        var file = Path.Combine(
+            path, string.Create(CultureInfo.InvariantCulture, $"{now.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}-{Owner(cluster)}-index-{state.AppliedIndex}.jsonl"));
+
+        // The name is the same each time, so a file that a crash left behind is removed here.
+        var unfinished = Path.Combine(path, $".{Owner(cluster)}{UnfinishedSuffix}");
+        File.Delete(unfinished);
+        try
+        {
+            using (var output = new FileStream(unfinished, NewPrivateFile()))
+            {
+                SnapshotCodec.Write(state, output);
+                output.Flush();
+            }
+
+            Check(unfinished, state);
+            File.Move(unfinished, file, overwrite: true);
+            return file;
+        }
+        catch
+        {
+            File.Delete(unfinished);
+            throw;
+        }
+    }
+
+    /// <summary>Deletes this node's oldest backups of a cluster.</summary>
+    /// <param name="cluster">The cluster.</param>
+    /// <param name="saved">The backup that was just saved, which always stays.</param>
+    /// <param name="keep">How many backups stay, that one included.</param>
+    public void Trim(ClusterIdentity cluster, string saved, int keep)
+    {
+        foreach (var backup in List(cluster).Where(backup => backup.Path != saved && IsOf(backup.Path, cluster)).Skip(keep - 1))
+        {
+            File.Delete(backup.Path);
+        }
+    }
+
+    // Compares hashes instead of reading the state back, which would double the node's memory.
+    private static void Check(string file, PlacementSnapshot state)
+    {
+        using var input = File.OpenRead(file);
+        if (Convert.ToHexStringLower(SHA256.HashData(input)) != SnapshotCodec.Hash(state))
+        {
+            throw new IOException($"{file} does not hold what was written");
+        }
+    }
+
+    private static bool IsOf(string file, ClusterIdentity cluster)
+    {
+        try
+        {
+            using var input = File.OpenRead(file);
+            var buffer = new byte[Math.Min(input.Length, StartBytes)];
+            input.ReadExactly(buffer);
+            var reader = new Utf8JsonReader(buffer.AsSpan(Array.IndexOf(buffer, (byte)'\n') + 1));
+            return JsonElement.ParseValue(ref reader).GetProperty("totals").GetProperty("identity").GetProperty("uid").ValueEquals(cluster.Uid);
+        }
+        catch (Exception unknown) when (unknown is JsonException or KeyNotFoundException or InvalidOperationException or IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    // A backup holds the whole state, so other users must not read it. Each write reaches the disk before it returns.
+    private static FileStreamOptions NewPrivateFile()
+    {
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.CreateNew,
+            Access = FileAccess.Write,
+            BufferSize = BufferBytes,
+            Options = FileOptions.WriteThrough,
+        };
+        if (!OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        }
+
+        return options;
+    }
+
+    private string Owner(ClusterIdentity cluster) =>
+        string.Create(CultureInfo.InvariantCulture, $"cluster-{cluster.Number}-{cluster.Uid}-node-{nodeId}");
+
+    // Newest first. The log index decides, because the clock may have been set back.
+    private IEnumerable<(string Path, DateTimeOffset Time, long Index)> List(ClusterIdentity cluster)
+    {
+        var found = new List<(string Path, DateTimeOffset Time, long Index)>();
+        foreach (var file in Directory.EnumerateFiles(path))
+        {
+            var name = FileName().Match(Path.GetFileName(file));
+            if (name.Groups["owner"].Value == Owner(cluster)
+                && DateTimeOffset.TryParseExact(name.Groups["time"].Value, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+                && long.TryParse(name.Groups["index"].Value, CultureInfo.InvariantCulture, out var index))
+            {
+                found.Add((file, time, index));
+            }
+        }
+
+        return found.OrderByDescending(backup => backup.Index).ThenByDescending(backup => backup.Time);
+    }
+
+    [GeneratedRegex(@"^(?<time>[0-9T]+Z)-(?<owner>.+)-index-(?<index>[0-9]+)\.jsonl\z")]
+    private static partial Regex FileName();
+}

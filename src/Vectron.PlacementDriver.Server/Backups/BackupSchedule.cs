@@ -1,0 +1,130 @@
+using System.Diagnostics.Metrics;
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Restoring;
+using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Diagnostics;
+using Vectron.PlacementDriver.Server.Settings;
+
+namespace Vectron.PlacementDriver.Server.Backups;
+
+/// <summary>
+/// Saves a backup every <c>-backup-interval</c>. Every node that has a <c>-backup-dir</c> does so, whether it leads or not, so that
+/// backups survive the loss of any host. A failed backup never stops the node.
+/// </summary>
+internal sealed partial class BackupSchedule : BackgroundService
+{
+    private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromMinutes(1);
+
+    private readonly PlacementDriverOptions options;
+    private readonly IReplica replica;
+    private readonly TimeProvider time;
+    private readonly OperatorNotices notices;
+    private readonly ILogger<BackupSchedule> logger;
+    private readonly BackupFolder? folder;
+    private DateTimeOffset? newest;
+    private long? failedAt;
+
+    // The age counts from the newest backup, or else from the last moment at which there was nothing to save.
+    private long ageFromUnixMs;
+
+    public BackupSchedule(
+        PlacementDriverOptions options, IReplica replica, TimeProvider time, OperatorNotices notices, IMeterFactory meters, ILogger<BackupSchedule> logger)
+    {
+        (this.options, this.replica, this.time, this.notices, this.logger) = (options, replica, time, notices, logger);
+        folder = options.BackupDirectory is { } path ? new BackupFolder(path, options.NodeId) : null;
+        CountAgeFrom(time.GetUtcNow());
+        var meter = meters.Create(ServerMetrics.MeterName + ".Backups");
+        _ = meter.CreateObservableGauge(
+            "vectron_pd_backup_age_seconds",
+            () => Age.TotalSeconds,
+            description: "Age of this node's newest scheduled backup; without one, how long the node has had something to save.");
+        _ = meter.CreateObservableGauge(
+            "vectron_pd_backup_interval_seconds",
+            () => folder is null ? 0 : options.BackupInterval.TotalSeconds,
+            description: "Time between two scheduled backups; 0 when this node takes none.");
+    }
+
+    /// <summary>The age of the newest backup, for the metric.</summary>
+    public TimeSpan Age => TimeSpan.FromMilliseconds(Math.Max(0, time.GetUtcNow().ToUnixTimeMilliseconds() - Volatile.Read(ref ageFromUnixMs)));
+
+    /// <summary>Saves a backup if one is due, and then deletes old ones.</summary>
+    public async Task RunOnceAsync(CancellationToken cancellationToken)
+    {
+        if (folder is null || (failedAt is { } failed && time.GetElapsedTime(failed) < RetryAfter) || replica.Current.Identity is not { } cluster)
+        {
+            return;
+        }
+
+        // A new cluster may be waiting for a restore. A backup of its empty state would then be the newest file in the folder.
+        if (RestoreRule.FindObstacle(replica.Current) is null)
+        {
+            CountAgeFrom(time.GetUtcNow());
+            return;
+        }
+
+        try
+        {
+            if (IsDue(folder, cluster))
+            {
+                var state = await replica.ReadAsync(DateTime.MaxValue, cancellationToken);
+                await Task.Run(() => Save(folder, state), cancellationToken).WaitAsync(cancellationToken);
+            }
+        }
+        catch (ReplicaException)
+        {
+            // The cluster has no leader, which is reported elsewhere. This node's own state might be stale.
+        }
+        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        {
+            failedAt = time.GetTimestamp();
+            Log.Failed(logger, options.BackupDirectory!, failure.Message);
+            _ = notices.Add($"a scheduled backup to {options.BackupDirectory} failed within the last hour; the node's log says why");
+        }
+    }
+
+    /// <inheritdoc/>
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        using var timer = new PeriodicTimer(Tick, time);
+        while (folder is not null && await timer.WaitForNextTickAsync(stoppingToken))
+        {
+            await RunOnceAsync(stoppingToken);
+        }
+    }
+
+    // The schedule goes on after a restart, so that a node that restarts often neither skips backups nor replaces all old ones.
+    private bool IsDue(BackupFolder backups, ClusterIdentity cluster)
+    {
+        newest ??= backups.FindNewest(cluster);
+        if (newest is not { } last)
+        {
+            return true;
+        }
+
+        CountAgeFrom(last);
+        var now = time.GetUtcNow();
+        return now - last >= options.BackupInterval || now < last;
+    }
+
+    private void Save(BackupFolder backups, PlacementSnapshot state)
+    {
+        var now = time.GetUtcNow();
+        var file = backups.Save(state, now);
+        newest = now;
+        CountAgeFrom(now);
+        Log.Saved(logger, file, state.Revision);
+        backups.Trim(state.Identity!, file, options.BackupKeep);
+    }
+
+    private void CountAgeFrom(DateTimeOffset moment) => Volatile.Write(ref ageFromUnixMs, moment.ToUnixTimeMilliseconds());
+
+    private static partial class Log
+    {
+        [LoggerMessage(3500, LogLevel.Information, "Saved and checked the backup {File}, revision {Revision}")]
+        public static partial void Saved(ILogger logger, string file, long revision);
+
+        [LoggerMessage(3501, LogLevel.Error, "A scheduled backup to {Directory} failed: {Reason}")]
+        public static partial void Failed(ILogger logger, string directory, string reason);
+    }
+}
