@@ -17,8 +17,8 @@ FROM mcr.microsoft.com/dotnet/aspnet:10.0
 # Named volumes take over the owner of the directory that they are mounted on.
 RUN groupadd --system --gid 10001 vectron \
     && useradd --system --uid 10001 --gid vectron --home-dir /data --no-create-home --shell /usr/sbin/nologin vectron \
-    && mkdir /data \
-    && chown vectron:vectron /data
+    && mkdir /data /backups \
+    && chown vectron:vectron /data /backups
 COPY --from=build /app /app
 RUN ln -s /app/cli/vectron-pd /app/simulator/vectron-simulator /usr/local/bin/
 # The diagnostics socket would need a writable /tmp.

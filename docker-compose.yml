@@ -2,6 +2,13 @@
 # every node serves every call. From this machine: localhost:6001, :6002 and :6003; the web page: http://localhost:8001,
 # :8002 and :8003. With --profile demo a simulated fleet comes to life, with --profile monitoring Prometheus
 # (http://localhost:9090) and Grafana (http://localhost:3000).
+x-logging: &logging
+  # Docker keeps logs without limit unless told otherwise.
+  driver: json-file
+  options:
+    max-size: 10m
+    max-file: "5"
+
 x-node: &node
   image: vectron-placementdriver
   build: .
@@ -12,7 +19,11 @@ x-node: &node
   cpus: 1.0
   ulimits:
     nofile: 20000
+  logging: *logging
   read_only: true
+  # The inspect and salvage commands need a temporary directory.
+  tmpfs:
+    - /tmp:size=256m
   cap_drop:
     - ALL
   security_opt:
@@ -28,6 +39,8 @@ x-settings: &settings
   # Plain text, which nodes refuse beyond loopback unless told that the network is trusted. Here it is the compose network,
   # and what is published is published on loopback alone. docs/security.md shows how to turn TLS on.
   VECTRON_PD_INSECURE: "true"
+  # Hourly backups of the placement, not of the vectors: docs/backups.md.
+  VECTRON_PD_BACKUP_DIR: /backups
   # Passed on when it is set: docs/upgrading.md, "Keep the way back open".
   VECTRON_PD_MAX_FEATURE_LEVEL:
 
@@ -40,6 +53,7 @@ services:
       VECTRON_PD_ADVERTISE_GRPC_ADDR: pd1:6001
     volumes:
       - pd1-data:/data
+      - pd1-backups:/backups
     ports:
       - 127.0.0.1:6001:6001
       - 127.0.0.1:8001:8001
@@ -52,6 +66,7 @@ services:
       VECTRON_PD_ADVERTISE_GRPC_ADDR: pd2:6001
     volumes:
       - pd2-data:/data
+      - pd2-backups:/backups
     ports:
       - 127.0.0.1:6002:6001
       - 127.0.0.1:8002:8001
@@ -64,6 +79,7 @@ services:
       VECTRON_PD_ADVERTISE_GRPC_ADDR: pd3:6001
     volumes:
       - pd3-data:/data
+      - pd3-backups:/backups
     ports:
       - 127.0.0.1:6003:6001
       - 127.0.0.1:8003:8001
@@ -73,6 +89,7 @@ services:
   demo:
     image: vectron-placementdriver
     profiles: [demo]
+    logging: *logging
     entrypoint: [vectron-simulator]
     command: [simulate, --address, "pd1:6001,pd2:6001,pd3:6001", --workers, "12", --collections, "6", --gateways, "2", --beat, 1s, --duration, 24h]
     depends_on:
@@ -96,6 +113,7 @@ services:
   prometheus:
     image: prom/prometheus:v3.8.0
     profiles: [monitoring]
+    logging: *logging
     command: [--config.file=/etc/prometheus/prometheus.yml, --storage.tsdb.path=/prometheus, --storage.tsdb.retention.time=7d]
     volumes:
       - ./src/Vectron.PlacementDriver.Server/Monitoring/prometheus.yml:/etc/prometheus/prometheus.yml:ro
@@ -108,6 +126,7 @@ services:
   grafana:
     image: grafana/grafana:12.3.0
     profiles: [monitoring]
+    logging: *logging
     environment:
       GF_AUTH_ANONYMOUS_ENABLED: "true"
       GF_AUTH_DISABLE_LOGIN_FORM: "true"
@@ -125,3 +144,6 @@ volumes:
   pd1-data:
   pd2-data:
   pd3-data:
+  pd1-backups:
+  pd2-backups:
+  pd3-backups:

@@ -45,7 +45,7 @@ public sealed class ManualTests
         .Where(line => line.StartsWith("| ", StringComparison.Ordinal))
         .Select(line => line.Trim().Trim('|').Split('|', StringSplitOptions.TrimEntries));
 
-    private static string Root()
+    internal static string Root()
     {
         for (var folder = new DirectoryInfo(AppContext.BaseDirectory); folder is not null; folder = folder.Parent)
         {

@@ -1,0 +1,38 @@
+using System.Text.RegularExpressions;
+using Vectron.PlacementDriver.Server.Settings;
+
+namespace Vectron.PlacementDriver.Server.Tests.Settings;
+
+/// <summary>The Compose file and the Kubernetes manifest of <c>docs/hosts.md</c> give each node settings that it starts with.</summary>
+public sealed partial class DeploymentManualTests
+{
+    [Theory]
+    [InlineData(0, "pd{0}.example.com", "pd{0}.example.com")]
+    [InlineData(1, "vectron-pd-{0}.vectron-pd", "vectron-pd-{0}.vectron-pd.search.svc")]
+    public void Settings_OfEachNode_AreReadWithoutErrorOrWarning(int file, string raftHost, string grpcHost)
+    {
+        var yaml = File.ReadAllText(Path.Combine(ManualTests.Root(), "docs", "hosts.md")).Split("```yaml")[file + 1];
+        foreach (var node in new[] { "1", "2", "3" })
+        {
+            var variables = Variable().Matches(yaml).ToDictionary(
+                match => match.Groups[1].Value,
+                match => NodeNumber().Replace(match.Groups[2].Value, node).Replace("$(NAMESPACE)", "search", StringComparison.Ordinal));
+            var errors = new SettingErrors();
+
+            var options = SettingsReading.Read(errors, "", string.Join(' ', variables.Select(variable => $"{variable.Key}={variable.Value}")));
+
+            errors.Any.Should().BeFalse(errors.ToString());
+            errors.Warnings.Concat(IgnoredSettings.InEnvironment(variables)).Should().BeEmpty();
+            options.InitialMembers.Should().HaveCount(3);
+            options.RaftAdvertised.Host.Should().Be(raftHost.Replace("{0}", node, StringComparison.Ordinal));
+            options.GrpcAdvertised.Host.Should().Be(grpcHost.Replace("{0}", node, StringComparison.Ordinal));
+            options.BackupDirectory.Should().Be("/backups");
+        }
+    }
+
+    [GeneratedRegex("""(VECTRON_\w+)(?:, value)?: "([^"]*)""")]
+    private static partial Regex Variable();
+
+    [GeneratedRegex(@"\$\{NODE[^}]*\}|\$\(NODE\)")]
+    private static partial Regex NodeNumber();
+}
