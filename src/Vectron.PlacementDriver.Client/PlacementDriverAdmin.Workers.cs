@@ -53,4 +53,40 @@ public sealed partial class PlacementDriverAdmin
             request,
             call,
             cancellationToken);
+
+    /// <summary>Lists the copies of a collection's or a worker's shards, one page at a time.</summary>
+    /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
+    public Task<PlacementAnswer<DescribeCopiesResponse>> DescribeCopiesAsync(
+        DescribeCopiesRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
+        runner.RunAsync(
+            nameof(WorkerService.WorkerServiceClient.DescribeCopies),
+            CallKind.Read,
+            static (node, message, options) => node.Workers.DescribeCopiesAsync(message, options),
+            request,
+            call,
+            cancellationToken);
+
+    /// <summary>Records that copies on a worker lack vectors, so that routes avoid them; sent with an idempotency key.</summary>
+    /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
+    public Task<PlacementAnswer<MarkCopiesResponse>> MarkCopiesAsync(
+        MarkCopiesRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
+        runner.RunAsync(
+            nameof(WorkerService.WorkerServiceClient.MarkCopies),
+            CallKind.Write,
+            static (node, message, options) => node.Workers.MarkCopiesAsync(message, options),
+            request,
+            call,
+            cancellationToken);
+
+    /// <summary>Declares the present copies of a worker complete, after a scrub; sent with an idempotency key.</summary>
+    /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
+    public Task<PlacementAnswer<ConfirmCopiesResponse>> ConfirmCopiesAsync(
+        ConfirmCopiesRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
+        runner.RunAsync(
+            nameof(WorkerService.WorkerServiceClient.ConfirmCopies),
+            CallKind.Write,
+            static (node, message, options) => node.Workers.ConfirmCopiesAsync(message, options),
+            request,
+            call,
+            cancellationToken);
 }

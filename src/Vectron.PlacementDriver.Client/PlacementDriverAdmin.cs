@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Client;
 public sealed partial class PlacementDriverAdmin
 {
     // The newest version that vectron-pd can check and nodes can restore.
-    private const uint NewestBackupVersion = 2;
+    private const uint NewestBackupVersion = 3;
 
     private readonly CallRunner runner;
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
@@ -38,6 +39,8 @@ namespace Vectron.PlacementDriver.Domain;
 [JsonDerivedType(typeof(SetWorkerMaintenance), "setWorkerMaintenance")]
 [JsonDerivedType(typeof(RemoveWorker), "removeWorker")]
 [JsonDerivedType(typeof(DeclareDiskLost), "declareDiskLost")]
+[JsonDerivedType(typeof(MarkCopies), "markCopies")]
+[JsonDerivedType(typeof(ConfirmCopies), "confirmCopies")]
 [JsonDerivedType(typeof(RegisterReranker), "registerReranker")]
 [JsonDerivedType(typeof(RecordRerankerHeartbeat), "recordRerankerHeartbeat")]
 [JsonDerivedType(typeof(MarkRerankersSilent), "markRerankersSilent")]

@@ -81,6 +81,8 @@ internal sealed partial class PlacementDraft : IPlacementState
 
     public ImmutableSortedDictionary<ulong, ShardReshape> Reshapes { get; private set; }
 
+    public HistoryLedger History => history;
+
     public int WorkerCount => workers.Count;
 
     public int RerankerCount => rerankers.Count;

@@ -9,7 +9,7 @@ public sealed class BashCompletionTests
 
     [Theory]
     [InlineData("vectron-pd wor", "worker", "workers")]
-    [InlineData("vectron-pd worker ", "disk-lost", "drain", "maintenance", "remove", "undrain")]
+    [InlineData("vectron-pd worker ", "confirm", "disk-lost", "drain", "maintenance", "remove", "undrain")]
     [InlineData("vectron-pd worker drain --dr", "--dry-run")]
     [InlineData("vectron-pd scheduling pau", "pause")]
     [InlineData("vectron-pd nothing-like-it", "")]

@@ -127,12 +127,15 @@ public sealed class DoctorCheckTests
     [InlineData("paused", "paused", nameof(Severity.Warning), "repair is paused since 2026-01-02 03:04:05", "scheduling resume repair")]
     [InlineData("paused-why", "paused", nameof(Severity.Warning), ": new switches", "scheduling resume drain")]
     [InlineData("copies", "copies", nameof(Severity.Warning), "New replicas might be empty", "full_snapshots")]
+    [InlineData("marked", "copies-marked", nameof(Severity.Error), "Shard 1 lacks vectors", "worker confirm")]
+    [InlineData("spare", "no-spare", nameof(Severity.Warning), "Shard 1 has no spare worker", "add a worker")]
+    [InlineData("basic", "basic-workers", nameof(Severity.Warning), "Repairs wait", "shard_membership")]
     [InlineData("lists", "list-too-long", nameof(Severity.Error), "the lists of workers 3, 9 are longer", "shards_per_collection")]
     [InlineData("frozen", "frozen", nameof(Severity.Error), "nothing is placed, moved or removed: restored", "end it with freeze leave")]
     [InlineData("frozen-still", "frozen", nameof(Severity.Error), "the cluster is frozen since 2026-01-02 03:04:05", "before freeze leave can end it: worker 4 is silent; shard 7 has no leader")]
     public void SchedulingChecks_OfWhatIsStopped_SayHowItGoesOn(
         string wrong, string check, string severity, string what, string remedy) =>
-        ShouldSay(SchedulingChecks.Run(Stopped(wrong)), check, severity, what, remedy);
+        ShouldSay(SchedulingChecks.Run(Stopped(wrong)).Concat(CopyChecks.Run(Stopped(wrong), ClusterPicture.Empty)), check, severity, what, remedy);
 
     private static GetSchedulingResponse Stopped(string what)
     {
@@ -142,6 +145,9 @@ public sealed class DoctorCheckTests
             "paused" => new() { Pauses = { new SchedulingPause { Kind = "repair", SinceUnixMs = since } } },
             "paused-why" => new() { Pauses = { new SchedulingPause { Kind = "drain", SinceUnixMs = since, Reason = "new switches" } } },
             "copies" => new() { DoubtfulCopies = "New replicas might be empty" },
+            "marked" => new() { MarkedCopies = "Shard 1 lacks vectors" },
+            "spare" => new() { ShardsWithoutSpare = "Shard 1 has no spare worker" },
+            "basic" => new() { BasicWorkers = "Repairs wait" },
             "lists" => new() { WorkersWithTooLongLists = { 3, 9 } },
             "frozen" => new() { Freeze = new ClusterFreeze { SinceUnixMs = since, Reason = "restored" } },
             "frozen-still" => new()

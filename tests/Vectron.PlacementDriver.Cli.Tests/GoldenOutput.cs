@@ -10,7 +10,7 @@ internal static partial class GoldenOutput
 {
     private static readonly string? WriteTo = Environment.GetEnvironmentVariable("VECTRON_GOLDEN_DIR");
 
-    public static void ShouldEqual(string name, CliRun run, ClusterFixture cluster, bool numbers = false)
+    public static void ShouldEqual(string name, CliRun run, ClusterFixture? cluster, bool numbers = false)
     {
         var actual = Normalize(run.ToString(), cluster, numbers);
         if (WriteTo is not null)
@@ -23,9 +23,9 @@ internal static partial class GoldenOutput
             File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Golden", $"{name}.txt")), "of Golden/{0}.txt", name);
     }
 
-    private static string Normalize(string text, ClusterFixture cluster, bool numbers)
+    private static string Normalize(string text, ClusterFixture? cluster, bool numbers)
     {
-        foreach (var node in cluster.Nodes)
+        foreach (var node in cluster?.Nodes ?? [])
         {
             text = text.Replace(node.Addresses.Grpc, $"<clients-{node.NodeId}>", StringComparison.Ordinal)
                 .Replace(node.Addresses.Raft, $"<nodes-{node.NodeId}>", StringComparison.Ordinal);

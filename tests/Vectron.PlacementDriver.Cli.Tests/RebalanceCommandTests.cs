@@ -36,11 +36,10 @@ public sealed class RebalanceCommandTests
     }
 
     [Fact]
-    public void Explain_WhenNothingWasStarted_SaysWhyAndNamesTheNextStep()
+    public void Explain_WhenNothingWasStarted_GivesTheReasonOfTheDriver()
     {
-        RebalanceCommand.Explain(new()).Should().Be("nothing to balance, or not safe now");
-        RebalanceCommand.Explain(new() { DoubtfulCopies = "New replicas might be empty: settings set trust_replicas=1" })
-            .Should().EndWith("not safe now. New replicas might be empty: settings set trust_replicas=1");
+        RebalanceCommand.Explain(new() { Message = "the replicas are balanced" }).Should().Be("nothing was moved: the replicas are balanced");
+        RebalanceCommand.Explain(new()).Should().Contain("this version of the driver does not say why");
     }
 
     private static PlanMovesResponse Plan(int total, params string[] kinds) =>

@@ -53,7 +53,7 @@ public sealed class QueryTests
         rows[0].IsReady.Should().BeFalse("it never had a leader");
         rows[1].IsReady.Should().BeTrue();
         rows[1].Leader!.Id.Should().Be(3);
-        rows[1].Replicas.Select(worker => worker.Id).Should().Equal(2, 3, 1);
+        rows[1].Targets.Select(worker => worker.Id).Should().Equal(2, 3, 1);
         cluster.Silence(3);
         CollectionStatus.Of(cluster.Current, Docs)[1].IsReady.Should().BeFalse("its leader is gone");
     }

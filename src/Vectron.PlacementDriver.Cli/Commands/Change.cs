@@ -82,7 +82,7 @@ internal sealed record Change
         foreach (var request in await Wanted(session, cancellationToken))
         {
             var done = await Carry(session, request, cancellationToken);
-            if (done.Left is null || !session.Get(Waiting.Wait))
+            if (done is { Left: null, Poll: null } || !session.Get(Waiting.Wait))
             {
                 messages.Add(done.Message);
             }
@@ -123,6 +123,9 @@ internal sealed record Change
     /// <param name="AtLast">The message when nothing is left.</param>
     internal sealed record Done(string Message, string Of = "", Func<ClusterPicture, int>? Left = null, string AtLast = "")
     {
+        /// <summary>Waits by asking the driver, in place of <see cref="Left"/>. Gets a function to report how much is left.</summary>
+        public Func<Action<int>, CancellationToken, Task<(ExitCode Code, string Message)>>? Poll { get; init; }
+
         /// <summary>Whether more will follow although nothing is left now; null if nothing can. Checked again on each update.</summary>
         public Func<CancellationToken, Task<bool>>? WillGoOn { get; init; }
 

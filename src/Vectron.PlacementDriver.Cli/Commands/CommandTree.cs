@@ -47,6 +47,7 @@ internal static class CommandTree
             RestoreCommand.Build(),
             DoctorCommand.Build(),
             VerifyCommand.Build(),
+            ScrubCommand.Build(),
             PlacementCommand.Build(),
             SettingsCommand.Build(),
             ImportCommand.Build(),

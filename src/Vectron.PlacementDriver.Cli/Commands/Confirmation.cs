@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
@@ -28,6 +29,23 @@ internal static class Confirmation
         if (!IsAgreed(what, Console.In, Console.Error))
         {
             throw new NotConfirmedException("nothing was done");
+        }
+    }
+
+    /// <summary>Warns of a risk, and asks on a terminal. Scripts go on: the command was released without a question.</summary>
+    /// <param name="session">Its command must have the option <see cref="Yes"/>.</param>
+    /// <param name="risk">What can go wrong.</param>
+    /// <param name="asks">False to only warn.</param>
+    /// <exception cref="NotConfirmedException">The operator did not agree.</exception>
+    public static void Warn(Session session, string risk, bool asks)
+    {
+        if (asks && Terminal.IsInteractive && !session.Get(Yes))
+        {
+            Require(session, risk);
+        }
+        else
+        {
+            CommandOutput.Complain($"warning: {risk}");
         }
     }
 

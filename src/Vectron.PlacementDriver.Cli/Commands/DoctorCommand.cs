@@ -25,7 +25,8 @@ internal static class DoctorCommand
                 var picture = await session.Client.GetPictureAsync(new WatchRequest(), null, cancellationToken);
                 var scheduling = await session.Admin.GetSchedulingAsync(new GetSchedulingRequest(), null, cancellationToken);
                 // A freeze comes first, because nothing else can be fixed while the cluster is frozen.
-                findings = SchedulingChecks.Run(scheduling.Value).Concat(findings).Concat(WorkerChecks.Run(picture));
+                findings = SchedulingChecks.Run(scheduling.Value).Concat(CopyChecks.Run(scheduling.Value, picture))
+                    .Concat(findings).Concat(WorkerChecks.Run(picture));
             }
 
             return new DoctorReport([.. findings.OrderByDescending(finding => finding.Severity)]);

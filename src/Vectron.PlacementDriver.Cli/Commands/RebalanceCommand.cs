@@ -17,13 +17,14 @@ internal static class RebalanceCommand
         Carry = async (session, change, cancellationToken) =>
         {
             var answer = await session.Client.RebalanceAsync(change.Rebalance, null, cancellationToken);
+            var spare = answer.Value is { Started: true, Message.Length: > 0 } ? $". {answer.Value.Message}" : "";
             return DescribeRound(answer.Value.Started, await Pictures.TakeAsync(session, cancellationToken)) is { } round
-                ? new Change.Done(round, "balancing moves", CountMoves, $"{round}, and nothing is left to balance")
+                ? new Change.Done(round + spare, "balancing moves", CountMoves, $"{round}, and nothing is left to balance{spare}")
                 {
                     WillGoOn = async cancellationToken => IsPlanned((await session.Admin.PlanMovesAsync(
                         new PlanMovesRequest(), null, cancellationToken)).Value),
                 }
-                : new Change.Done(Explain((await session.Admin.GetSchedulingAsync(new GetSchedulingRequest(), null, cancellationToken)).Value));
+                : new Change.Done(Explain(answer.Value));
         },
         TakesTime = true,
     }.By(new Command(Kind, "Starts a round of balancing where one can be carried out safely"));
@@ -35,8 +36,8 @@ internal static class RebalanceCommand
     private static int CountMoves(ClusterPicture picture) => picture.Shards.Values.Count(shard => shard.Move?.Kind == Kind);
 
     /// <summary>Explains why no round was started.</summary>
-    internal static string Explain(GetSchedulingResponse scheduling) =>
-        "nothing to balance, or not safe now" + (scheduling.DoubtfulCopies.Length > 0 ? $". {scheduling.DoubtfulCopies}" : "");
+    internal static string Explain(RebalanceResponse response) =>
+        $"nothing was moved: {(response.Message.Length > 0 ? response.Message : "this version of the driver does not say why; see vectron-pd plan")}";
 
     /// <summary>Whether a plan still has balancing moves. Only a few run at once; the next ones begin when these have ended.</summary>
     internal static bool IsPlanned(PlanMovesResponse plan) =>

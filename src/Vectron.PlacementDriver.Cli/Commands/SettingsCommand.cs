@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Completions;
 using System.Globalization;
+using Vectron.PlacementDriver.Cli.Diagnosis;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client;
@@ -35,7 +36,7 @@ internal static class SettingsCommand
             Arity = ArgumentArity.OneOrMore,
         };
         values.CompletionSources.Add(context => Names(context).Select(name => name + "="));
-        return new Command("set", "Changes settings, all or none") { values, Change.DryRun }.Reports(
+        return new Command("set", "Changes settings, all or none") { values, Change.DryRun, Confirmation.Yes }.Reports(
             async (session, cancellationToken) => await SetAsync(
                 session, session.Need(values), session.Get(Change.DryRun), cancellationToken));
     }
@@ -81,6 +82,11 @@ internal static class SettingsCommand
             {
                 throw new UsageException($"{name} is given twice");
             }
+        }
+
+        if (request.Values.GetValueOrDefault(CopyChecks.TrustSetting) == 1)
+        {
+            Confirmation.Warn(session, CopyChecks.TrustWarning + ".", asks: !dryRun);
         }
 
         var answer = await session.Admin.UpdateSettingsAsync(request, null, cancellationToken);

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Globalization;
-using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Shared;
@@ -31,14 +30,7 @@ internal static class Waiting
         var left = -1;
         try
         {
-            if (!Terminal.IsInteractive)
-            {
-                return await FollowAsync(LineTeller(done.Of));
-            }
-
-            return await Terminal.Errors.Progress()
-                .Columns(new TaskDescriptionColumn(), new ProgressBarColumn(), new PercentageColumn(), new RemainingTimeColumn())
-                .StartAsync(context => FollowAsync(BarTeller(context, done.Of)));
+            return await ProgressDisplay.RunAsync(done.Of, FollowAsync);
         }
         catch (OperationCanceledException)
         {
@@ -53,15 +45,25 @@ internal static class Waiting
             throw;
         }
 
+        void Report(Action<int> tell, int now)
+        {
+            if (now != left)
+            {
+                tell(left = now);
+            }
+        }
+
         async Task<(ExitCode Code, string Message)> FollowAsync(Action<int> tell)
         {
+            if (done.Poll is { } poll)
+            {
+                return await poll(now => Report(tell, now), limit.Token);
+            }
+
             await foreach (var update in session.Client.WatchPicturesAsync(new WatchRequest(), limit.Token))
             {
                 var now = done.Left!(update.Picture);
-                if (now != left)
-                {
-                    tell(left = now);
-                }
+                Report(tell, now);
 
                 if (now == 0 && (done.WillGoOn is null || !await done.WillGoOn(limit.Token)))
                 {
@@ -87,20 +89,5 @@ internal static class Waiting
         };
         option.Validators.Add(result => Durations.Check("--wait-timeout", result));
         return option;
-    }
-
-    private static Action<int> LineTeller(string what) =>
-        left => CommandOutput.Note(string.Create(CultureInfo.InvariantCulture, $"{what}: {left} left"));
-
-    private static Action<int> BarTeller(ProgressContext context, string what)
-    {
-        var task = context.AddTask(Markup.Escape(what));
-        var all = 0;
-        return left =>
-        {
-            all = Math.Max(all, left);
-            task.MaxValue = Math.Max(all, 1);
-            task.Value = all == 0 ? 1 : all - left;
-        };
     }
 }

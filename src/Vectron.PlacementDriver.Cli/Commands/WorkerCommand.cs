@@ -2,15 +2,13 @@ using System.Collections.Immutable;
 using System.CommandLine;
 using System.Globalization;
 using Grpc.Core;
-using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary><c>worker drain|undrain|maintenance|remove|disk-lost ID</c>: changes the state of one worker.</summary>
+/// <summary><c>worker drain|undrain|maintenance|remove|disk-lost|confirm ID</c>: changes the state of one worker.</summary>
 internal static class WorkerCommand
 {
     private const int MaxNamed = 5;
@@ -18,12 +16,10 @@ internal static class WorkerCommand
     // With the old data, a worker does not start under a new id.
     private const string Restart = "start it with an empty data directory to get a new id";
 
-    private static readonly TimeSpan AlmostASecond = TimeSpan.FromMilliseconds(999);
-
     /// <summary>The commands.</summary>
     public static Command Build() => new("worker", "Drains, removes or replaces one worker")
     {
-        DrainCommand.Build(), Undrain(), Remove(), Maintenance(), DiskLost(),
+        DrainCommand.Build(), Undrain(), Remove(), MaintenanceCommand.Build(), DiskLost(), ConfirmCommand.Build(),
     };
 
     private static Command Undrain()
@@ -52,30 +48,6 @@ internal static class WorkerCommand
                 return new Change.Done($"worker {change.RemoveWorker.WorkerId} is removed");
             },
         }.By(new Command("remove", "Removes a worker from the list; refused while it holds replicas") { id });
-    }
-
-    private static Command Maintenance()
-    {
-        var id = Id();
-        var duration = new Argument<string>("time") { Description = "How long it may be away, such as 15m; 0 ends the maintenance" };
-        return new Change
-        {
-            Wanted = Change.One(session => new DryRunRequest
-            {
-                SetMaintenance = new SetMaintenanceRequest { WorkerId = session.Need(id), UntilUnixMs = UntilUnixMs(session.Need(duration)) },
-            }),
-            Carry = async (session, change, cancellationToken) =>
-            {
-                var (worker, until) = (change.SetMaintenance.WorkerId, change.SetMaintenance.UntilUnixMs);
-                await session.Admin.SetMaintenanceAsync(change.SetMaintenance, null, cancellationToken);
-                return new Change.Done(until == 0
-                    ? $"worker {worker} is no longer in maintenance"
-                    : $"worker {worker} is in maintenance until {Sheet.Time(until)}");
-            },
-            Dangers = (session, cancellationToken) => session.Need(duration) == "0"
-                ? Task.FromResult<ImmutableArray<string>>([])
-                : IfItStopsAsync(session, session.Need(id), cancellationToken),
-        }.By(new Command("maintenance", "Keeps a worker's replicas in place while it is away") { id, duration });
     }
 
     private static Command DiskLost()
@@ -111,15 +83,8 @@ internal static class WorkerCommand
             : "";
     }
 
-    // The driver applies this a moment later and rounds the remaining time down to seconds: without the extra, 10m would show as 599 s.
-    private static long UntilUnixMs(string text) => text == "0"
-        ? 0
-        : Durations.Parse(text) is { } time
-            ? (TimeProvider.System.GetUtcNow() + time + AlmostASecond).ToUnixTimeMilliseconds()
-            : throw new UsageException($"'{text}' must be a time like 90s, 15m or 2h, or 0");
-
-    // The driver does not find a worker that it has forgotten. Such a worker holds nothing, so nothing can be lost.
-    private static async Task<ImmutableArray<string>> IfItStopsAsync(Session session, string id, CancellationToken cancellationToken)
+    /// <summary>Describes what the shards lose while a worker is away. A forgotten worker holds nothing, so it may be unknown.</summary>
+    public static async Task<ImmutableArray<string>> IfItStopsAsync(Session session, string id, CancellationToken cancellationToken)
     {
         try
         {
@@ -143,5 +108,6 @@ internal static class WorkerCommand
         return [.. losses.Where(loss => loss.Shards > 0).Select(loss => $"While it is away, {loss.Shards} shards {loss.What}.")];
     }
 
-    private static Argument<string> Id() => new("id") { Description = "The worker's id" };
+    /// <summary>Creates the argument that names the worker.</summary>
+    public static Argument<string> Id() => new("id") { Description = "The worker's id" };
 }

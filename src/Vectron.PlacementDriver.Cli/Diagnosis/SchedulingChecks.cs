@@ -21,13 +21,16 @@ internal static class SchedulingChecks
                     : $"before freeze leave can end it: {string.Join("; ", freeze.Obstacles)}");
         }
 
-        if (scheduling.DoubtfulCopies.Length > 0)
+        if (scheduling.BasicWorkers.Length > 0)
         {
             yield return new Finding(
-                Severity.Warning,
-                "copies",
-                scheduling.DoubtfulCopies,
-                "use workers that announce the capability full_snapshots, or count the vectors on every replica and confirm");
+                Severity.Warning, "basic-workers", scheduling.BasicWorkers, "use workers that send running_shards, shard_membership and shard_progress");
+        }
+
+        if (scheduling.ShardsWithoutSpare.Length > 0)
+        {
+            yield return new Finding(
+                Severity.Warning, "no-spare", scheduling.ShardsWithoutSpare, "add a worker; with reserve_spare_worker=1, balancing leaves each shard one");
         }
 
         if (scheduling.WorkersWithTooLongLists.Count > 0)

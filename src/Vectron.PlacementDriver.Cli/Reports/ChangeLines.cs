@@ -60,11 +60,14 @@ internal static class ChangeLines
         var facts = new List<string>();
         Add(facts, "leader ", before.LeaderId == 0 ? "-" : $"{before.LeaderId}", $"{now.LeaderId}");
         Add(facts, "replicas ", string.Join(',', before.Replicas), replicas);
+        Add(facts, "lacks vectors on ", MarkedOn(before), MarkedOn(now));
         Add(facts, "epoch ", $"{before.Epoch}", $"{now.Epoch}");
         Add(facts, "", Of(before.Move), Of(now.Move));
         Add(facts, "", before.Retiring ? "retiring" : "serving", now.Retiring ? "retiring" : "serving");
         return facts.Count == 0 ? "" : Escape($"shard {now.ShardId} of {now.Collection}: {string.Join(", ", facts)}");
     }
+
+    private static string MarkedOn(ShardView shard) => shard.MarkedWorkerIds.Count == 0 ? "-" : string.Join(',', shard.MarkedWorkerIds);
 
     private static string Of(MoveView? move) => move switch
     {

@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 /// <param name="Collections">How many collections would change.</param>
 /// <param name="Shards">How many shards would change.</param>
 /// <param name="Plan">What would move then; empty if the change makes no difference to that.</param>
-/// <param name="Dangers">The risks of the change.</param>
+/// <param name="Dangers">The risks of the change, and remarks of the driver.</param>
 internal sealed record DryRunReport(
     bool DryRun,
     long Revision,
@@ -33,7 +33,7 @@ internal sealed record DryRunReport(
         answers.Sum(answer => answer.Collections),
         answers.Sum(answer => answer.Shards),
         [.. answers.SelectMany(answer => answer.Plan)],
-        dangers);
+        [.. answers.SelectMany(answer => answer.Notes), .. dangers]);
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)

@@ -36,6 +36,11 @@ internal static class ShardProblem
             problems.Add($"replica {string.Join(',', down)} down");
         }
 
+        if (shard.MarkedWorkerIds.Where(picture.Workers.ContainsKey).ToArray() is [_, ..] marked)
+        {
+            problems.Add($"copy on {string.Join(',', marked)} lacks vectors");
+        }
+
         return string.Join(", ", problems);
     }
 }

@@ -45,18 +45,19 @@ public sealed class CollectionRoutes
     /// <param name="vectorId">Any text.</param>
     public CollectionShard ShardOf(string vectorId) => Shards[table.PositionOf(KeyHash.Of(vectorId))];
 
-    // The driver routes the same way: to the leader if it serves, otherwise to the first replica that does.
+    // The driver chooses the workers. Earlier versions send only the members.
     private static CollectionShard Describe(ShardView shard, IReadOnlyDictionary<ulong, WorkerView> workers)
     {
-        var replicas = shard.Replicas.Select(id => workers.GetValueOrDefault(id)).Where(worker => worker is not null).ToArray();
+        var replicas = (shard.RouteWorkerIds.Count > 0 ? shard.RouteWorkerIds : shard.Replicas)
+            .Select(id => workers.GetValueOrDefault(id)).OfType<WorkerView>().ToArray();
         var leader = workers.GetValueOrDefault(shard.LeaderId);
-        var serving = leader is { Serving: true } ? leader : replicas.FirstOrDefault(worker => worker!.Serving);
+        var serving = leader is { Serving: true } ? leader : replicas.FirstOrDefault(worker => worker is { Serving: true, SearchOnly: false });
         return new CollectionShard(
             shard.ShardId,
             new KeyRange(shard.KeyRangeStart, shard.KeyRangeEnd),
             shard.Epoch,
             leader?.GrpcAddress ?? "",
-            [.. replicas.Select(worker => worker!.GrpcAddress)])
+            [.. replicas.Select(worker => worker.GrpcAddress)])
         {
             ServingAddress = serving?.GrpcAddress ?? "",
         };

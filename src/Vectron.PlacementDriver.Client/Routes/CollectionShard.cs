@@ -8,7 +8,10 @@ namespace Vectron.PlacementDriver.Client.Routes;
 /// <param name="Range">The vector hashes that belong to the shard.</param>
 /// <param name="Epoch">Workers require it with each read and write of vectors.</param>
 /// <param name="LeaderAddress">The shard leader's gRPC address; empty while there is none.</param>
-/// <param name="ReplicaAddresses">The replicas' gRPC addresses, including the leader's.</param>
+/// <param name="ReplicaAddresses">
+/// The gRPC addresses to search, including the leader's. Silent and incomplete replicas, and those in maintenance, are left out while
+/// better ones exist.
+/// </param>
 public sealed record CollectionShard(
     ulong Id, KeyRange Range, ulong Epoch, string LeaderAddress, ImmutableArray<string> ReplicaAddresses)
 {

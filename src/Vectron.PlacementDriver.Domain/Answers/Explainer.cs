@@ -30,6 +30,13 @@ public static class Explainer
             sentences.Add($"It was on {Wording.Workers([.. shard.FormerHosts.Select(former => former.WorkerId)])} before; its group takes no former member back.");
         }
 
+        if (SpareSentences.Of(snapshot, shard) is { } spare)
+        {
+            sentences.Add(spare);
+        }
+
+        sentences.AddRange(CopySentences.FindMarked(snapshot, shard).Where(id => !shard.IsHost(id))
+            .Select(id => Sentence.Of($"Worker {id} (search-only) lacks vectors, as a scrub found, so it gets no searches.")));
         sentences.AddRange(LoadSentences.Of(snapshot, shard));
         sentences.AddRange(WaitSentences.Of(snapshot, shard));
         ImmutableArray<Decision> decisions = [];
@@ -65,7 +72,9 @@ public static class Explainer
         var zone = worker.Location.Zone.Length == 0 ? "" : $" in zone {worker.Location.Zone}";
         return Sentence.Of($"Worker {id}{zone} {role} and {health}")
             + (worker.IsDraining ? "; it is draining" : worker.IsInMaintenance ? "; it is in maintenance" : "")
-            + (CopySentences.IsUnproven(snapshot, shard, id) ? "; it might lack vectors, so requests go to others as long as there are complete replicas" : "")
+            + (CopySentences.IsUnproven(snapshot, shard, id)
+                ? $"; {(shard.IsMarkedOn(id) ? "a scrub found that it lacks vectors" : "it might lack vectors")}, so requests go to others as long as there are complete replicas"
+                : "")
             + (FindReasonForNoList(snapshot, worker) is { } reason ? $"; it gets no list, {reason}." : ".");
     }
 

@@ -54,11 +54,12 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
             sentences.Add(Sentence.Of($"A {ReshapeName.Of(waiting)} waits: {obstacle}."));
         }
 
-        if (CopySentences.Of(snapshot) is { } copies)
+        if (SpareSentences.After(supposed ?? snapshot, Moves) is { } spare)
         {
-            sentences.Add(copies + ".");
+            sentences.Add(spare + ".");
         }
 
+        sentences.AddRange(ClusterNotes.Of(snapshot));
         if (snapshot.Freeze is { } freeze)
         {
             sentences.Add($"Nothing is planned while the cluster is frozen: {freeze.Reason}.");

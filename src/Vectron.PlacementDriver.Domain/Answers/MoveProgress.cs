@@ -70,11 +70,7 @@ public sealed record MoveProgress(
             sentences.Add($"{Scheduling.SchedulingName.Of(pause.Kind)} is paused for {Wording.Duration(snapshot.ClockUnixMs - pause.SinceUnixMs)}{(pause.Reason.IsEmpty ? "" : ": " + pause.Reason)}.");
         }
 
-        if (CopySentences.Of(snapshot) is { } copies)
-        {
-            sentences.Add(copies + ".");
-        }
-
+        sentences.AddRange(ClusterNotes.Of(snapshot));
         if (snapshot.Freeze is { } freeze)
         {
             sentences.Add($"The cluster is frozen: {freeze.Reason}.");

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
@@ -20,7 +21,7 @@ public static class StopCheck
         ImmutableArray<Worker> others = [.. context.Eligible.Where(worker => !workerIds.Contains(worker.Id))];
         var affected = new SortedSet<ulong>(workerIds.SelectMany(id => snapshot.Workers[id].Shards));
         var (loses, weakened, without, stuck, kept) = (Ids(), Ids(), Ids(), Ids(), Ids());
-        var shards = 0;
+        var (shards, losesWithMaintenance) = (0, 0);
         foreach (var id in affected)
         {
             if (snapshot.Shards[id] is not { Retiring: false } shard)
@@ -34,6 +35,8 @@ public static class StopCheck
             var majority = (shard.MemberCount / 2) + 1;
             var list = live < majority ? without : left < majority ? loses : left < live ? weakened : null;
             list?.Add(id);
+            var staying = CountServing(snapshot, shard, member => !workerIds.Contains(member) && !snapshot.Workers[member].MayBeStopped);
+            losesWithMaintenance += live >= majority && staying < majority ? 1 : 0;
             if (shard.Replicas.Any(member => workerIds.Contains(member) && CopyRule.IsKeptInSilence(snapshot, shard, member)))
             {
                 kept.Add(id);
@@ -53,10 +56,17 @@ public static class StopCheck
             WithoutQuorum = without.ToImmutable(),
             CannotRefill = stuck.ToImmutable(),
             KeepsReplicas = kept.ToImmutable(),
+            Routed = CountRouted(snapshot, workerIds),
+            LosesQuorumWithMaintenance = losesWithMaintenance,
             Sentences = [],
         };
         return forecast with { Sentences = StopSentences.Of(snapshot, forecast, others) };
     }
+
+    private static int CountRouted(PlacementSnapshot snapshot, ImmutableSortedSet<ulong> workerIds) => workerIds
+        .SelectMany(id => WorkerCopies.ShardsOf(snapshot, snapshot.Workers[id]))
+        .DistinctBy(shard => shard.Id)
+        .Count(shard => workerIds.Any(ShardRouter.RouteOf(snapshot, shard).RoutesTo));
 
     private static ImmutableArray<ulong>.Builder Ids() => ImmutableArray.CreateBuilder<ulong>();
 

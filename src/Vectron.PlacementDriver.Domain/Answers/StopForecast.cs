@@ -26,6 +26,12 @@ public sealed record StopForecast
     /// <summary>Shards whose replicas would stay on these workers, because new ones might be empty, ascending.</summary>
     public required ImmutableArray<ulong> KeepsReplicas { get; init; }
 
+    /// <summary>Number of shards whose routes name one of these workers.</summary>
+    public required int Routed { get; init; }
+
+    /// <summary>Number of shards that would lose their quorum if all other workers in maintenance stopped too.</summary>
+    public required int LosesQuorumWithMaintenance { get; init; }
+
     /// <summary>The forecast in sentences.</summary>
     public required ImmutableArray<string> Sentences { get; init; }
 

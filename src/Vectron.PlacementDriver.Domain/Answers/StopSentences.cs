@@ -26,6 +26,11 @@ internal static class StopSentences
             sentences.Add(Sentence.Of($"{Wording.Shards(forecast.LosesRedundancy)} would go on serving with fewer live replicas than before."));
         }
 
+        if (forecast.Routed > 0)
+        {
+            sentences.Add($"Gateways are sent there for {Wording.Count(forecast.Routed, "shard")}. To stop a worker without failed calls, first run worker maintenance ID TIME --wait.");
+        }
+
         sentences.AddRange(SayRefill(snapshot, forecast, others));
         sentences.Add(Advise(snapshot, forecast));
         return sentences.ToImmutable();

@@ -1,4 +1,3 @@
-using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
@@ -6,6 +5,7 @@ using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.SplitMerge;
 using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Answers;
 
@@ -59,42 +59,60 @@ internal static class WaitSentences
 
     private static IEnumerable<string> OfStill(PlacementSnapshot snapshot, Shard shard)
     {
-        var unpaused = snapshot with { Pauses = [] };
-        if (MovePlanner.PlanWhole(unpaused).FirstOrDefault(start => start.ShardId == shard.Id) is { } wanted)
+        if (MovePlanner.PlanWhole(snapshot with { Pauses = [] }).FirstOrDefault(start => start.ShardId == shard.Id) is { } wanted)
         {
-            var name = MoveName.Of(shard.Id, wanted.Kind, wanted.SourceId, wanted.TargetId);
-            yield return $"A {name} is wanted: {wanted.Reason}.";
-            yield return MovePlanner.Plan(snapshot).Any(start => start.ShardId == shard.Id)
-                ? "It begins next."
-                : snapshot.Pauses.IsEmpty
-                    ? "It waits until fewer moves are on their way."
-                    : $"It waits: {string.Join(", ", snapshot.Pauses.Select(pause => SchedulingName.Of(pause.Kind)))} is paused by an operator.";
+            return OfWanted(snapshot, wanted);
+        }
+
+        var down = shard.Replicas.FirstOrDefault(id => ReplicaHealth.IsDead(snapshot, shard.Id, id));
+        var draining = shard.Replicas.FirstOrDefault(id => snapshot.Workers[id].IsDraining);
+        return down != 0 ? OfBlocked(snapshot, shard, MoveKind.Repair, down)
+            : draining != 0 ? OfBlocked(snapshot, shard, MoveKind.Drain, draining)
+            : shard.Replicas.Length < shard.ReplicationFactor ? OfBlocked(snapshot, shard, MoveKind.FillUp, 0)
+            : OfSilent(snapshot, shard);
+    }
+
+    private static IEnumerable<string> OfWanted(PlacementSnapshot snapshot, MoveStart wanted)
+    {
+        yield return $"A {MoveName.Of(wanted.ShardId, wanted.Kind, wanted.SourceId, wanted.TargetId)} is wanted: {wanted.Reason}.";
+        yield return MovePlanner.Plan(snapshot).Any(start => start.ShardId == wanted.ShardId)
+            ? "It begins next."
+            : snapshot.Pauses.IsEmpty
+                ? "It waits until fewer moves are on their way."
+                : $"It waits: {string.Join(", ", snapshot.Pauses.Select(pause => SchedulingName.Of(pause.Kind)))} is paused by an operator.";
+    }
+
+    private static IEnumerable<string> OfBlocked(PlacementSnapshot snapshot, Shard shard, MoveKind kind, ulong source)
+    {
+        if (BasicWorkers.FindObstacle(snapshot, shard) is { } basic)
+        {
+            yield return $"Its {MoveName.Of(kind)} waits: {basic}.";
             yield break;
         }
 
-        var down = shard.Replicas.Where(id => ReplicaHealth.IsDead(snapshot, shard.Id, id)).ToArray();
-        var draining = shard.Replicas.Where(id => snapshot.Workers[id].IsDraining).ToArray();
-        if (down.Length > 0 || draining.Length > 0 || shard.Replicas.Length < shard.ReplicationFactor)
+        yield return $"It waits for a worker that may take a replica, or for its own members: {CountRefusals(snapshot, shard, kind, source)}.";
+        if (source != 0 && !CopyRule.MayReplace(snapshot, shard, kind, source, target: null))
         {
-            var (kind, source) = down.Length > 0 ? (MoveKind.Repair, down[0])
-                : draining.Length > 0 ? (MoveKind.Drain, draining[0]) : (MoveKind.FillUp, 0UL);
-            yield return $"It waits for a worker that may take a replica, or for its own members: {CountRefusals(snapshot, shard, kind, source)}.";
-            if (source != 0 && !CopyRule.MayReplace(snapshot, shard, kind, source, target: null))
+            yield return Sentence.Of($"The replica on worker {source} stays: {CopyRule.ExplainKeeping(snapshot, shard, source)}.");
+            if (kind == MoveKind.Repair)
             {
-                yield return Sentence.Of($"The replica on worker {source} stays: {MessageCode.CopyUnproven.With(shard.Id)}.");
-                if (kind == MoveKind.Repair)
-                {
-                    yield return Sentence.Of($"Start worker {source} again; if its disk is lost for good, say so: vectron-pd worker disk-lost {source}.");
-                }
+                yield return Sentence.Of($"Start worker {source} again; if its disk is lost for good, say so: vectron-pd worker disk-lost {source}.");
             }
-
-            yield break;
         }
+    }
 
+    private static IEnumerable<string> OfSilent(PlacementSnapshot snapshot, Shard shard)
+    {
         var silent = shard.Replicas.Where(id => !ReplicaHealth.IsLive(snapshot, shard.Id, id)).ToArray();
         if (silent.Length == 0)
         {
             yield return "It waits for nothing.";
+            yield break;
+        }
+
+        if (BasicWorkers.FindObstacle(snapshot, shard) is { } basic)
+        {
+            yield return Sentence.Of($"It waits for {Wording.Workers(silent)} to run it again. No replica is replaced: {basic}.");
             yield break;
         }
 
@@ -105,7 +123,7 @@ internal static class WaitSentences
                 : Sentence.Of($"; after {Wording.Duration(snapshot.Settings.SilenceUntilDownMs)} a replica counts as dead and is replaced."));
         if (kept.Length > 0)
         {
-            yield return Sentence.Of($"However long that takes, the replica on {Wording.Workers(kept)} stays: {MessageCode.CopyUnproven.With(shard.Id)}.");
+            yield return Sentence.Of($"However long that takes, the replica on {Wording.Workers(kept)} stays: {CopyRule.ExplainKeeping(snapshot, shard, kept[0])}.");
         }
     }
 

@@ -10,5 +10,5 @@ public static class CollectionStatus
     /// <param name="snapshot">The state.</param>
     /// <param name="collection">A collection of that state.</param>
     public static ImmutableArray<ShardStatus> Of(PlacementSnapshot snapshot, Collection collection) =>
-        [.. collection.Routes.ShardIds.Select(id => ShardStatus.Of(snapshot, snapshot.Shards[id]))];
+        [.. collection.Routes.ShardIds.Select(id => ShardRouter.RouteOf(snapshot, snapshot.Shards[id]))];
 }

@@ -57,7 +57,8 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
             draft.Settings.ShardsPerCollection,
             draft.Settings.ReplicationFactor,
             draft.FindShard,
-            MovesInFlight.Of(draft).ReplicasOf);
+            MovesInFlight.Of(draft).ReplicasOf,
+            draft.FeatureLevel);
         if (draft.FeatureLevel >= FeatureLevels.DeliverableLists && ListSize.FindOverfull(draft, Name, sets) is { } overfull)
         {
             return CommandOutcome.Rejected(

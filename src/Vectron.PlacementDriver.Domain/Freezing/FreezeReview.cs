@@ -58,7 +58,7 @@ public sealed record FreezeReview
 
             if (shard.Reported is not { } group)
             {
-                if ((shard.Bootstrapped || !IsSettled(state, shard, freeze)) && !LostEnd.IsSpare(state, shard))
+                if (((shard.Bootstrapped && !HasFixedMembers(state, shard)) || !IsSettled(state, shard, freeze)) && !LostEnd.IsSpare(state, shard))
                 {
                     unheard.Add(shard.Id);
                 }
@@ -83,6 +83,10 @@ public sealed record FreezeReview
         };
         return review with { Obstacles = [.. review.FindObstacles(state, freeze, isRestoring)] };
     }
+
+    // Basic workers cannot report members, but the lost state has not changed those of their shards either.
+    private static bool HasFixedMembers(IPlacementState state, Shard shard) =>
+        shard.Replicas.All(id => state.FindWorker(id) is { IsBasic: true } && shard.LeaderViewOf(id) != 0);
 
     // If a shard that never had a known leader had one now, one of its founding members would have reported it.
     private static bool IsSettled(IPlacementState state, Shard shard, ClusterFreeze freeze)

@@ -63,7 +63,15 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
     /// <summary>Whether the message has this code, or is the text that a cluster at feature level 1 stored instead.</summary>
     internal bool Is(MessageCode code) => Code is null ? Text == Level1Messages.Table.Find(code) : Code == code;
 
-    /// <summary>Returns the message in the form that a cluster at a feature level stores.</summary>
+    /// <summary>Returns the message in the form that a cluster at a feature level stores: as text, if that level lacks a code.</summary>
     internal CodedMessage At(int featureLevel) =>
-        featureLevel >= FeatureLevels.CodedMessages || Code is null ? this : OfText(Level1Messages.Table.Render(this));
+        Code is null ? this
+        : featureLevel < FeatureLevels.CodedMessages ? OfText(Level1Messages.Table.Render(this))
+        : featureLevel < FeatureLevels.MarkedCopies && UsesCodeFrom(MessageCode.CopiesMarked) ? OfText(ToString())
+        : this;
+
+    private bool UsesCodeFrom(MessageCode first) => Code >= first || Arguments.Any(argument => UsesCodeFrom(argument, first));
+
+    private static bool UsesCodeFrom(MessageArgument argument, MessageCode first) =>
+        argument.Message?.UsesCodeFrom(first) ?? (!argument.List.IsDefault && argument.List.Any(item => UsesCodeFrom(item, first)));
 }

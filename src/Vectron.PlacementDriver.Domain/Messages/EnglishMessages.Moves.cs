@@ -80,6 +80,5 @@ internal static partial class EnglishMessages
         (MessageCode.SuccessorNotFollowing, "the leader of shard {0}, worker {1}, has yet to report that it follows {2}"),
         (MessageCode.SuccessorIncomplete, "the leader of shard {0}, worker {1}, has yet to report that it has everything of {2}"),
         (MessageCode.NextHeartbeat, "the next heartbeat"),
-        (MessageCode.ReplicaMightLackVectors, "the replica on worker {0} is not proven to hold all vectors of shard {1}, and the new shards might copy from it. If every replica does, confirm it: vectron-pd settings set trust_replicas=1"),
     ];
 }

@@ -99,4 +99,9 @@ internal enum MessageCode
     PlanManyReplicas, PlanDeadReplica, PlanMoreDead, PlanFewerWanted, PlanReplicasWanted, PlanLack, PlanTarget,
     PlanBytes, PlanQueries, PlanHotShard, PlanLightTarget, PlanExchange, PlanReturn, PlanSplitByVectors,
     PlanSplitByBytes, PlanSplitByQueries, PlanMerge, SizeInKib, SizeInMib, SizeInGib, SizeInTib, QueryRate,
+
+    // Feature level 3, see CodedMessage.At. New codes go at the end.
+    CopiesMarked, CopiesConfirmed, ShardHasMarkedReplica, CannotDrainBecause, ConfirmedWorkerChanged, ConfirmedWorkerUnknown,
+    ConfirmedWorkerNotServing, ConfirmedShardChanged, ConfirmedShardUnchecked, ConfirmedShardStopped, BasicWorkerInShard,
+    WorkersBasic, DeciderReportsMembers, DeciderMayUseSpare,
 }

@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Moves;
 
@@ -181,6 +182,11 @@ public static class MoveObstacle
         if (state.FindWorker(shard.LeaderId) is not { IsServing: true } leader)
         {
             return MessageCode.NoServingLeader.With();
+        }
+
+        if (BasicWorkers.FindObstacle(state, shard) is { } basic)
+        {
+            return basic;
         }
 
         if (leader.StrangeShardId != 0)

@@ -63,7 +63,7 @@ internal static class MoveSteps
         var leaving = shard.Move!.SourceId;
         var position = shard.Replicas.IndexOf(leaving);
         var views = shard.LeaderViews;
-        Change(draft, shard with
+        Change(draft, shard.WithMark(leaving, isMarked: false) with
         {
             LeaderViews = views.IsEmpty ? [] : views.RemoveAt(position).Add(views[position]),
             CompleteCopies = shard.CompleteCopies?.Remove(leaving),

@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Moves;
 
@@ -46,7 +47,8 @@ public static class MoveTimeouts
 
     private static MoveVerdict JudgeStarting(IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
     {
-        if (FindRefusal(state, move.TargetId) is { } refusal)
+        // A worker without replicas shows only with its first one that it is a basic worker.
+        if ((FindRefusal(state, move.TargetId) ?? BasicWorkers.FindObstacle(state, shard)) is { } refusal)
         {
             return new MoveVerdict(MoveAction.GiveUp, refusal);
         }

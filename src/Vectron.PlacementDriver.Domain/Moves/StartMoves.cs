@@ -76,13 +76,13 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
     private static CodedMessage? FindRefusal(PlacementDraft draft, PlacementContext context, MoveStart start) =>
         draft.FindShard(start.ShardId) is not { } shard
             ? MessageCode.ShardGone.With(start.ShardId)
-            : FindObstacle(shard, start)
+            : FindObstacle(draft, shard, start)
                 ?? (start.TargetId == 0 ? FindRefusalToRemove(context, shard, start) : FindRefusalOfTarget(draft, context, shard, start));
 
-    private static CodedMessage? FindObstacle(Shard shard, MoveStart start) =>
+    private static CodedMessage? FindObstacle(PlacementDraft draft, Shard shard, MoveStart start) =>
         shard.Epoch != start.Epoch
             ? MessageCode.PlanOutdated.With(shard.Id, shard.Epoch, start.Epoch)
-        : MoveStartRule.FindObstacle(shard)
+        : MoveStartRule.FindObstacle(draft, shard)
             ?? (start.SourceId == 0 && start.TargetId == 0
                 ? MessageCode.MoveWithoutWorkers.With(shard.Id)
             : start.SourceId != 0 && !shard.Replicas.Contains(start.SourceId)
@@ -93,7 +93,7 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
         context.InFlight.FindLimit(context.State.Settings, shard.LeaderId, start.SourceId)
         ?? (CopyRule.MayReplace(context.State, shard, start.Kind, start.SourceId, target: null)
             ? null
-            : MessageCode.CopyUnproven.With(shard.Id));
+            : CopyRule.ExplainKeeping(context.State, shard, start.SourceId));
 
     private static CodedMessage? FindRefusalOfTarget(
         PlacementDraft draft, PlacementContext context, Shard shard, MoveStart start)

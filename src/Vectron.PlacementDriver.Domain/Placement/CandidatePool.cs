@@ -20,9 +20,10 @@ internal sealed class CandidatePool
     /// <summary>Builds the pool from workers.</summary>
     /// <param name="workers">The workers that may get replicas, in any order.</param>
     /// <param name="replicasOf">Returns how many replicas a worker will hold when all moves are done.</param>
-    public CandidatePool(ImmutableArray<Worker> workers, Func<Worker, int> replicasOf)
+    /// <param name="featureLevel">The cluster's feature level.</param>
+    public CandidatePool(ImmutableArray<Worker> workers, Func<Worker, int> replicasOf, int featureLevel)
     {
-        var capacityOf = WorkerCapacity.MeasureFor(workers);
+        var capacityOf = WorkerCapacity.MeasureFor(workers, featureLevel);
         byId = new Candidate[workers.Length];
         for (var i = 0; i < workers.Length; i++)
         {

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Restoring;
@@ -16,7 +17,8 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 /// The first members of a shard are complete, unless they start only after the shard has begun to serve
 /// (<see cref="CopyEvidence"/>). Any other member is complete once it holds as many vectors as they do, or received the
 /// whole log, or received a snapshot between workers that announce <see cref="WorkerCapability.FullSnapshots"/>, or when
-/// an operator vouches for all replicas. Below <see cref="FeatureLevels.CompleteCopies"/>, all replicas count as complete.
+/// an operator confirms it or vouches for all replicas. Below <see cref="FeatureLevels.CompleteCopies"/>, all replicas count as
+/// complete. A replica that a scrub has marked never does (<see cref="CopyMarks"/>).
 /// </remarks>
 public static class CopyRule
 {
@@ -30,20 +32,23 @@ public static class CopyRule
     internal const ulong MaxMissed = 50;
 
     /// <summary>Whether a replica counts as holding all vectors.</summary>
-    public static bool IsComplete(IPlacementState state, Shard shard, ulong workerId) => !IsAsked(state)
-        || (shard.IsCompleteOn(workerId) && state.FindWorker(workerId) is { IsRetired: false, EarlierIndexes: null });
+    public static bool IsComplete(IPlacementState state, Shard shard, ulong workerId) => !shard.IsMarkedOn(workerId)
+        && (!IsAsked(state) || (shard.IsCompleteOn(workerId) && state.FindWorker(workerId) is { IsRetired: false, EarlierIndexes: null }));
 
     /// <summary>Whether the disk of a replica may hold all vectors, even if its worker is silent or has just restarted.</summary>
     internal static bool MayBeComplete(IPlacementState state, Shard shard, ulong workerId) =>
         shard.IsCompleteOn(workerId) && state.FindWorker(workerId) is { IsRetired: false };
 
+    /// <summary>Whether nothing suggests that a replica lacks vectors, even if its worker is silent or has just restarted.</summary>
+    internal static bool IsPossiblyComplete(IPlacementState state, Shard shard, ulong workerId) =>
+        !shard.IsMarkedOn(workerId) && (IsAsked(state) ? MayBeComplete(state, shard, workerId) : state.FindWorker(workerId) is { IsRetired: false });
+
     /// <summary>
     /// Whether a replica should lead. A leader sends what it has to members that missed much, so one that may be empty should not, unless
     /// all may be.
     /// </summary>
-    internal static bool MayLead(IPlacementState state, Shard shard, ulong workerId) => !IsAsked(state)
-        || MayBeComplete(state, shard, workerId)
-        || !shard.Replicas.Any(id => MayBeComplete(state, shard, id));
+    internal static bool MayLead(IPlacementState state, Shard shard, ulong workerId) =>
+        IsPossiblyComplete(state, shard, workerId) || !shard.Replicas.Any(id => IsPossiblyComplete(state, shard, id));
 
     /// <summary>
     /// The replica that search-only workers copy: the leader, unless only others were proven to hold all vectors. Depends on nothing but the
@@ -51,20 +56,22 @@ public static class CopyRule
     /// </summary>
     internal static ulong FindCopied(IPlacementState state, Shard shard)
     {
-        if (shard.LeaderId == 0 || state.FeatureLevel < FeatureLevels.CompleteCopies || shard.IsCompleteOn(shard.LeaderId))
+        if (shard.LeaderId == 0 || state.FeatureLevel < FeatureLevels.CompleteCopies || IsSource(shard.LeaderId))
         {
             return shard.LeaderId;
         }
 
         foreach (var id in shard.Replicas)
         {
-            if (shard.IsCompleteOn(id))
+            if (IsSource(id))
             {
                 return id;
             }
         }
 
         return shard.LeaderId;
+
+        bool IsSource(ulong id) => shard.IsCompleteOn(id) && !shard.IsMarkedOn(id);
     }
 
     /// <summary>Whether a new replica might not count as complete.</summary>
@@ -88,18 +95,24 @@ public static class CopyRule
     /// <param name="sourceId">The worker that would lose its replica.</param>
     /// <param name="target">The worker that would get a replica; null for none.</param>
     internal static bool MayReplace(IPlacementState state, Shard shard, MoveKind kind, ulong sourceId, Worker? target) =>
-        sourceId == 0
-        || (kind is MoveKind.Repair or MoveKind.Trim && IsExpendable(state, shard, sourceId))
-        || (!(kind == MoveKind.Trim && IsLast(state, shard, sourceId))
-            && !(ReplicaHealth.IsLive(state, shard.Id, sourceId) ? IsDoubtful(state, shard, target) : IsUnsure(state, shard, target, ReplacedBelow)));
+        sourceId == 0 || (CopyMarks.MayLeave(state, shard, sourceId) && IsReplaceable(state, shard, kind, sourceId, target));
+
+    /// <summary>Explains why <see cref="MayReplace"/> keeps a replica.</summary>
+    internal static CodedMessage ExplainKeeping(IPlacementState state, Shard shard, ulong workerId) =>
+        CopyMarks.FindObstacleToLeaving(state, shard, workerId) ?? MessageCode.CopyUnproven.With(shard.Id);
 
     /// <summary>Whether a replica would stay if its worker fell silent, because a new one might be empty.</summary>
     internal static bool IsKeptInSilence(IPlacementState state, Shard shard, ulong workerId) =>
-        !IsExpendable(state, shard, workerId) && IsUnsure(state, shard, target: null, ReplacedBelow);
+        !CopyMarks.MayLeave(state, shard, workerId) || (!IsExpendable(state, shard, workerId) && IsUnsure(state, shard, target: null, ReplacedBelow));
 
     /// <summary>Finds the reason why the source of a move must not leave its group yet; null when it may.</summary>
     internal static CodedMessage? FindObstacleToLeaving(IPlacementState state, Shard shard, ShardMove move)
     {
+        if (!move.IsRollBack && CopyMarks.FindObstacleToLeaving(state, shard, move.SourceId) is { } marked)
+        {
+            return marked;
+        }
+
         if (IsLast(state, shard, move.SourceId))
         {
             return move.TargetId != 0 ? MessageCode.NewCopyIncomplete.With(move.TargetId, shard.Id) : MessageCode.CopyUnproven.With(shard.Id);
@@ -128,7 +141,7 @@ public static class CopyRule
 
     /// <summary>Whether the leader of a group sends all vectors to new members.</summary>
     internal static bool SendsVectors(IPlacementState state, Shard shard, ulong leaderId) =>
-        state.FindWorker(leaderId) is { HasFullSnapshots: true } && MayBeComplete(state, shard, leaderId);
+        state.FindWorker(leaderId) is { HasFullSnapshots: true } && MayBeComplete(state, shard, leaderId) && !shard.IsMarkedOn(leaderId);
 
     /// <summary>The highest index that a replica of a shard has reported; 0 when none has.</summary>
     internal static ulong HighestIndex(IPlacementState state, Shard shard, ulong exceptId = 0)
@@ -153,6 +166,11 @@ public static class CopyRule
     /// <summary>Whether replicas have to be proven complete at all.</summary>
     internal static bool IsAsked(IPlacementState state) =>
         state.FeatureLevel >= FeatureLevels.CompleteCopies && !state.Settings.TrustsReplicas;
+
+    private static bool IsReplaceable(IPlacementState state, Shard shard, MoveKind kind, ulong sourceId, Worker? target) =>
+        (kind is MoveKind.Repair or MoveKind.Trim && IsExpendable(state, shard, sourceId))
+        || (!(kind == MoveKind.Trim && IsLast(state, shard, sourceId))
+            && !(ReplicaHealth.IsLive(state, shard.Id, sourceId) ? IsDoubtful(state, shard, target) : IsUnsure(state, shard, target, ReplacedBelow)));
 
     // Whether a replica can go: its disk is lost, or it is not complete and others are, or there are enough complete replicas
     // without it. A first member that is away is kept all the same: if it started late, it may still have received the whole log.
@@ -196,7 +214,7 @@ public static class CopyRule
 
     // A worker process reports progress from its first write on. So a shard was never written to if no replica reports
     // any, and one of its first members has been running since before the shard existed. Raised epochs mean that the
-    // state came from elsewhere, so nothing is known.
+    // state came from elsewhere, so nothing is known. Basic workers never report progress, so they prove nothing.
     private static bool IsUnwritten(IPlacementState state, Shard shard)
     {
         if (shard.Epoch >= RaisedState.Step
@@ -211,6 +229,7 @@ public static class CopyRule
             if (shard.BootstrapMembers.Contains(id)
                 && ReplicaHealth.IsLive(state, shard.Id, id)
                 && state.FindWorker(id) is { Indexes: not null } worker
+                && (worker.Protocol == WorkerProtocol.Extended || BasicWorkers.FindHost(state, shard) == 0)
                 && worker.RegisteredUnixMs <= collection.CreatedUnixMs)
             {
                 return true;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
@@ -29,6 +30,8 @@ internal static class DrainCheck
 
         return first is null
             ? null
+            : (BasicWorkers.FindObstacle(draft, first) ?? CopyMarks.FindObstacleToLeaving(draft, first, worker.Id)) is { } obstacle
+            ? MessageCode.CannotDrainBecause.With(worker.Id, obstacle)
             : others.Workers.Any(other => DeciderChain.FindRefusal(Ask(context, first, other, worker)) is CopyDecider)
             ? MessageCode.CannotDrainCopies.With(worker.Id, stuck, worker.Shards.Count, first.Id)
             : MessageCode.CannotDrain.With(

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Placement;
@@ -20,9 +21,9 @@ public sealed class ReplicaPlacer
     private readonly CandidatePool pool;
     private readonly Func<ulong, Shard?> findShard;
 
-    private ReplicaPlacer(ImmutableArray<Worker> workers, Func<ulong, Shard?> findShard, Func<Worker, int> replicasOf)
+    private ReplicaPlacer(CandidatePool pool, Func<ulong, Shard?> findShard)
     {
-        pool = new CandidatePool(workers, replicasOf);
+        this.pool = pool;
         this.findShard = findShard;
     }
 
@@ -32,15 +33,17 @@ public sealed class ReplicaPlacer
     /// <param name="replicationFactor">Replicas wanted per shard. A shard gets fewer when there are fewer workers.</param>
     /// <param name="findShard">Finds the shards that the workers already hold.</param>
     /// <param name="replicasOf">Returns how many replicas a worker will hold when all moves are done.</param>
+    /// <param name="featureLevel">The cluster's feature level.</param>
     /// <returns>One set per shard; the sets are empty when there is no worker.</returns>
     public static ImmutableArray<ReplicaSet> Place(
         ImmutableArray<Worker> workers,
         int shards,
         int replicationFactor,
         Func<ulong, Shard?> findShard,
-        Func<Worker, int> replicasOf)
+        Func<Worker, int> replicasOf,
+        int featureLevel = FeatureLevels.Newest)
     {
-        var placer = new ReplicaPlacer(workers, findShard, replicasOf);
+        var placer = new ReplicaPlacer(new CandidatePool(workers, replicasOf, featureLevel), findShard);
         var sets = ImmutableArray.CreateBuilder<ReplicaSet>(shards);
         var reason = CodedMessage.Empty;
         for (var i = 0; i < shards; i++)

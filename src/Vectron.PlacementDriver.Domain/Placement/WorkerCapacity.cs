@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Numerics;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Placement;
@@ -9,13 +10,16 @@ internal static class WorkerCapacity
 {
     private const int KeptBits = 3;
 
+    // Vectron's workers report the memory of their process, about 13 MB, which says nothing about their machine.
+    private const long LeastPlausibleMemory = 256L << 20;
+
     /// <summary>
     /// Chooses a resource that all workers have reported: memory, which limits a vector index, or else disk. Without
     /// either, all workers count as equal.
     /// </summary>
     /// <returns>A function that returns the capacity of a worker, at least 1.</returns>
-    public static Func<Worker, ulong> MeasureFor(ImmutableArray<Worker> workers) =>
-        workers.All(worker => worker.Resources.MemoryBytes > 0)
+    public static Func<Worker, ulong> MeasureFor(ImmutableArray<Worker> workers, int featureLevel) =>
+        workers.All(worker => worker.Resources.MemoryBytes >= (featureLevel >= FeatureLevels.PlausibleMemory ? LeastPlausibleMemory : 1))
             ? worker => Rounded((ulong)worker.Resources.MemoryBytes)
             : workers.All(worker => worker.Resources.DiskBytes > 0)
                 ? worker => Rounded((ulong)worker.Resources.DiskBytes)

@@ -28,7 +28,7 @@ internal sealed class MovePlanning
     public List<MoveStart> Moves { get; } = [];
 
     /// <summary>The workers that may get replicas; created when the first target is needed.</summary>
-    public CandidatePool Pool => pool ??= new CandidatePool(Context.Eligible, Context.InFlight.ReplicasOf);
+    public CandidatePool Pool => pool ??= new CandidatePool(Context.Eligible, Context.InFlight.ReplicasOf, Snapshot.FeatureLevel);
 
     /// <summary>Whether no further move may start.</summary>
     public bool IsFull => Context.IsLimited && Context.InFlight.Total >= Snapshot.Settings.MaxMoves;
@@ -42,7 +42,7 @@ internal sealed class MovePlanning
     public bool IsFullForBalance => Context.IsLimited && Context.InFlight.Total >= (Snapshot.Settings.MaxMoves + 1) / 2;
 
     /// <summary>Whether a move may be planned for a shard.</summary>
-    public bool IsFree(Shard shard) => !planned.Contains(shard.Id) && MoveStartRule.FindObstacle(shard) is null;
+    public bool IsFree(Shard shard) => !planned.Contains(shard.Id) && MoveStartRule.FindObstacle(Snapshot, shard) is null;
 
     /// <summary>Whether a shard becomes free once its current or planned move is done.</summary>
     public bool IsFreeLater(Shard shard) => planned.Contains(shard.Id) || shard.IsMoving;

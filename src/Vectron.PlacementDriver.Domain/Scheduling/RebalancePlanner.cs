@@ -55,21 +55,37 @@ internal static class RebalancePlanner
         }
     }
 
-    // Prefers shards that the donor does not lead, so that leadership stays where it is.
-    private static (Shard Shard, Candidate Target)? FindMove(
-        MovePlanning planning, Candidate donor, ref bool isThrottled) =>
-        FindMove(planning, donor, leads: false, ref isThrottled) ?? FindMove(planning, donor, leads: true, ref isThrottled);
+    /// <summary>Whether a shard has as many replicas as it should, all of them live. Other shards are not balanced.</summary>
+    public static bool IsIntact(MovePlanning planning, Shard shard) =>
+        shard.Replicas.Length == shard.ReplicationFactor && planning.CountLive(shard) == shard.Replicas.Length;
+
+    // Prefers shards that keep a spare worker, even if they have to wait. Among these, it prefers shards that the donor does not lead, so
+    // that leadership stays where it is.
+    private static (Shard Shard, Candidate Target)? FindMove(MovePlanning planning, Candidate donor, ref bool isThrottled)
+    {
+        foreach (var keepsSpare in (ReadOnlySpan<bool>)[true, false])
+        {
+            var move = FindMove(planning, donor, keepsSpare, leads: false, ref isThrottled)
+                ?? FindMove(planning, donor, keepsSpare, leads: true, ref isThrottled);
+            if (move is not null || isThrottled)
+            {
+                return move;
+            }
+        }
+
+        return null;
+    }
 
     private static (Shard Shard, Candidate Target)? FindMove(
-        MovePlanning planning, Candidate donor, bool leads, ref bool isThrottled)
+        MovePlanning planning, Candidate donor, bool keepsSpare, bool leads, ref bool isThrottled)
     {
         foreach (var id in donor.Worker.Shards)
         {
             var shard = planning.Snapshot.Shards[id];
             if (shard.LeaderId == donor.Id != leads
-                || shard.Replicas.Length != shard.ReplicationFactor
                 || !shard.Replicas.Contains(donor.Id)
-                || planning.CountLive(shard) != shard.Replicas.Length
+                || !IsIntact(planning, shard)
+                || SpareDecider.CountSpare(planning.Context, shard) >= 2 != keepsSpare
                 || CopyRule.IsDoubtful(planning.Snapshot, shard))
             {
                 continue;

@@ -10,8 +10,8 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
 /// Converts messages to JSON. Text becomes a string. A code with arguments becomes an array such as
 /// <c>["workerDown",3,31,16]</c>. Arguments are numbers, strings, messages, or lists such as <c>{"list":[1,2]}</c>.
 /// </summary>
-/// <param name="asText">Whether codes are written as text, for readers of feature level 1.</param>
-internal sealed class CodedMessageConverter(bool asText) : JsonConverter<CodedMessage>
+/// <param name="readerLevel">The feature level of the reader. Codes that it does not know are written as text.</param>
+internal sealed class CodedMessageConverter(int readerLevel) : JsonConverter<CodedMessage>
 {
     private const string ListName = "list";
 
@@ -20,7 +20,7 @@ internal sealed class CodedMessageConverter(bool asText) : JsonConverter<CodedMe
 
     /// <summary>Writes codes as codes.</summary>
     public CodedMessageConverter()
-        : this(asText: false)
+        : this(FeatureLevels.Newest)
     {
     }
 
@@ -47,7 +47,7 @@ internal sealed class CodedMessageConverter(bool asText) : JsonConverter<CodedMe
     }
 
     public override void Write(Utf8JsonWriter writer, CodedMessage value, JsonSerializerOptions options) =>
-        Write(writer, asText ? value.At(FeatureLevels.First) : value);
+        Write(writer, value.At(readerLevel));
 
     private static void Write(Utf8JsonWriter writer, CodedMessage value)
     {

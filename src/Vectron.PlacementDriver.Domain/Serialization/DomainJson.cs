@@ -31,6 +31,7 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
         typeof(ProgressReportConverter),
         typeof(EnumByName<Distance>),
         typeof(EnumByName<WorkerState>),
+        typeof(EnumByName<WorkerProtocol>),
         typeof(EnumByName<RejectionReason>),
         typeof(EnumByName<SchedulingKind>),
         typeof(EnumByName<HistorySubject>),

@@ -48,9 +48,9 @@ internal static class SnapshotFormat
         {
             TypeInfoResolver = withMessages ? resolver : resolver.WithAddedModifier(LeaveOutMessages),
         };
-        if (level < FeatureLevels.CodedMessages)
+        if (level < FeatureLevels.Newest)
         {
-            options.Converters.Insert(0, new CodedMessageConverter(asText: true));
+            options.Converters.Insert(0, new CodedMessageConverter(level));
         }
 
         return (JsonTypeInfo<SnapshotLine>)options.GetTypeInfo(typeof(SnapshotLine));

@@ -55,6 +55,7 @@ internal sealed class WorkerLineReader
             Indexes = next.TrySkip(",\"indexes\":"u8) ? next.Read(DomainJson.Default.ImmutableArrayReplicaIndex) : null,
             Shards = next.TrySkip(",\"shards\":"u8) ? next.ReadIdSet(ids) : [],
             AssignmentsRevision = next.TrySkip(",\"assignmentsRevision\":"u8) ? next.ReadInt64() : 0,
+            Protocol = next.TrySkip(",\"protocol\":\"extended\""u8) ? WorkerProtocol.Extended : null,
         };
         next.End("}}\n"u8);
         return next.HasFailed ? null : worker;

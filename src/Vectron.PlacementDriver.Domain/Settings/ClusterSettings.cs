@@ -135,6 +135,10 @@ public sealed record ClusterSettings
     [SinceLevel(FeatureLevels.CompleteCopies)]
     public long? TrustReplicas { get; init; }
 
+    /// <summary>1 when balancing must leave each shard a worker that was never its member; null for 0.</summary>
+    [SinceLevel(FeatureLevels.LastSpareWorker)]
+    public long? ReserveSpareWorker { get; init; }
+
     /// <summary>Whether an operator vouches for all replicas.</summary>
     internal bool TrustsReplicas => TrustReplicas == 1;
 

@@ -111,10 +111,15 @@ public static class SettingCatalog
             settings => settings.ReshapePatienceMs,
             (settings, value) => settings with { ReshapePatienceMs = value }),
         new("trust_replicas", SettingUnit.Count, 0, 1,
-            "1 when you vouch that every replica holds all vectors of its shard, and that new ones will",
+            "1 assumes that all replicas are complete, also new ones; loses data if one is not",
             settings => settings.TrustReplicas ?? 0,
             (settings, value) => settings with { TrustReplicas = value == 0 ? null : value })
         { SinceFeatureLevel = FeatureLevels.CompleteCopies },
+        new("reserve_spare_worker", SettingUnit.Count, 0, 1,
+            "1 makes balancing leave each shard a spare worker for a repair",
+            settings => settings.ReserveSpareWorker ?? 0,
+            (settings, value) => settings with { ReserveSpareWorker = value == 0 ? null : value })
+        { SinceFeatureLevel = FeatureLevels.LastSpareWorker },
     ];
 
     private static readonly ImmutableSortedDictionary<string, SettingDefinition> ByName =

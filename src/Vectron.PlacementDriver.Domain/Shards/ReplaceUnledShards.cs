@@ -53,7 +53,8 @@ public sealed record ReplaceUnledShards(ImmutableArray<ulong> ShardIds) : Comman
         // A worker that never started the lost shard holds few others, so it would be chosen first, and might not start this one either.
         var starters = eligible.Workers.RemoveAll(worker => ShardFounding.IsIdle(draft, lost.Id, worker));
         var workers = starters.Length >= lost.ReplicationFactor ? starters : eligible.Workers;
-        var set = ReplicaPlacer.Place(workers, 1, lost.ReplicationFactor, draft.FindShard, MovesInFlight.Of(draft).ReplicasOf)[0];
+        var set = ReplicaPlacer.Place(
+            workers, 1, lost.ReplicationFactor, draft.FindShard, MovesInFlight.Of(draft).ReplicasOf, draft.FeatureLevel)[0];
         var shard = new Shard
         {
             Id = draft.TakeShardId(),

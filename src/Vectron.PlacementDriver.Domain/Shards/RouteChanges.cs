@@ -10,25 +10,25 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 /// </summary>
 public static class RouteChanges
 {
-    /// <summary>Finds the shards that gateways are told of differently than before.</summary>
+    /// <summary>Finds the shards whose routes an entry changed.</summary>
     /// <param name="before">The state before the entry.</param>
     /// <param name="after">The state after it.</param>
     /// <param name="changes">The difference between the two.</param>
-    /// <returns>Both versions as <see cref="ShardRouter.AsTold"/> returns them. Each shard appears once.</returns>
-    public static ImmutableArray<EntityChange<Shard>> Find(PlacementSnapshot before, PlacementSnapshot after, StateChanges changes)
+    /// <returns>Both versions as <see cref="ShardRouter.RouteOf"/> returns them. Each shard appears once.</returns>
+    public static ImmutableArray<EntityChange<ShardStatus>> Find(PlacementSnapshot before, PlacementSnapshot after, StateChanges changes)
     {
         if (changes.Count == 0 && after.MovingShards.IsEmpty && before.FeatureLevel == after.FeatureLevel)
         {
             return [];
         }
 
-        var found = ImmutableArray.CreateBuilder<EntityChange<Shard>>();
+        var found = ImmutableArray.CreateBuilder<EntityChange<ShardStatus>>();
         foreach (var id in FindAffected(before, after, changes))
         {
-            var (old, now) = (Tell(before, id), Tell(after, id));
-            if (old != now)
+            var (old, now) = (FindRoute(before, id), FindRoute(after, id));
+            if (old?.Shard != now?.Shard || !TargetIds(old).SequenceEqual(TargetIds(now)))
             {
-                found.Add(new EntityChange<Shard>(old, now));
+                found.Add(new EntityChange<ShardStatus>(old, now));
             }
         }
 
@@ -54,6 +54,8 @@ public static class RouteChanges
             if (!IsAskedAlike(old, now))
             {
                 affected.UnionWith((now ?? old)!.Shards);
+                affected.UnionWith(old?.Copies ?? []);
+                affected.UnionWith(now?.Copies ?? []);
             }
         }
 
@@ -75,10 +77,15 @@ public static class RouteChanges
         && now is not null
         && old.IsServing == now.IsServing
         && old.IsRetired == now.IsRetired
+        && old.MayBeStopped == now.MayBeStopped
+        && old.IsSearchOnly == now.IsSearchOnly
+        && old.Copies == now.Copies
         && old.EarlierIndexes is null == now.EarlierIndexes is null
         && old.HungShards == now.HungShards
         && old.StoppedShards == now.StoppedShards;
 
-    private static Shard? Tell(PlacementSnapshot snapshot, ulong id) =>
-        snapshot.Shards.TryGetValue(id, out var shard) ? ShardRouter.AsTold(snapshot, shard) : null;
+    private static ShardStatus? FindRoute(PlacementSnapshot snapshot, ulong id) =>
+        snapshot.Shards.TryGetValue(id, out var shard) ? ShardRouter.RouteOf(snapshot, shard) : null;
+
+    private static IEnumerable<ulong> TargetIds(ShardStatus? route) => route?.Targets.Select(worker => worker.Id) ?? [];
 }

@@ -109,6 +109,13 @@ public sealed record Shard
     [SinceLevel(FeatureLevels.CompleteCopies)]
     public ImmutableArray<ulong>? CompleteCopies { get; init; }
 
+    /// <summary>
+    /// The workers whose copies a scrub found to lack vectors, ascending, search-only ones included; null for none. See
+    /// <see cref="Copies.CopyMarks"/>.
+    /// </summary>
+    [SinceLevel(FeatureLevels.MarkedCopies)]
+    public ImmutableArray<ulong>? MarkedCopies { get; init; }
+
     /// <summary>When a new replica last turned out to hold fewer vectors than the others, cluster clock; null for never.</summary>
     [SinceLevel(FeatureLevels.CompleteCopies)]
     public long? CopyFailedUnixMs { get; init; }
@@ -205,6 +212,16 @@ public sealed record Shard
             .. Replicas.Where(id => id == workerId ? isComplete : IsCompleteOn(id)).Order(),
         ],
     };
+
+    /// <summary>Whether a scrub found that the copy on a worker lacks vectors.</summary>
+    public bool IsMarkedOn(ulong workerId) => MarkedCopies?.Contains(workerId) == true;
+
+    /// <summary>The shard with the mark on a worker's copy set or cleared.</summary>
+    internal Shard WithMark(ulong workerId, bool isMarked)
+    {
+        var others = (MarkedCopies ?? []).Remove(workerId);
+        return this with { MarkedCopies = isMarked ? others.Add(workerId).Sort() : others.IsEmpty ? null : others };
+    }
 
     /// <summary>The leader that a member named in its last heartbeat; 0 for none.</summary>
     public ulong LeaderViewOf(ulong workerId)

@@ -46,7 +46,8 @@ internal static class ShardRetirement
             }
         }
 
-        var running = new SortedSet<ulong>(heartbeat.RunningShards);
+        // A basic worker reports no epochs. It has been told for as long as gateways cache routes, and that has to do.
+        var running = new SortedSet<ulong>(worker.IsBasic ? [] : heartbeat.RunningShards);
         foreach (var id in worker.RetiringShards)
         {
             if (!running.Contains(id) && draft.FindShard(id) is { } shard && HadTimeToStart(draft, worker, shard))

@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Workers;
@@ -6,68 +8,122 @@ using Vectron.PlacementDriver.Routing;
 
 namespace Vectron.PlacementDriver.Domain.Shards;
 
-/// <summary>Finds the shard and the worker for a request. Allocates nothing while the leader is available.</summary>
+/// <summary>
+/// Decides which workers gateways may call for a shard. A gateway picks one of them and tries no other, so a route holds only the replicas
+/// of the best <see cref="RouteGroup"/>. Within that group, workers in maintenance are left out unless all are in maintenance.
+/// </summary>
 public static class ShardRouter
 {
-    private const int BestRank = 8;
+    private static readonly (RouteGroup, bool) BestRank = (RouteGroup.Complete, false);
 
-    /// <summary>Routes a request for one vector, or for the whole collection.</summary>
+    /// <summary>Routes a request for one vector, or for the whole collection. Allocates nothing while the leader is available.</summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="collection">A collection of that state.</param>
     /// <param name="vectorId">The vector; empty for the collection's lowest shard.</param>
     public static ShardRoute Find(PlacementSnapshot snapshot, Collection collection, ReadOnlySpan<char> vectorId)
     {
         var routes = collection.Routes;
-        var shard = AsTold(snapshot, snapshot.Shards[vectorId.IsEmpty ? routes.LowestShardId : routes.Find(KeyHash.Of(vectorId))]);
-        return new ShardRoute(shard, FindWorker(snapshot, shard));
+        var shard = snapshot.Shards[vectorId.IsEmpty ? routes.LowestShardId : routes.Find(KeyHash.Of(vectorId))];
+        if (FindBestLeader(snapshot, shard) is { } leader)
+        {
+            return new ShardRoute(shard, leader);
+        }
+
+        var route = RouteOf(snapshot, shard);
+        return new ShardRoute(
+            route.Shard,
+            route.Leader is { IsServing: true } ? route.Leader : route.Targets.FirstOrDefault(worker => worker is { IsServing: true, IsSearchOnly: false }));
     }
 
     /// <summary>
-    /// The shard as gateways are told of it. A leader that is silent, about to leave or possibly empty is replaced by another replica
-    /// that serves, with the epoch that this replica knows. Any member accepts reads and writes.
+    /// The route of a shard. If its leader is not among the best replicas, one of them is named instead, with the epoch that it knows. Any
+    /// member accepts reads and writes.
     /// </summary>
     /// <remarks>Gateways cache routes for half a minute. They ask again early only when a worker calls a route stale.</remarks>
-    public static Shard AsTold(PlacementSnapshot snapshot, Shard shard)
+    public static ShardStatus RouteOf(PlacementSnapshot snapshot, Shard shard)
     {
-        if (shard.LeaderId == 0 || RankOf(snapshot, shard, shard.LeaderId) == BestRank)
-        {
-            return shard;
-        }
+        var replicas = FindBestReplicas(snapshot, shard);
+        var leader = shard.LeaderId == 0 ? null : replicas.FirstOrDefault(worker => worker.Id == shard.LeaderId) ?? replicas.FirstOrDefault();
+        var routed = leader is null || leader.Id == shard.LeaderId ? shard : shard with { LeaderId = leader.Id, Published = FindKnown(shard, leader) };
+        var searchOnly = WorkerCopies.FindSearchOnly(snapshot, shard.Id)
+            .Where(worker => worker is { IsServing: true, MayBeStopped: false } && !shard.IsMarkedOn(worker.Id));
 
-        var (best, highest) = (0UL, 0);
+        // A route has one epoch, and a worker refuses any but its own.
+        var targets = replicas.Concat(searchOnly).Where(worker => leader is null || FindKnown(shard, worker) == FindKnown(shard, leader));
+        return new ShardStatus(routed, leader, [.. targets], snapshot.FindWorker(shard.LeaderId) is { IsServing: true });
+    }
+
+    /// <summary>The serving workers in the routes of a collection's shards, in order of id.</summary>
+    public static ImmutableArray<Worker> FindWorkers(PlacementSnapshot snapshot, Collection collection) =>
+    [
+        .. CollectionStatus.Of(snapshot, collection)
+            .SelectMany(route => route.Targets)
+            .Where(worker => worker.IsServing)
+            .DistinctBy(worker => worker.Id)
+            .OrderBy(worker => worker.Id),
+    ];
+
+    private static Worker? FindBestLeader(PlacementSnapshot snapshot, Shard shard) =>
+        shard.Replicas.Contains(shard.LeaderId) && snapshot.FindWorker(shard.LeaderId) is { } leader && RankOf(snapshot, shard, leader) == BestRank
+            ? leader
+            : null;
+
+    private static ImmutableArray<Worker> FindBestReplicas(PlacementSnapshot snapshot, Shard shard)
+    {
+        var best = ImmutableArray.CreateBuilder<Worker>(shard.Replicas.Length);
+        var bestRank = (RouteGroup.Unusable, true);
         foreach (var id in shard.Replicas)
         {
-            if (RankOf(snapshot, shard, id) is var rank && rank > highest)
+            if (snapshot.FindWorker(id) is not { } worker)
             {
-                (best, highest) = (id, rank);
+                continue;
+            }
+
+            var rank = RankOf(snapshot, shard, worker);
+            if (rank.CompareTo(bestRank) < 0)
+            {
+                bestRank = rank;
+                best.Clear();
+            }
+
+            if (rank == bestRank)
+            {
+                best.Add(worker);
             }
         }
 
-        return best == 0 || best == shard.LeaderId ? shard : shard with { LeaderId = best, Published = FindKnown(shard, snapshot.Workers[best]) };
+        return best.DrainToImmutable();
     }
 
-    // 0 means that the worker is not asked. A hung or silent replica is better than an empty one: an error is not a wrong answer. A
-    // worker that has just restarted comes before them, because it is rarely the one that missed anything. If all are empty, the leader is
-    // asked, unless it hangs.
-    private static int RankOf(PlacementSnapshot snapshot, Shard shard, ulong workerId)
+    private static (RouteGroup Group, bool MayBeStopped) RankOf(PlacementSnapshot snapshot, Shard shard, Worker worker) =>
+        (GroupOf(snapshot, shard, worker), worker.MayBeStopped);
+
+    private static RouteGroup GroupOf(PlacementSnapshot snapshot, Shard shard, Worker worker)
     {
-        if (!shard.Replicas.Contains(workerId) || !snapshot.Workers.TryGetValue(workerId, out var worker))
+        var isPossiblyComplete = CopyRule.IsPossiblyComplete(snapshot, shard, worker.Id);
+        if (!worker.IsServing || !Runs(shard, worker))
         {
-            return 0;
+            return isPossiblyComplete ? RouteGroup.Silent : RouteGroup.Unusable;
         }
 
-        if (!worker.IsServing || (worker.StoppedSince(shard.Id) != 0 && shard.LeaderViewOf(workerId) != workerId))
+        if (shard.Move is { Phase: MovePhase.Adding or MovePhase.CatchingUp } move && move.TargetId == worker.Id)
         {
-            return CopyRule.IsAsked(snapshot) && CopyRule.MayBeComplete(snapshot, shard, workerId) ? 4 : 0;
+            return RouteGroup.Lagging;
         }
 
-        var leads = workerId == shard.LeaderId ? 1 : 0;
-        var hangs = worker.HangsOn(shard.Id);
-        return shard.Move is { Phase: MovePhase.Adding or MovePhase.CatchingUp, TargetId: var joining } && joining == workerId ? 1
-            : CopyRule.IsComplete(snapshot, shard, workerId) ? (hangs ? 7 : BestRank)
-            : hangs ? 1
-            : (CopyRule.MayBeComplete(snapshot, shard, workerId) ? 5 : 2) + leads;
+        if (worker.HangsOn(shard.Id))
+        {
+            return isPossiblyComplete ? RouteGroup.Hung : RouteGroup.Lagging;
+        }
+
+        return CopyRule.IsComplete(snapshot, shard, worker.Id) ? RouteGroup.Complete
+            : isPossiblyComplete ? RouteGroup.Restarted
+            : RouteGroup.Incomplete;
     }
+
+    // All first members are about to start a new shard, whether they have heard of it or not. A leader runs its shard.
+    private static bool Runs(Shard shard, Worker worker) =>
+        !shard.Bootstrapped || worker.StoppedSince(shard.Id) == 0 || shard.LeaderViewOf(worker.Id) == worker.Id;
 
     // The membership before a change that the worker does not know yet. It learns of the change from the answer to its next heartbeat.
     private static Membership? FindKnown(Shard shard, Worker worker) =>
@@ -75,29 +131,4 @@ public static class ShardRouter
         && worker.LastHeartbeatUnixMs < move.PhaseSinceUnixMs
             ? before
             : null;
-
-    private static Worker? FindWorker(PlacementSnapshot snapshot, Shard shard)
-    {
-        if (snapshot.Workers.GetValueOrDefault(shard.LeaderId) is { IsServing: true } leader)
-        {
-            return leader;
-        }
-
-        // A replica that may be empty is asked only if all may be.
-        Worker? doubtful = null;
-        var isAnyComplete = false;
-        foreach (var replica in shard.RouteReplicas)
-        {
-            var worker = snapshot.Workers.GetValueOrDefault(replica) is { IsServing: true } serving ? serving : null;
-            if (worker is not null && CopyRule.IsComplete(snapshot, shard, replica))
-            {
-                return worker;
-            }
-
-            doubtful ??= worker;
-            isAnyComplete |= CopyRule.MayBeComplete(snapshot, shard, replica);
-        }
-
-        return isAnyComplete ? null : doubtful;
-    }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.SplitMerge;
@@ -55,7 +56,8 @@ internal static class ReshapeEvidence
             }
         }
 
-        if (ready.Length == reshape.Ready.Length)
+        // The successors may have copied from a marked replica. The review gives the split or merge up.
+        if (ready.Length == reshape.Ready.Length || reshape.Origins.Any(id => draft.FindShard(id) is { } origin && CopyMarks.FindReplica(origin) != 0))
         {
             return;
         }

@@ -33,6 +33,11 @@ public static class ReshapeReview
                 {
                     return MessageCode.ReplicaOfShardDied.With(id, replica);
                 }
+
+                if (state.FindShard(id)!.IsMarkedOn(replica))
+                {
+                    return MessageCode.ReplicaMightLackVectors.With(replica, id);
+                }
             }
         }
 

@@ -52,7 +52,7 @@ public static class ReshapeRule
     private static CodedMessage? FindObstacle(PlacementContext context, Shard origin)
     {
         var state = context.State;
-        if (MoveStartRule.FindObstacle(origin) is { } obstacle)
+        if (MoveStartRule.FindObstacle(state, origin) is { } obstacle)
         {
             return obstacle;
         }

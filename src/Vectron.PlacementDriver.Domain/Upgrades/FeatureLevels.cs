@@ -76,6 +76,21 @@ public static class FeatureLevels
     /// <summary>Nodes keep their log in segments. A node converts its log when it starts at this level.</summary>
     public const int SegmentLog = 2;
 
+    /// <summary>A scrub can mark replicas that lack vectors, and an operator can confirm the copies of one worker.</summary>
+    public const int MarkedCopies = 3;
+
+    /// <summary>Workers that send only the fields of the specification are recognized. Their replicas run, and do not move.</summary>
+    public const int BasicWorkers = 3;
+
+    /// <summary>Balancing may use the last worker that was never a member of a shard.</summary>
+    public const int LastSpareWorker = 3;
+
+    /// <summary>A memory size that is too small for a machine counts as not reported.</summary>
+    public const int PlausibleMemory = 3;
+
+    /// <summary>A worker whose maintenance has ended returns to the routes with its next heartbeat.</summary>
+    public const int ReturnFromMaintenance = 3;
+
     /// <summary>The highest level that this program supports.</summary>
-    public const int Newest = CodedMessages;
+    public const int Newest = MarkedCopies;
 }

@@ -166,9 +166,10 @@ internal static class CopyEvidence
     }
 
     // A process reports no index until something is written. That means 0 if it has had the shard from the beginning, and nothing otherwise.
+    // A basic worker never reports one.
     private static ulong? FindApplied(IPlacementState state, Worker worker, Shard shard) =>
         ReplicaIndexes.Find(worker.Indexes, shard.Id) is var applied and > 0 ? applied
-        : shard.BootstrapMembers.Contains(worker.Id) && IsOlderThan(state, worker, shard) ? 0
+        : !worker.IsBasic && shard.BootstrapMembers.Contains(worker.Id) && IsOlderThan(state, worker, shard) ? 0
         : null;
 
     // A process reports no index of a shard until something is written to it. Until then, the one from before the restart counts.
@@ -213,7 +214,7 @@ internal static class CopyEvidence
     // A snapshot has what its sender has. If the worker leads by now, any other replica may have sent it one before.
     private static bool GetsVectors(IPlacementState state, Shard shard, ulong workerId) =>
         shard.Replicas.All(id => state.FindWorker(id) is { HasFullSnapshots: true }
-            && (id == workerId || (id != shard.LeaderId && workerId != shard.LeaderId) || shard.IsCompleteOn(id)));
+            && (id == workerId || (id != shard.LeaderId && workerId != shard.LeaderId) || (shard.IsCompleteOn(id) && !shard.IsMarkedOn(id))));
 
     // Whether the worker's process has been running since before the shard existed. Raised epochs mean that the state came from
     // elsewhere, so nothing is known.

@@ -63,6 +63,14 @@ public sealed record RecordHeartbeat(
             return CommandOutcome.Rejected(RejectionReason.NotFound, WorkerIdentity.Refuse(draft, WorkerId));
         }
 
+        var protocol = BasicWorkers.Detect(draft, worker, this);
+        var heartbeat = protocol == WorkerProtocol.Basic ? this with { RunningShards = BasicWorkers.FindRunning(this) } : this;
+        heartbeat.Record(draft, worker, protocol, showsLaterState);
+        return CommandOutcome.Accepted(WorkerId);
+    }
+
+    private void Record(PlacementDraft draft, Worker worker, WorkerProtocol? protocol, bool showsLaterState)
+    {
         var strange = FindStrangeShard(draft, worker);
         if ((strange != 0 || showsLaterState) != worker.IsHeldBack)
         {
@@ -75,6 +83,8 @@ public sealed record RecordHeartbeat(
         {
             State = WorkerState.Ready,
             Healthy = true,
+            Protocol = protocol,
+            UnheardSinceMaintenance = null,
             LastHeartbeatUnixMs = draft.ClockUnixMs,
             Load = Load.Clamped(),
             ShardLoads = ReplicaLoads.Take(worker, ShardLoads),
@@ -98,7 +108,6 @@ public sealed record RecordHeartbeat(
         }
 
         ShardRetirement.TakeHeartbeat(draft, worker, this);
-        return CommandOutcome.Accepted(WorkerId);
     }
 
     // A forgotten worker returns with its first heartbeat, because it may never register again on its own.

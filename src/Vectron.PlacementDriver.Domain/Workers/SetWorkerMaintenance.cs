@@ -1,11 +1,13 @@
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
-/// Announces a planned restart: until the given time the worker may be silent without its replicas being replaced, and
-/// gets no new ones. 0 ends maintenance early. A worker that already counted as down gets this time too.
+/// Announces a planned restart: until the given time the worker may be silent without its replicas being replaced,
+/// gets no new ones, and leaves the routes where others can serve. 0 ends maintenance early. A worker that already counted as
+/// down gets this time too.
 /// </summary>
 /// <remarks>
 /// Refused as <see cref="RejectionReason.NotFound"/> for an unknown worker, as
@@ -46,6 +48,7 @@ public sealed record SetWorkerMaintenance(ulong WorkerId, long UntilUnixMs) : Co
             {
                 MaintenanceUntilUnixMs = UntilUnixMs,
                 DownSinceUnixMs = UntilUnixMs == 0 ? worker.DownSinceUnixMs : 0,
+                UnheardSinceMaintenance = UntilUnixMs == 0 && draft.FeatureLevel >= FeatureLevels.ReturnFromMaintenance ? true : null,
             });
             draft.Note(HistorySubject.Worker, Describe(draft.ClockUnixMs), WorkerId);
         }

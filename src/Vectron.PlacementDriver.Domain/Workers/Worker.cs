@@ -99,6 +99,7 @@ public sealed record Worker
 
     /// <summary>The shards that a search-only worker reported as running, ascending; empty for other workers.</summary>
     public ImmutableSortedSet<ulong> Copies { get; init; } = [];
+
     /// <summary>Those of <see cref="Shards"/> that were not running at its last heartbeat, ascending.</summary>
     public ImmutableArray<StoppedShard> StoppedShards { get; init; } = [];
 
@@ -131,6 +132,25 @@ public sealed record Worker
     /// The cluster's revision at which the content of this worker's assignment list last changed. Equal revisions mean equal lists.
     /// </summary>
     public long AssignmentsRevision { get; init; }
+
+    /// <summary>Which fields of the protocol it uses; null while it has reported too little to tell.</summary>
+    [SinceLevel(FeatureLevels.BasicWorkers)]
+    public WorkerProtocol? Protocol { get; init; }
+
+    /// <summary>
+    /// True from the end of its maintenance until its next heartbeat, otherwise null. It may still be stopped: a restart takes less time
+    /// than the driver needs to notice silence.
+    /// </summary>
+    [SinceLevel(FeatureLevels.ReturnFromMaintenance)]
+    public bool? UnheardSinceMaintenance { get; init; }
+
+    /// <summary>Whether it reports only what the original specification has, see <see cref="BasicWorkers"/>.</summary>
+    [JsonIgnore]
+    public bool IsBasic => Protocol == WorkerProtocol.Basic;
+
+    /// <summary>Whether an operator may stop it at any moment, or may have done so unnoticed.</summary>
+    [JsonIgnore]
+    public bool MayBeStopped => IsInMaintenance || UnheardSinceMaintenance == true;
 
     /// <summary>Whether requests may be sent to it: alive, and heard from since it last started.</summary>
     [JsonIgnore]

@@ -81,6 +81,7 @@ internal static class ClusterDescription
             DiskFreeBytes = member.DiskFreeBytes,
             DiskTotalBytes = member.DiskTotalBytes,
             CertificateEndUnixMs = member.CertificateEndUnixMs,
+            SlowDisk = member.SlowDisk,
             MaxFeatureLevel = (uint)member.MaxFeatureLevel,
             ProblemKind = member.ProblemKind switch
             {

@@ -19,13 +19,13 @@ internal static class CollectionDescription
         };
         foreach (var status in CollectionStatus.Of(snapshot, collection))
         {
-            response.Shards.Add(Describe(status, snapshot));
+            response.Shards.Add(Describe(status));
         }
 
         return response;
     }
 
-    private static Protocol.V1.ShardStatus Describe(ShardStatus status, PlacementSnapshot snapshot)
+    private static Protocol.V1.ShardStatus Describe(ShardStatus status)
     {
         var shard = status.Shard;
         var described = new Protocol.V1.ShardStatus
@@ -39,16 +39,7 @@ internal static class CollectionDescription
             LeaderGrpcAddress = status.Leader?.GrpcAddress ?? "",
         };
         described.Replicas.AddRange(shard.RouteReplicas);
-        foreach (var replica in status.Replicas)
-        {
-            described.ReplicaGrpcAddresses.Add(replica.GrpcAddress);
-        }
-
-        foreach (var copy in WorkersOfCollection.Copying(snapshot, shard.Id))
-        {
-            described.ReplicaGrpcAddresses.Add(copy.GrpcAddress);
-        }
-
+        described.ReplicaGrpcAddresses.AddRange(status.Targets.Select(worker => worker.GrpcAddress));
         return described;
     }
 }

@@ -30,10 +30,11 @@ internal sealed class DryRunService(
         DryRunRequest.ChangeOneofCase.DeleteCollection => placement.DeleteCollection(request.DeleteCollection, context),
         DryRunRequest.ChangeOneofCase.DrainWorker => placement.DrainWorker(request.DrainWorker, context),
         DryRunRequest.ChangeOneofCase.RemoveWorker => placement.RemoveWorker(request.RemoveWorker, context),
-        DryRunRequest.ChangeOneofCase.Rebalance => placement.Rebalance(request.Rebalance, context),
+        DryRunRequest.ChangeOneofCase.Rebalance => TryRebalanceAsync(request.Rebalance, context),
         DryRunRequest.ChangeOneofCase.UndrainWorker => workers.UndrainWorker(request.UndrainWorker, context),
         DryRunRequest.ChangeOneofCase.SetMaintenance => workers.SetMaintenance(request.SetMaintenance, context),
         DryRunRequest.ChangeOneofCase.DeclareDiskLost => workers.DeclareDiskLost(request.DeclareDiskLost, context),
+        DryRunRequest.ChangeOneofCase.ConfirmCopies => workers.ConfirmCopies(request.ConfirmCopies, context),
         DryRunRequest.ChangeOneofCase.SetPlacement => collections.SetPlacement(request.SetPlacement, context),
         DryRunRequest.ChangeOneofCase.ApplyPlan => operations.ApplyPlan(request.ApplyPlan, context),
         DryRunRequest.ChangeOneofCase.PauseScheduling => operations.PauseScheduling(request.PauseScheduling, context),
@@ -47,6 +48,14 @@ internal sealed class DryRunService(
             Members().TransferLeadership(request.TransferLeadership, context),
         _ => throw RpcStatus.InvalidArgument("change is required"),
     };
+
+    private async Task TryRebalanceAsync(Protocol.V1.RebalanceRequest request, ServerCallContext context)
+    {
+        if (await placement.Rebalance(request, context) is { Message: { Length: > 0 } message })
+        {
+            DryRunContext.Of(context)!.Answer.Notes.Add(message);
+        }
+    }
 
     // Created for each call, as the framework does it. Unlike the other services, it needs a node of a real cluster.
     private MemberService Members() => ActivatorUtilities.CreateInstance<MemberService>(services);

@@ -63,6 +63,8 @@ internal static class OperationsAnswers
             ShardsLosingRedundancy = forecast.LosesRedundancy.Length,
             ShardsWithoutQuorumAlready = forecast.WithoutQuorum.Length,
             ShardsWithoutRefill = forecast.CannotRefill.Length,
+            ShardsRouted = forecast.Routed,
+            ShardsLosingQuorumWithMaintenance = forecast.LosesQuorumWithMaintenance,
             Revision = revision,
         };
         response.Sentences.AddRange(forecast.Sentences);
@@ -89,7 +91,13 @@ internal static class OperationsAnswers
 
     public static GetSchedulingResponse OfScheduling(PlacementSnapshot snapshot)
     {
-        var response = new GetSchedulingResponse { DoubtfulCopies = CopySentences.Of(snapshot) ?? "" };
+        var response = new GetSchedulingResponse
+        {
+            DoubtfulCopies = CopySentences.Of(snapshot) ?? "",
+            MarkedCopies = CopySentences.OfMarked(snapshot) ?? "",
+            ShardsWithoutSpare = SpareSentences.Of(snapshot) ?? "",
+            BasicWorkers = ProtocolSentences.Of(snapshot) ?? "",
+        };
         response.WorkersWithTooLongLists.AddRange(ListSize.FindUndeliverable(snapshot));
         response.Pauses.AddRange(snapshot.Pauses.Select(pause => new SchedulingPause
         {

@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Scheduling;
@@ -44,6 +45,10 @@ internal sealed partial class PlacementService
             _ = await calls.ProposeAsync(new StartMoves(moves), request, context);
         }
 
-        return new RebalanceResponse { Started = !moves.IsEmpty };
+        return new RebalanceResponse
+        {
+            Started = !moves.IsEmpty,
+            Message = moves.IsEmpty ? BalanceSentences.Of(snapshot) : SpareSentences.After(snapshot, moves) ?? "",
+        };
     }
 }

@@ -35,7 +35,7 @@ internal sealed partial class PlacementService
             throw CollectionRequests.Unknown(name);
         }
 
-        var workers = WorkersOfCollection.Serving(snapshot, collection);
+        var workers = ShardRouter.FindWorkers(snapshot, collection);
         if (workers.IsEmpty)
         {
             throw RpcStatus.Unavailable($"collection {QuotedText.Of(name)} has no healthy replica");

@@ -53,4 +53,29 @@ internal sealed class WorkerService(ReplicaCalls calls) : Protocol.Admin.V1.Work
         var snapshot = await calls.ReadAsync(context);
         return WorkerDescriptions.Page(snapshot, after, request.Limit, request.Absent);
     }
+
+    /// <inheritdoc/>
+    public override async Task<DescribeCopiesResponse> DescribeCopies(DescribeCopiesRequest request, ServerCallContext context) =>
+        CopyDescriptions.Page(await calls.ReadAsync(context), request);
+
+    /// <inheritdoc/>
+    public override async Task<MarkCopiesResponse> MarkCopies(MarkCopiesRequest request, ServerCallContext context)
+    {
+        var check = new RequestCheck();
+        var command = check.Pass(new Domain.Copies.MarkCopies(check.WorkerId(request.WorkerId), [.. request.ShardIds]));
+        var committed = await calls.CarryOutAsync(command, request, context);
+        return new MarkCopiesResponse { Marked = (int)committed.Outcome.Id };
+    }
+
+    /// <inheritdoc/>
+    public override async Task<ConfirmCopiesResponse> ConfirmCopies(ConfirmCopiesRequest request, ServerCallContext context)
+    {
+        var check = new RequestCheck();
+        var command = check.Pass(new Domain.Copies.ConfirmCopies(
+            check.WorkerId(request.WorkerId),
+            request.Revision,
+            [.. request.Shards.Select(shard => new Domain.Copies.CheckedShard(shard.ShardId, shard.Epoch))]));
+        var committed = await calls.CarryOutAsync(command, request, context);
+        return new ConfirmCopiesResponse { Confirmed = (int)committed.Outcome.Id };
+    }
 }

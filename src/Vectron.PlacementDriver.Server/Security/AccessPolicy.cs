@@ -68,6 +68,9 @@ internal static class AccessPolicy
                 ("SetMaintenance", new(Role.Operator, Audited: true)),
                 ("DeclareDiskLost", new(Role.Operator, Audited: true)),
                 ("DescribeWorkers", new(Role.Operator)),
+                ("DescribeCopies", new(Role.Operator)),
+                ("MarkCopies", new(Role.Operator, Audited: true)),
+                ("ConfirmCopies", new(Role.Operator, Audited: true)),
             ]),
         Service(
             "vectron.placementdriver.admin.v1.CollectionService",

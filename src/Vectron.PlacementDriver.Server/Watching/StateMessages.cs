@@ -64,30 +64,22 @@ internal static class StateMessages
     };
 
     /// <summary>What a gateway needs to know about a shard, at the epoch that the replica to ask is believed to know.</summary>
-    /// <param name="shard">The shard as <see cref="ShardRouter.AsTold"/> returns it.</param>
-    public static ShardView RouteOf(Shard shard)
+    public static ShardView RouteOf(ShardStatus route)
     {
-        var view = new ShardView
-        {
-            ShardId = shard.Id,
-            Collection = shard.Collection,
-            KeyRangeStart = shard.Range.Start,
-            KeyRangeEnd = shard.Range.End,
-            Epoch = shard.RouteEpoch,
-            LeaderId = shard.LeaderId,
-        };
-        view.Replicas.AddRange(shard.RouteReplicas);
+        var view = Describe(route.Shard);
+        view.RouteWorkerIds.AddRange(route.Targets.Select(worker => worker.Id));
         return view;
     }
 
     /// <summary>A shard, at its newest epoch.</summary>
     public static ShardView Of(Shard shard)
     {
-        var view = RouteOf(shard with { Published = null });
+        var view = Describe(shard with { Published = null });
         view.Bootstrapped = shard.Bootstrapped;
         view.Retiring = shard.Retiring;
         view.Forming = shard.IsForming;
         view.PlacementReason = shard.PlacementReason;
+        view.MarkedWorkerIds.AddRange(shard.MarkedCopies ?? []);
         view.Move = shard.Move is { } move ? Of(move) : null;
         return view;
     }
@@ -105,6 +97,17 @@ internal static class StateMessages
     /// <summary>The settings by name.</summary>
     public static Dictionary<string, long> Of(ClusterSettings settings) =>
         SettingCatalog.All.ToDictionary(setting => setting.Name, setting => setting.Read(settings), StringComparer.Ordinal);
+
+    private static ShardView Describe(Shard shard) => new()
+    {
+        ShardId = shard.Id,
+        Collection = shard.Collection,
+        KeyRangeStart = shard.Range.Start,
+        KeyRangeEnd = shard.Range.End,
+        Epoch = shard.RouteEpoch,
+        LeaderId = shard.LeaderId,
+        Replicas = { shard.RouteReplicas },
+    };
 
     private static MoveView Of(ShardMove move) => new()
     {

@@ -39,7 +39,7 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
             yield return new StateView { Collections = { collections } };
         }
 
-        foreach (var shards in Messages(snapshot.Shards.Values, shard => Of(Whole ? shard : ShardRouter.AsTold(snapshot, shard))).Chunk(ThingsPerPart))
+        foreach (var shards in Messages(snapshot.Shards.Values, shard => Whole ? Of(shard) : Of(ShardRouter.RouteOf(snapshot, shard))).Chunk(ThingsPerPart))
         {
             yield return new StateView { Shards = { shards } };
         }
@@ -53,9 +53,13 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
         var (changes, told) = (step.Changes, new StateView());
         Tell([.. changes.Workers.Select(AtOneBeat)], Of, told.Workers, worker => told.RemovedWorkerIds.Add(worker.Id));
         Tell(changes.Collections, Of, told.Collections, collection => told.RemovedCollections.Add(collection.Name));
-        Tell(Whole ? changes.Shards : step.Rerouted, Of, told.Shards, shard => told.RemovedShardIds.Add(shard.Id));
-        if (Whole)
+        if (!Whole)
         {
+            Tell(step.Rerouted, Of, told.Shards, route => told.RemovedShardIds.Add(route.Shard.Id));
+        }
+        else
+        {
+            Tell(changes.Shards, Of, told.Shards, shard => told.RemovedShardIds.Add(shard.Id));
             Tell(changes.Peers, StateMessages.Of, told.Nodes, peer => told.RemovedNodeIds.Add(peer.NodeId));
             if (changes.Settings is { After: { } settings })
             {
@@ -102,10 +106,11 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
     private CollectionView? Of(Domain.Collections.Collection collection) =>
         Collection.Length > 0 && collection.Name != Collection ? null : StateMessages.Of(collection);
 
-    private ShardView? Of(Shard shard) =>
-        (Collection.Length > 0 && shard.Collection != Collection)
-        || (WorkerId != 0 && !shard.Replicas.Contains(WorkerId))
-        || (!Whole && (shard.Retiring || shard.IsForming))
-            ? null
-            : Whole ? StateMessages.Of(shard) : StateMessages.RouteOf(shard);
+    private ShardView? Of(Shard shard) => Shows(shard) ? StateMessages.Of(shard) : null;
+
+    private ShardView? Of(ShardStatus route) =>
+        route.Shard is { Retiring: false, IsForming: false } && Shows(route.Shard) ? StateMessages.RouteOf(route) : null;
+
+    private bool Shows(Shard shard) =>
+        (Collection.Length == 0 || shard.Collection == Collection) && (WorkerId == 0 || shard.Replicas.Contains(WorkerId));
 }

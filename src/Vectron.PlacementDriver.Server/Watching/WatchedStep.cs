@@ -13,7 +13,7 @@ internal sealed class WatchedStep
 
     /// <param name="changes">What the entry changed.</param>
     /// <param name="rerouted">What it changed for gateways, see <see cref="RouteChanges"/>.</param>
-    public WatchedStep(StateChanges changes, ImmutableArray<EntityChange<Shard>> rerouted)
+    public WatchedStep(StateChanges changes, ImmutableArray<EntityChange<ShardStatus>> rerouted)
     {
         (Changes, Rerouted) = (changes, rerouted);
         everything = new(() => new WatchView(WatchKind.Everything).Tell(this));
@@ -23,8 +23,8 @@ internal sealed class WatchedStep
     /// <summary>What the entry changed.</summary>
     public StateChanges Changes { get; }
 
-    /// <summary>The shards of which gateways are told differently since the entry.</summary>
-    public ImmutableArray<EntityChange<Shard>> Rerouted { get; }
+    /// <summary>The shards whose routes this entry changed.</summary>
+    public ImmutableArray<EntityChange<ShardStatus>> Rerouted { get; }
 
     /// <summary>The number of changes that a watcher of either kind may be sent.</summary>
     public int Count => Math.Max(Changes.Count, Rerouted.Length);

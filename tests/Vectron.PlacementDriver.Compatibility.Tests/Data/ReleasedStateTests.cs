@@ -55,6 +55,7 @@ public sealed class ReleasedStateTests
             JsonParts.Remove(released, "text");
         }
 
+        RemoveRoutesToStoppedReplicas(released!, state);
         var missing = JsonParts.Missing(released, answers).ToArray();
         missing.Should().BeEmpty("data written by the released program must open completely");
     }
@@ -72,6 +73,19 @@ public sealed class ReleasedStateTests
 
         var again = async () => await server.Placement.CreateCollectionAsync(request);
         (await again.Should().ThrowAsync<RpcException>()).Which.StatusCode.Should().Be(StatusCode.AlreadyExists);
+    }
+
+    // A correction since the releases: they sent gateways to replicas that their workers had not started yet.
+    private static void RemoveRoutesToStoppedReplicas(JsonNode released, PlacementSnapshot state)
+    {
+        var statuses = released.AsObject().Where(answer => answer.Key.StartsWith("GetCollectionStatus", StringComparison.Ordinal));
+        foreach (var route in statuses.SelectMany(answer => answer.Value?["shards"]?.AsArray() ?? []))
+        {
+            var shard = state.Shards[route!["shardId"]!.GetValue<ulong>()];
+            var stopped = shard.Replicas.Select(id => state.Workers[id])
+                .Where(worker => shard.Bootstrapped && worker.StoppedSince(shard.Id) != 0).Select(worker => worker.GrpcAddress).ToArray();
+            route["replicaGrpcAddresses"]!.AsArray().RemoveAll(address => stopped.Contains(address!.GetValue<string>()));
+        }
     }
 
     // Follows, so that it plans nothing of its own.

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Answers;
 /// <summary>What operators read while new replicas might be empty. Four workers, one shard on 1, 2 and 3, led by 2.</summary>
 public sealed class CopySentencesTests
 {
-    private const string Command = "vectron-pd settings set trust_replicas=1";
+    private const string Advice = "See docs/vectron-workers.md";
 
     private readonly TestCluster cluster = TestCluster.WithWorkers(4, new() { ShardsPerCollection = 1, DownAfterMs = 60_000 });
 
@@ -28,7 +28,7 @@ public sealed class CopySentencesTests
         var sentences = Explain();
 
         sentences[^2].Should().Be("It waits for worker 1 to run it again.");
-        sentences[^1].Should().StartWith("However long that takes, the replica on worker 1 stays: ").And.EndWith(Command + ".");
+        sentences[^1].Should().StartWith("However long that takes, the replica on worker 1 stays: ").And.EndWith(Advice + ".");
     }
 
     [Fact]
@@ -62,13 +62,14 @@ public sealed class CopySentencesTests
         cluster.UnixMs += 10_000;
         Report(index: 300, 1, 2, 3);
 
-        CopySentences.Of(cluster.Current).Should().Contain("1 shard has a replica that might lack vectors, first shard 1: explain 1 names it");
+        CopySentences.Of(cluster.Current).Should().StartWith(
+            "1 shard has a replica that might lack vectors, such as shard 1 on worker 3. Check it with vectron-pd scrub 'docs', then run vectron-pd worker confirm 3.");
         Explain().Should().Contain("Worker 3 follows and serves; it might lack vectors, so requests go to others as long as there are complete replicas.");
     }
 
     [Fact]
-    public void Progress_WhileNothingMayMove_SaysWhyAndHowToConfirm() =>
-        MoveProgress.Of(cluster.Current).Describe(cluster.Current)[^1].Should().Contain("might be empty").And.EndWith(Command + ".");
+    public void Progress_WhileNothingMayMove_SaysWhyAndWhereToRead() =>
+        MoveProgress.Of(cluster.Current).Describe(cluster.Current)[^1].Should().Contain("might be empty").And.EndWith(Advice + ".");
 
     private IReadOnlyList<string> Explain() => [.. Explainer.Explain(cluster.Current, cluster.Shard(1)).Sentences];
 

@@ -24,6 +24,7 @@ public sealed class StopCheckTests
             $"If worker 1 stopped now, {held} of 4 shards would lose a replica or more.",
             "No shard would lose its quorum.",
             $"{held} shards ({string.Join(", ", cluster.Worker(1).Shards)}) would go on serving with fewer live replicas than before.",
+            $"Gateways are sent there for {held} shards. To stop a worker without failed calls, first run worker maintenance ID TIME --wait.",
             "If they stayed away, the 3 other eligible workers could take over every lost replica.",
             "They may stop. For a restart announce maintenance first: after 600 s of silence their replicas are replaced otherwise. To take them away for good drain them first.");
     }

@@ -245,11 +245,7 @@ public sealed class FreezeTests
         var moving = TestCluster.WithWorkers(4, new ClusterSettings { ShardsPerCollection = 1 });
         moving.Create("docs");
         var replicas = moving.Shard(1).Replicas;
-        foreach (var id in replicas)
-        {
-            moving.Beat(id, (1, replicas[0]));
-        }
-
+        moving.Lead();
         var free = new ulong[] { 1, 2, 3, 4 }.Single(id => !replicas.Contains(id));
         moving.Do(new StartMoves([new MoveStart(1, MoveKind.Drain, replicas[1], free, 1, CodedMessage.OfText("why"))])).Id.Should().Be(1);
         moving.Do(new DeclareRestore(""));

@@ -112,9 +112,9 @@ public sealed class DrainAndBalanceTests
     }
 
     [Fact]
-    public void Rebalance_InAClusterOfFour_LeavesEveryShardANeverUsedWorker()
+    public void Rebalance_InAClusterOfFourWithAReserve_LeavesEveryShardANeverUsedWorker()
     {
-        var (cluster, workers) = MovingCluster.Create(3);
+        var (cluster, workers) = MovingCluster.Create(3, MovingCluster.Settings with { ReserveSpareWorker = 1 });
         cluster.Register(4);
 
         workers.Run(600_000);

@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Placement;
 /// <summary>No complete copy is given up for one that may be empty. Five workers, one shard on 1, 2 and 3, led by 2.</summary>
 public sealed class CopyRuleTests
 {
-    private const string Command = "vectron-pd settings set trust_replicas=1";
+    private const string Advice = "See docs/vectron-workers.md";
 
     private readonly TestCluster cluster = TestCluster.WithWorkers(5, new() { ShardsPerCollection = 1, DownAfterMs = 60_000 });
 
@@ -26,9 +26,9 @@ public sealed class CopyRuleTests
     private Shard Shard => cluster.Shard(1);
 
     [Fact]
-    public void DrainWorker_WhereANewReplicaMightBeEmpty_IsRefusedWithTheCommandThatConfirms()
+    public void DrainWorker_WhereANewReplicaMightBeEmpty_IsRefusedUnlessReplicasAreTrusted()
     {
-        cluster.Do(new DrainWorker(1)).Message.ToString().Should().Contain("might be empty").And.EndWith(Command);
+        cluster.Do(new DrainWorker(1)).Message.ToString().Should().Contain("might be empty").And.EndWith(Advice);
 
         cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 1)]));
 
@@ -236,7 +236,7 @@ public sealed class CopyRuleTests
         Report(index: 300, 1, 2, 3);
         Shard.LeaderId.Should().Be(2);
 
-        ShardRouter.AsTold(cluster.Current, Shard).LeaderId.Should().Be(1);
+        ShardRouter.RouteOf(cluster.Current, Shard).Shard.LeaderId.Should().Be(1);
     }
 
     [Fact]
@@ -249,7 +249,7 @@ public sealed class CopyRuleTests
         cluster.Silence(1, 3);
         Report(index: 300, 2);
 
-        ShardRouter.AsTold(cluster.Current, Shard).LeaderId.Should().Be(1, "it answers with an error, and 2 would not find what is there");
+        ShardRouter.RouteOf(cluster.Current, Shard).Shard.LeaderId.Should().Be(1, "it answers with an error, and 2 would not find what is there");
         ShardRouter.Find(cluster.Current, cluster.Current.Collections.Values.Single(), "").Worker.Should().BeNull();
     }
 

@@ -140,9 +140,13 @@ public sealed class DeciderTests
     }
 
     [Fact]
-    public void Spare_OfTheLastUnusedWorker_SaysNoToBalancingOnly()
+    public void Spare_OfTheLastUnusedWorker_SaysNoToBalancingOnlyWhileItIsReserved()
     {
         cluster.Silence(4);
+        Decide(5, cluster.Shard(1), MoveKind.Rebalance, 1).Single(decision => decision.Decider == "spare").Verdict.Should().Be(Verdict.Yes);
+
+        cluster.Do(new UpdateSettings([new SettingValue("reserve_spare_worker", 1)]));
+
         Decide(5, cluster.Shard(1), MoveKind.Rebalance, 1).Single(decision => decision.Decider == "spare").Verdict.Should().Be(Verdict.No);
         Decide(5, cluster.Shard(1), MoveKind.Repair, 1).Single(decision => decision.Decider == "spare").Verdict.Should().Be(Verdict.Yes);
     }
@@ -152,7 +156,7 @@ public sealed class DeciderTests
     {
         cluster.Do(UpdateSettings.To(new ClusterSettings { ShardsPerCollection = 1, MaxMovesPerWorker = 1 }));
         cluster.Create("more");
-        cluster.Beat(1, (1, 1), (2, 1));
+        cluster.Do(TestCluster.Heartbeat(1) with { RunningShards = [1], Leaders = [new ShardLeaderReport(1, 1)] });
         cluster.Do(new StartMoves([new MoveStart(1, MoveKind.Drain, 1, 5, 1, CodedMessage.OfText("why"))])).IsAccepted.Should().BeTrue();
 
         var other = cluster.Shard(2) with { Replicas = [2, 3, 4], LeaderId = 2 };

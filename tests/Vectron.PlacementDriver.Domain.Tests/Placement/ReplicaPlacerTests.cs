@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using CsCheck;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Tests.Properties;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Placement;
@@ -78,9 +79,21 @@ public sealed class ReplicaPlacerTests
     public void Place_TwiceTheMemory_GetsTwiceTheReplicas()
     {
         var workers = ImmutableArray.Create(
-            Worker(1, memory: 16_000), Worker(2, memory: 16_000), Worker(3, memory: 32_000), Worker(4, memory: 32_000));
+            Worker(1, memory: 16L << 30), Worker(2, memory: 16L << 30), Worker(3, memory: 32L << 30), Worker(4, memory: 32L << 30));
 
         Count(4, Place(workers, 60, 1).SelectMany(set => set.Replicas)).Should().Equal(10, 10, 20, 20);
+    }
+
+    [Theory]
+    [InlineData(13L << 20, FeatureLevels.PlausibleMemory, 30)]
+    [InlineData((256L << 20) - 1, FeatureLevels.PlausibleMemory, 30)]
+    [InlineData(256L << 20, FeatureLevels.PlausibleMemory, 20)]
+    [InlineData(13L << 20, FeatureLevels.PlausibleMemory - 1, 20)]
+    public void Place_MemoryThatIsTooSmallForAMachine_CountsAsNotReported(long memory, int featureLevel, int onFirst)
+    {
+        var sets = ReplicaPlacer.Place([Worker(1, memory: memory), Worker(2, memory: 2 * memory)], 60, 1, _ => null, _ => 0, featureLevel);
+
+        Count(2, sets.SelectMany(set => set.Replicas)).Should().Equal(onFirst, 60 - onFirst);
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using CsCheck;
 using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
@@ -120,7 +121,12 @@ internal static class Steps
         (1, Update));
 
     /// <summary>The same with moves planned, made up, reviewed.</summary>
-    public static Gen<Step> AnyWithMoves { get; } = Gen.Frequency((96, Any), (32, Move), (1, Raise));
+    public static Gen<Step> AnyWithMoves { get; } = Gen.Frequency((96, Any), (32, Move), (1, Raise), (6, Scrub));
+
+    private static Gen<Step> Scrub => Gen.Select(AnyWorker, AnyShard.Array[1, 4], Gen.Bool, (id, shards, marks) => (Step)(state =>
+        state.FeatureLevel < FeatureLevels.MarkedCopies ? BeatOf(state, id, 0)
+        : marks ? new MarkCopies(id, [.. shards])
+        : new ConfirmCopies(id, state.Revision, [.. state.Shards.Values.Select(shard => new CheckedShard(shard.Id, shard.Epoch))])));
 
     // From here on what is kept has another form.
     private static Gen<Step> Raise => Gen.Const<Step>(_ => new RaiseFeatureLevel(FeatureLevels.Newest));

@@ -103,6 +103,34 @@ public sealed class GoldenFileTests
         read.Shards.Should().HaveSameCount(SampleSnapshot.WithCodedMessages.Shards);
     }
 
+    [Fact]
+    public void Write_SnapshotAtLevel3_GivesGoldenBytes() =>
+        GoldenFile.ShouldEqual("snapshot-v3.jsonl", SampleSnapshot.Write(SampleSnapshot.WithMarks));
+
+    [Fact]
+    public void Read_GoldenSnapshotAtLevel3_GivesTheState()
+    {
+        var golden = GoldenFile.Read("snapshot-v3.jsonl");
+
+        var state = SnapshotCodec.Read(new MemoryStream(golden));
+
+        state.Shards[1].MarkedCopies!.Value.Should().Equal(3UL);
+        state.Workers.Values.Select(worker => worker.IsBasic).Should().Equal(false, false, false, true);
+        SampleSnapshot.Write(state).Should().Equal(golden);
+    }
+
+    [Fact]
+    public void Write_SnapshotAtLevel3ForAReaderOfLevel2_HasNoLaterMembersOrCodes()
+    {
+        using var bytes = new MemoryStream();
+
+        SnapshotCodec.Write(SampleSnapshot.WithMarks, bytes, newestLevel: 2);
+
+        Encoding.UTF8.GetString(bytes.ToArray()).Should()
+            .NotContainAny("markedCopies", "protocol", "unheardSinceMaintenance", "reserveSpareWorker", "copiesMarked", "cannotDrainBecause")
+            .And.ContainAll("a scrub found that worker 3 lacks vectors", "workerRegistered");
+    }
+
     // The first release rejects members that it does not know, and a backup may be meant for it. Its sample has each that it knows.
     [Fact]
     public void Members_ThatCameLater_StayOutOfSnapshotsForTheFirstRelease()

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
@@ -78,6 +79,8 @@ internal static class SampleCommands
             [new ImportedWorker(3, "10.0.0.3:9190", "10.0.0.3:9191", SearchOnly: true, Healthy: false)],
             [new ImportedReranker(4, "10.0.1.1:9190")],
             [new ImportedCollection("docs", 128, Distance.Dot, 3, [new ImportedShard(5, new KeyRange(6, 18_446_744_073_709_551_615), 7, [8, 9], 9)])]),
+        ["MarkCopies"] = new MarkCopies(3, [8, 9]),
+        ["ConfirmCopies"] = new ConfirmCopies(3, 1_000, [new CheckedShard(8, 2), new CheckedShard(9, 18_446_744_073_709_551_615)]),
         ["DeclareRestore"] = new DeclareRestore("tape 7"),
         ["LeaveFreeze"] = new LeaveFreeze(true),
         ["BeginRestore"] = new BeginRestore("tape 7"),

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;
@@ -27,11 +28,28 @@ internal static class SampleSnapshot
     /// <summary>What a cluster at feature level 2 makes of a life with refusals, moves and lists in its messages.</summary>
     public static PlacementSnapshot WithCodedMessages { get; } = Live(2);
 
+    /// <summary>A state with everything that feature level 3 adds.</summary>
+    public static PlacementSnapshot WithMarks { get; } = Mark();
+
     public static byte[] Write(PlacementSnapshot snapshot)
     {
         using var output = new MemoryStream();
         SnapshotCodec.Write(snapshot, output);
         return output.ToArray();
+    }
+
+    private static PlacementSnapshot Mark()
+    {
+        var cluster = TestCluster.WithOneShard(featureLevel: FeatureLevels.MarkedCopies);
+        cluster.Do(new UpdateSettings([new SettingValue("reserve_spare_worker", 1)]));
+        cluster.Lead();
+        cluster.Do(new MarkCopies(3, [1]));
+        cluster.Do(new SetWorkerMaintenance(2, cluster.UnixMs + 1));
+        cluster.Do(new SetWorkerMaintenance(2, 0));
+        cluster.Register(4);
+        cluster.Beat(4, (1, 1));
+        cluster.Do(new DrainWorker(1), new IdempotencyKey("key", new string('a', 64)));
+        return cluster.Current;
     }
 
     private static PlacementSnapshot Live(int featureLevel)

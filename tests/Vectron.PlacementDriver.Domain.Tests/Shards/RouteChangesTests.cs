@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Tests.Moves;
@@ -9,7 +10,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Shards;
 public sealed class RouteChangesTests
 {
     [Fact]
-    public void Find_AtEveryStepOfADrainAndARepair_LeavesNoChangeOut()
+    public void Find_AtEveryStepOfADrainAMaintenanceAndARepair_LeavesNoChangeOut()
     {
         var (cluster, workers) = MovingCluster.Create(6);
         var known = Routes(cluster.Current);
@@ -18,10 +19,10 @@ public sealed class RouteChangesTests
         {
             foreach (var (old, now) in RouteChanges.Find(before, cluster.Current, cluster.Machine.LastChanges!))
             {
-                known.Remove((old ?? now)!.Id);
+                known.Remove((old ?? now)!.Shard.Id);
                 if (now is not null)
                 {
-                    known.Add(now.Id, Describe(now));
+                    known.Add(now.Shard.Id, Describe(now));
                 }
             }
 
@@ -32,6 +33,15 @@ public sealed class RouteChangesTests
         cluster.Do(new DrainWorker(1)).IsAccepted.Should().BeTrue();
         workers.Run(600_000);
         cluster.Worker(1).Shards.Should().BeEmpty();
+        cluster.Register(7, "", WorkerCapability.SearchOnly);
+        cluster.Do(TestCluster.Heartbeat(7) with { RunningShards = [1, 2] });
+        cluster.Do(new MarkCopies(7, [1]));
+        foreach (var id in (ulong[])[3, 7])
+        {
+            cluster.Do(new SetWorkerMaintenance(id, cluster.UnixMs + 60_000)).IsAccepted.Should().BeTrue();
+            cluster.Do(new SetWorkerMaintenance(id, 0));
+        }
+
         workers.Dead.Add(2);
         workers.Run(600_000);
 
@@ -40,7 +50,9 @@ public sealed class RouteChangesTests
     }
 
     private static SortedDictionary<ulong, string> Routes(PlacementSnapshot state) => new(
-        state.Shards.ToDictionary(one => one.Key, one => Describe(ShardRouter.AsTold(state, one.Value))));
+        state.Shards.ToDictionary(one => one.Key, one => Describe(ShardRouter.RouteOf(state, one.Value))));
 
-    private static string Describe(Shard told) => $"{told.LeaderId} of {string.Join(", ", told.RouteReplicas)} at {told.RouteEpoch}";
+    private static string Describe(ShardStatus route) =>
+        $"{route.Shard.LeaderId} of {string.Join(", ", route.Shard.RouteReplicas)} at {route.Shard.RouteEpoch}, "
+        + $"searches at {string.Join(", ", route.Targets.Select(worker => worker.Id))}";
 }

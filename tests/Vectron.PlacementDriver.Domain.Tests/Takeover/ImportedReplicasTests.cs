@@ -24,7 +24,7 @@ public sealed class ImportedReplicasTests
 
         var shard = cluster.Shard(5);
         shard.Replicas.Where(id => CopyRule.IsComplete(cluster.Current, shard, id)).Should().Equal(complete);
-        ShardRouter.AsTold(cluster.Current, shard).LeaderId.Should().Be(asked, "if none is known to be complete, the leader is asked");
+        ShardRouter.RouteOf(cluster.Current, shard).Shard.LeaderId.Should().Be(asked, "if none is known to be complete, the leader is asked");
     }
 
     [Fact]
@@ -51,7 +51,7 @@ public sealed class ImportedReplicasTests
         Count(1, 10);
 
         (IsComplete(1), IsComplete(2), IsComplete(7)).Should().Be((false, true, true));
-        ShardRouter.AsTold(cluster.Current, cluster.Shard(5)).LeaderId.Should().Be(2, "the leader holds less");
+        ShardRouter.RouteOf(cluster.Current, cluster.Shard(5)).Shard.LeaderId.Should().Be(2, "the leader holds less");
 
         bool IsComplete(ulong worker) => CopyRule.IsComplete(cluster.Current, cluster.Shard(5), worker);
 

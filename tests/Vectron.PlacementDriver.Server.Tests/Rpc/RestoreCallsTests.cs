@@ -80,7 +80,7 @@ public sealed class RestoreCallsTests : ServiceFixture
         var tried = await FluentActions.Awaiting(() => client.Admin.RestoreBackupAsync(new MemoryStream(file))).Should().ThrowAsync<PlacementDriverException>();
 
         asked.Which.Detail.Should().Be(tried.Which.Detail).And.StartWith(
-            "the backup was made at feature level 2, and this cluster is at level 1: node 1 does not support level 2, or does not answer. ");
+            $"the backup was made at feature level {FeatureLevels.Newest}, and this cluster is at level 1: node 1 does not support level {FeatureLevels.Newest}, or does not answer. ");
         older.Current.Should().BeSameAs(before);
     }
 

@@ -26,7 +26,7 @@ public sealed class StateMessagesTests
     [Fact]
     public void RouteOf_AShardWhoseLeaderDoesNotKnowItsNewestEpoch_TellsTheOneThatItKnows()
     {
-        var route = StateMessages.RouteOf(Changing);
+        var route = StateMessages.RouteOf(new Domain.Shards.ShardStatus(Changing, Leader: null, Targets: [], IsReady: true));
 
         (route.Epoch, string.Join(' ', route.Replicas)).Should().Be((4, "1 2 3"));
     }

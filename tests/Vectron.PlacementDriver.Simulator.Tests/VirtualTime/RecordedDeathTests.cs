@@ -21,6 +21,7 @@ public sealed class RecordedDeathTests
 
     private static readonly ClusterSettings Settings = ClusterSettings.Default with
     {
+        ReserveSpareWorker = 1,
         DownAfterMs = 30_000,
         MaxMovesPerLeader = 16,
         MaxMovesPerWorker = 100,

@@ -22,6 +22,7 @@ public static class DeciderChain
     [
         new MemberDecider(),
         new FormerMemberDecider(),
+        new ProtocolDecider(),
         new CopyDecider(),
         new FailedStartDecider(),
         new RulesDecider(),

@@ -1,9 +1,14 @@
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
-/// <summary>Keeps balancing from using up the last worker that never held a replica of a shard. It is reserved for a repair.</summary>
+/// <summary>
+/// Keeps balancing from using the last spare worker of a shard, if the cluster reserves it. A spare worker is an eligible one that was
+/// never a member. Groups take no former member back, so a repair needs one.
+/// </summary>
 internal sealed class SpareDecider : IDecider
 {
     /// <inheritdoc/>
@@ -12,31 +17,37 @@ internal sealed class SpareDecider : IDecider
     /// <inheritdoc/>
     public CodedMessage Short { get; } = MessageCode.WorkersInReserve.With();
 
-    /// <inheritdoc/>
-    public Verdict Judge(in PlacementQuestion question) =>
-        question.Kind != MoveKind.Rebalance || CountUnused(question) >= 2 ? Verdict.Yes : Verdict.No;
-
-    /// <inheritdoc/>
-    public CodedMessage Explain(in PlacementQuestion question) => question.Kind != MoveKind.Rebalance
-        ? MessageCode.DeciderMayUseLast.With()
-        : MessageCode.DeciderUnused.With(CountUnused(question), question.Shard!.Id);
-
-    private static int CountUnused(in PlacementQuestion question)
+    /// <summary>Counts the spare workers of a shard.</summary>
+    public static int CountSpare(PlacementContext context, Shard shard)
     {
-        var (context, shard) = (question.Context, question.Shard!);
-        var unused = context.Eligible.Length;
+        var spare = context.Eligible.Length;
         foreach (var host in shard.Hosts)
         {
-            unused -= IsEligible(context, host) ? 1 : 0;
+            spare -= IsEligible(context, host) ? 1 : 0;
         }
 
         foreach (var former in shard.FormerHosts)
         {
-            unused -= former.WasMember && !shard.IsHost(former.WorkerId) && IsEligible(context, former.WorkerId) ? 1 : 0;
+            spare -= former.WasMember && !shard.IsHost(former.WorkerId) && IsEligible(context, former.WorkerId) ? 1 : 0;
         }
 
-        return unused;
+        return spare;
     }
+
+    /// <inheritdoc/>
+    public Verdict Judge(in PlacementQuestion question) =>
+        question.Kind != MoveKind.Rebalance || !IsReserved(question.Context.State) || CountSpare(question.Context, question.Shard!) >= 2
+            ? Verdict.Yes
+            : Verdict.No;
+
+    /// <inheritdoc/>
+    public CodedMessage Explain(in PlacementQuestion question) => question.Kind != MoveKind.Rebalance
+        ? MessageCode.DeciderMayUseLast.With()
+        : (IsReserved(question.Context.State) ? MessageCode.DeciderUnused : MessageCode.DeciderMayUseSpare)
+            .With(CountSpare(question.Context, question.Shard!), question.Shard!.Id);
+
+    private static bool IsReserved(IPlacementState state) =>
+        state.FeatureLevel < FeatureLevels.LastSpareWorker || state.Settings.ReserveSpareWorker == 1;
 
     private static bool IsEligible(PlacementContext context, ulong workerId) =>
         context.State.FindWorker(workerId) is { } worker

@@ -1,0 +1,65 @@
+using System.Collections.Immutable;
+using System.CommandLine;
+using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared;
+
+namespace Vectron.PlacementDriver.Cli.Commands;
+
+/// <summary><c>worker maintenance ID TIME</c>: announces a planned restart, or ends it.</summary>
+internal static class MaintenanceCommand
+{
+    private static readonly TimeSpan AlmostASecond = TimeSpan.FromMilliseconds(999);
+
+    /// <summary>The command.</summary>
+    public static Command Build()
+    {
+        var id = WorkerCommand.Id();
+        var duration = new Argument<string>("time") { Description = "How long it may be away, such as 15m; 0 ends the maintenance" };
+        var routeTtl = new Option<string>("--route-ttl")
+        {
+            Description = "How long gateways cache routes; --wait waits that long after the worker has left them",
+            DefaultValueFactory = _ => "30s",
+            HelpName = "time",
+        };
+        routeTtl.Validators.Add(result => Durations.Check("--route-ttl", result));
+        return new Change
+        {
+            Wanted = Change.One(session => new DryRunRequest
+            {
+                SetMaintenance = new SetMaintenanceRequest
+                {
+                    WorkerId = session.Need(id),
+                    UntilUnixMs = UntilUnixMs(session.Need(duration), session.Get(Waiting.Wait) ? RouteTtl(session) : TimeSpan.Zero),
+                },
+            }),
+            Carry = async (session, change, cancellationToken) =>
+            {
+                var (worker, until) = (change.SetMaintenance.WorkerId, change.SetMaintenance.UntilUnixMs);
+                await session.Admin.SetMaintenanceAsync(change.SetMaintenance, null, cancellationToken);
+                var wait = new MaintenanceWait(session.Admin, worker, TimeProvider.System);
+                return until == 0
+                    ? new Change.Done($"worker {worker} is no longer in maintenance", $"copies on worker {worker} that do not serve")
+                    {
+                        Poll = wait.UntilItServesAsync,
+                    }
+                    : new Change.Done($"worker {worker} is in maintenance until {Sheet.Time(until)}", "seconds until cached routes expire")
+                    {
+                        Poll = (report, token) => wait.UntilItMayStopAsync(RouteTtl(session), until, report, token),
+                    };
+            },
+            Dangers = (session, cancellationToken) => session.Need(duration) == "0"
+                ? Task.FromResult<ImmutableArray<string>>([])
+                : WorkerCommand.IfItStopsAsync(session, session.Need(id), cancellationToken),
+            TakesTime = true,
+        }.By(new Command("maintenance", "Takes a worker out of the routes, and keeps its replicas in place while it is away") { id, duration, routeTtl });
+
+        TimeSpan RouteTtl(Session session) => Durations.Parse(session.Get(routeTtl))!.Value;
+    }
+
+    // The driver applies this a moment later and rounds the remaining time down to seconds: without the extra, 10m would show as 599 s.
+    private static long UntilUnixMs(string text, TimeSpan waited) => text == "0" ? 0
+        : Durations.Parse(text) is not { } time ? throw new UsageException($"'{text}' must be a time like 90s, 15m or 2h, or 0")
+        : time <= waited ? throw new UsageException($"a maintenance of {text} would end before --wait does: give more time than --route-ttl")
+        : (TimeProvider.System.GetUtcNow() + time + AlmostASecond).ToUnixTimeMilliseconds();
+}

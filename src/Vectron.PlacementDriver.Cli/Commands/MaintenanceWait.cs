@@ -1,0 +1,73 @@
+using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Cli.Scrubbing;
+using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Cli.Commands;
+
+/// <summary>Waits for the two ends of a planned restart: until a worker may stop, and until it serves again.</summary>
+internal sealed class MaintenanceWait(PlacementDriverAdmin admin, string workerId, TimeProvider time)
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>
+    /// Waits until the worker has been out of all routes for as long as gateways cache them. Other workers get that same time to return
+    /// from their own restarts, before a remaining route or a lost majority counts as a failure.
+    /// </summary>
+    /// <param name="routeTtl">How long gateways cache routes.</param>
+    /// <param name="untilUnixMs">The end of the maintenance.</param>
+    /// <param name="report">Gets the seconds that are left.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    public async Task<(ExitCode Code, string Message)> UntilItMayStopAsync(
+        TimeSpan routeTtl, long untilUnixMs, Action<int> report, CancellationToken cancellationToken)
+    {
+        var start = time.GetTimestamp();
+        long? unroutedSince = null;
+        while (true)
+        {
+            var forecast = (await admin.CanStopAsync(new CanStopRequest { WorkerIds = { workerId } }, null, cancellationToken)).Value;
+            if (!forecast.HasShardsRouted)
+            {
+                return (ExitCode.Refused, $"worker {workerId} is in maintenance, but this version of the driver keeps it in the routes: upgrade the driver");
+            }
+
+            unroutedSince = forecast.ShardsRouted > 0 ? null : unroutedSince ?? time.GetTimestamp();
+            var left = routeTtl - time.GetElapsedTime(unroutedSince ?? start);
+            report((int)Math.Ceiling(Math.Max(left.TotalSeconds, 0)));
+            if (left <= TimeSpan.Zero)
+            {
+                return FindObstacle(forecast) is { } obstacle
+                    ? (ExitCode.No, $"do not stop worker {workerId}: {obstacle}. To end its maintenance, run vectron-pd worker maintenance {workerId} 0")
+                    : (ExitCode.Done, $"worker {workerId} may stop: gateways no longer call it, and it is in maintenance until {Sheet.Time(untilUnixMs)}");
+            }
+
+            await Task.Delay(left < PollInterval ? left : PollInterval, time, cancellationToken);
+        }
+    }
+
+    /// <summary>Waits until the worker has sent a heartbeat since its maintenance ended, and runs all its shards.</summary>
+    /// <param name="report">Gets the number of copies that do not serve yet.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    public async Task<(ExitCode Code, string Message)> UntilItServesAsync(Action<int> report, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var listing = await CopyListing.ReadAsync(admin, new DescribeCopiesRequest { WorkerId = workerId }, cancellationToken);
+            var left = listing.CopiesOn(workerId).Count(copy => copy.MayBeStopped || copy.Obstacle.Length > 0);
+            report(left);
+            if (left == 0)
+            {
+                return (ExitCode.Done, $"worker {workerId} is no longer in maintenance, and runs its shards");
+            }
+
+            await Task.Delay(PollInterval, time, cancellationToken);
+        }
+    }
+
+    private static string? FindObstacle(CanStopResponse forecast) =>
+        !forecast.CanStop ? $"{forecast.ShardsLosingQuorum} shards would lose their majority, such as shard {forecast.LosingQuorum[0]}"
+        : forecast.ShardsLosingQuorumWithMaintenance > 0
+            ? $"{forecast.ShardsLosingQuorumWithMaintenance} shards would lose their majority, because another of their workers is in maintenance too"
+        : forecast.ShardsRouted > 0 ? $"it is still in the routes of {forecast.ShardsRouted} shards, which have no other complete replica that serves"
+        : null;
+}

@@ -1,0 +1,24 @@
+using System.CommandLine;
+using Vectron.PlacementDriver.Cli.Scrubbing;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Cli.Commands;
+
+/// <summary><c>scrub COLLECTION</c>: compares the copies of each shard by sampling, and marks those that lack vectors.</summary>
+internal static class ScrubCommand
+{
+    /// <summary>The command. Exit code 7 unless every copy was checked and nothing was found.</summary>
+    public static Command Build()
+    {
+        var collection = new Argument<string>("collection") { Description = "The collection" };
+        return new Command("scrub", "Compares the replicas of a collection by sampling; routes then avoid those that lack vectors")
+        {
+            collection, ScrubOptions.SearchesOption, ScrubOptions.RateOption, Change.DryRun,
+        }.Reports(async (session, cancellationToken) =>
+        {
+            var options = ScrubOptions.Of(session);
+            var listing = await CopyListing.ReadAsync(session.Admin, new DescribeCopiesRequest { Collection = session.Need(collection) }, cancellationToken);
+            return await Scrubber.RunAsync(session.Admin, listing.Shards, options, session.Get(Change.DryRun), cancellationToken);
+        });
+    }
+}

@@ -1,0 +1,85 @@
+using System.Collections.Immutable;
+using System.Text.Json.Serialization;
+using Spectre.Console;
+using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Cli.Scrubbing;
+
+namespace Vectron.PlacementDriver.Cli.Reports;
+
+/// <summary>What a scrub found.</summary>
+/// <param name="DryRun">Whether it was asked to mark nothing.</param>
+/// <param name="Shards">How many shards were scrubbed.</param>
+/// <param name="Copies">Every copy, in order of shard id.</param>
+/// <param name="MarkFailure">Why the driver did not mark some copies that lack vectors; null if it did, or was not asked.</param>
+internal sealed record ScrubReport(bool DryRun, int Shards, ImmutableArray<CopyResult> Copies, string? MarkFailure) : Report
+{
+    private const int MaxShown = 10;
+
+    /// <summary>Whether every copy was checked and has every sampled vector.</summary>
+    public bool Clean => Copies.All(copy => copy.Status == CopyStatus.Ok);
+
+    /// <inheritdoc/>
+    [JsonIgnore]
+    public override ExitCode ExitCode => Clean ? ExitCode.Done : ExitCode.No;
+
+    /// <inheritdoc/>
+    public override void Render(IAnsiConsole console)
+    {
+        var table = Sheet.Create("worker#", "address", "copies#", "ok#", "lacking#", "stale#", "unchecked#");
+        foreach (var copies in Copies.GroupBy(copy => copy.WorkerId).OrderBy(copies => copies.Key))
+        {
+            table.Add(
+            [
+                Sheet.Of(copies.Key),
+                copies.First().Address + (copies.First().SearchOnly ? " (search-only)" : ""),
+                Sheet.Of(copies.Count()),
+                .. Enum.GetValues<CopyStatus>().Select(status => Sheet.Of(copies.Count(copy => copy.Status == status))),
+            ]);
+        }
+
+        Sheet.Write(console, table);
+        foreach (var line in DescribeFindings().Concat(Advise()))
+        {
+            console.WriteLine(line);
+        }
+    }
+
+    private IEnumerable<string> DescribeFindings()
+    {
+        var findings = Copies.Where(copy => copy.Status != CopyStatus.Ok).OrderBy(copy => copy.Status).ToArray();
+        return findings.Take(MaxShown).Select(copy => copy.Describe())
+            .Concat(findings.Length > MaxShown ? [$"and {findings.Length - MaxShown} more; --output json has all"] : []);
+    }
+
+    private IEnumerable<string> Advise()
+    {
+        var lacking = Copies.Where(copy => copy.Status == CopyStatus.Lacking).ToArray();
+        if (lacking.Length > 0)
+        {
+            yield return DryRun ? "Dry run: nothing was marked."
+                : MarkFailure is not null ? $"Not all of these copies could be marked, so gateways may still be sent to them: {MarkFailure}"
+                : "The copies that lack vectors are marked. Routes avoid them as long as their shards have a better replica.";
+        }
+
+        var hopeless = Copies.Where(copy => !copy.SearchOnly).GroupBy(copy => copy.ShardId)
+            .Where(replicas => replicas.All(copy => copy.Status == CopyStatus.Lacking)).Select(replicas => replicas.Key).ToArray();
+        if (hopeless.Length > 0)
+        {
+            yield return $"In {hopeless.Length} shards every replica lacks something, such as in shard {hopeless[0]}. Gateways are sent to all of them. Do not refill these: write the vectors again.";
+        }
+        else if (Copies.Any(copy => copy.Status is CopyStatus.Lacking or CopyStatus.Stale))
+        {
+            yield return "Refill the worker as docs/vectron-workers.md describes, then run vectron-pd worker confirm ID.";
+        }
+
+        if (Clean)
+        {
+            var sampled = Copies.GroupBy(copy => copy.ShardId).Sum(copies => copies.Max(copy => (long)copy.Sampled));
+            yield return $"No copy of the {Shards} shards lacks any of {sampled} sampled vectors. A sample cannot prove a copy complete.";
+            foreach (var worker in Copies.Where(copy => copy.Marked).Select(copy => copy.WorkerId).Distinct().Order())
+            {
+                yield return $"Worker {worker} is still marked by an earlier scrub. If you have refilled it, run vectron-pd worker confirm {worker}.";
+            }
+        }
+    }
+}

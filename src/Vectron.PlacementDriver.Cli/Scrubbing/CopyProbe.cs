@@ -1,0 +1,78 @@
+using Grpc.Core;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Protocol.Worker.V1;
+using WorkerService = Vectron.PlacementDriver.Protocol.Worker.V1.WorkerService;
+
+namespace Vectron.PlacementDriver.Cli.Scrubbing;
+
+/// <summary>Reads one copy of a shard, and collects what a scrub finds there. After a failed call it reads nothing more.</summary>
+internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerConnection worker)
+{
+    /// <summary>The copy as the driver described it.</summary>
+    public CopyDescription Copy => copy;
+
+    /// <summary>Why the copy could not be checked; null while it can.</summary>
+    public string? Failure { get; private set; } = copy.Obstacle.Length > 0 ? copy.Obstacle : null;
+
+    /// <summary>Sampled vectors that the copy lacks.</summary>
+    public Evidence Missing { get; } = new();
+
+    /// <summary>Sampled vectors that the copy holds with another value, or although they were deleted.</summary>
+    public Evidence Stale { get; } = new();
+
+    /// <summary>How many vectors were looked for.</summary>
+    public int Sampled { get; set; }
+
+    /// <summary>Searches the copy: linearizably, unless it is search-only.</summary>
+    /// <returns>The ids, nearest first; none after a <see cref="Failure"/>.</returns>
+    public async Task<IReadOnlyList<string>> SearchAsync(IEnumerable<float> query, int k, CancellationToken cancellationToken)
+    {
+        var request = new SearchRequest { ShardId = shard.ShardId, ShardEpoch = shard.Epoch, Vector = { query }, K = k, Linearizable = !copy.SearchOnly };
+        return (await TryAsync("Search", (client, options) => client.SearchAsync(request, options), cancellationToken))?.Ids ?? [];
+    }
+
+    /// <summary>Reads a vector from a replica, linearizably.</summary>
+    /// <returns>Null if the replica lacks it, and after a <see cref="Failure"/>.</returns>
+    public async Task<Vector?> GetAsync(string id, CancellationToken cancellationToken)
+    {
+        var request = new GetVectorRequest { ShardId = shard.ShardId, ShardEpoch = shard.Epoch, Id = id };
+        return (await TryAsync("GetVector", (client, options) => client.GetVectorAsync(request, options), cancellationToken))?.Vector;
+    }
+
+    /// <summary>Gives up on the copy, unless a call has failed before.</summary>
+    public void Fail(string reason) => Failure ??= reason;
+
+    /// <summary>What was found.</summary>
+    public CopyResult ToResult() => new(
+        shard.ShardId,
+        copy.WorkerId,
+        copy.GrpcAddress,
+        copy.SearchOnly,
+        Missing.IsProven ? CopyStatus.Lacking : Stale.IsProven ? CopyStatus.Stale : Failure is null ? CopyStatus.Ok : CopyStatus.Unchecked,
+        Sampled,
+        Missing.Count,
+        Stale.Count,
+        [.. Missing.IsProven ? Missing.Examples : Stale.Examples],
+        Failure,
+        copy.Marked);
+
+    private async Task<T?> TryAsync<T>(
+        string method, Func<WorkerService.WorkerServiceClient, CallOptions, AsyncUnaryCall<T>> call, CancellationToken cancellationToken)
+        where T : class
+    {
+        try
+        {
+            return Failure is null ? await worker.ReadAsync(call, cancellationToken) : null;
+        }
+        catch (RpcException failure)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            if (failure.StatusCode != StatusCode.NotFound || typeof(T) != typeof(GetVectorResponse))
+            {
+                Fail($"{method} failed with {failure.StatusCode}{(failure.Status.Detail.Length > 0 ? $": {failure.Status.Detail}" : "")}");
+            }
+
+            return null;
+        }
+    }
+}

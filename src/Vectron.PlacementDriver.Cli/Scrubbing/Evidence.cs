@@ -1,0 +1,34 @@
+namespace Vectron.PlacementDriver.Cli.Scrubbing;
+
+/// <summary>
+/// The sampled vectors in which a copy differs in one way. Only the first few are read again to rule out concurrent writes: they are the
+/// proof, and the rest are only counted.
+/// </summary>
+internal sealed class Evidence
+{
+    private const int EnoughExamples = 3;
+
+    private readonly List<string> examples = [];
+
+    /// <summary>The number of vectors.</summary>
+    public int Count { get; private set; }
+
+    /// <summary>The ids of the first ones.</summary>
+    public IReadOnlyList<string> Examples => examples;
+
+    /// <summary>Whether there is any.</summary>
+    public bool IsProven => Count > 0;
+
+    /// <summary>Whether the next difference must be read again before it is added.</summary>
+    public bool NeedsProof => examples.Count < EnoughExamples;
+
+    /// <summary>Adds a vector.</summary>
+    public void Add(string id)
+    {
+        Count++;
+        if (NeedsProof)
+        {
+            examples.Add(id);
+        }
+    }
+}

@@ -1,0 +1,84 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Cli.Reports;
+using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Cli.Scrubbing;
+
+/// <summary>Scrubs many shards, and has the driver mark the copies that lack vectors. It only reads from workers.</summary>
+internal static class Scrubber
+{
+    private const int ShardsAtOnce = 8;
+
+    /// <summary>Scrubs shards and shows the progress.</summary>
+    /// <param name="admin">The driver.</param>
+    /// <param name="shards">The copies to compare.</param>
+    /// <param name="options">How thorough and how fast.</param>
+    /// <param name="dryRun">Whether to mark nothing.</param>
+    /// <param name="cancellationToken">Stops the scrub; nothing is marked then.</param>
+    public static async Task<ScrubReport> RunAsync(
+        PlacementDriverAdmin admin, ImmutableArray<ShardCopies> shards, ScrubOptions options, bool dryRun, CancellationToken cancellationToken)
+    {
+        var copies = await ProgressDisplay.RunAsync("shards to scrub", report => CompareAsync(shards, options, report, cancellationToken));
+        var report = new ScrubReport(dryRun, shards.Length, copies, MarkFailure: null);
+        return dryRun ? report : await MarkAsync(admin, report, cancellationToken);
+    }
+
+    /// <summary>Compares the copies of each shard.</summary>
+    /// <returns>In the order of the shards and their copies.</returns>
+    internal static async Task<ImmutableArray<CopyResult>> CompareAsync(
+        ImmutableArray<ShardCopies> shards, ScrubOptions options, Action<int> report, CancellationToken cancellationToken)
+    {
+        var time = TimeProvider.System;
+        var workers = shards.SelectMany(shard => shard.Copies).Select(copy => copy.GrpcAddress).Distinct(StringComparer.Ordinal)
+            .ToDictionary(address => address, address => new WorkerConnection(address, options, time), StringComparer.Ordinal);
+        try
+        {
+            var (results, sync, left) = (new CopyResult[shards.Length][], new Lock(), shards.Length);
+            report(left);
+            var parallel = new ParallelOptions { MaxDegreeOfParallelism = ShardsAtOnce, CancellationToken = cancellationToken };
+            await Parallel.ForAsync(0, shards.Length, parallel, async (i, token) =>
+            {
+                CopyProbe[] probes = [.. shards[i].Copies.Select(copy => new CopyProbe(shards[i], copy, workers[copy.GrpcAddress]))];
+                await ShardScrub.RunAsync(probes, shards[i].Dimension, options, time, token);
+                results[i] = [.. probes.Select(probe => probe.ToResult())];
+                lock (sync)
+                {
+                    report(--left);
+                }
+            });
+            return [.. results.SelectMany(copies => copies)];
+        }
+        finally
+        {
+            foreach (var worker in workers.Values)
+            {
+                worker.Dispose();
+            }
+        }
+    }
+
+    // A failure does not hide the findings: they took long to get, and tell the operator what to refill.
+    private static async Task<ScrubReport> MarkAsync(PlacementDriverAdmin admin, ScrubReport report, CancellationToken cancellationToken)
+    {
+        foreach (var lacking in report.Copies.Where(copy => copy.Status == CopyStatus.Lacking).GroupBy(copy => copy.WorkerId))
+        {
+            try
+            {
+                var request = new MarkCopiesRequest { WorkerId = Sheet.Of(lacking.Key), ShardIds = { lacking.Select(copy => copy.ShardId) } };
+                await admin.MarkCopiesAsync(request, null, cancellationToken);
+                report = report with
+                {
+                    Copies = [.. report.Copies.Select(copy => copy.WorkerId == lacking.Key && copy.Status == CopyStatus.Lacking ? copy with { Marked = true } : copy)],
+                };
+            }
+            catch (PlacementDriverException failure)
+            {
+                report = report with { MarkFailure = failure.Detail.Length > 0 ? failure.Detail : failure.Message };
+            }
+        }
+
+        return report;
+    }
+}

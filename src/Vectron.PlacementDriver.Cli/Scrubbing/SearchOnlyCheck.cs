@@ -1,0 +1,71 @@
+using Vectron.PlacementDriver.Protocol.Worker.V1;
+
+namespace Vectron.PlacementDriver.Cli.Scrubbing;
+
+/// <summary>Checks the copy on a search-only worker, which refuses <c>GetVector</c>, by searching for sampled vectors.</summary>
+/// <remarks>
+/// Searches are approximate, and the copy follows its shard with a delay. So a vector counts as missing only if a replica keeps finding it
+/// among the nearest few for two seconds, while the copy does not find it among a hundred.
+/// </remarks>
+internal static class SearchOnlyCheck
+{
+    private const int Rounds = 9;
+    private const int NearestFew = 10;
+    private const float Jitter = 0.01f;
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>Checks a copy, and leaves the findings in its probe.</summary>
+    public static async Task RunAsync(
+        CopyProbe copy, IReadOnlyList<CopyProbe> replicas, IReadOnlyList<Vector> sample, TimeProvider time, CancellationToken cancellationToken)
+    {
+        if (replicas.Where(replica => replica.Failure is null).MinBy(replica => replica.Missing.Count + replica.Stale.Count) is not { } control)
+        {
+            copy.Fail("no replica could be read to compare it with");
+            return;
+        }
+
+        var suspects = await ChooseTargetsAsync(control, sample, cancellationToken);
+        copy.Sampled = suspects.Count;
+        for (var round = 0; round < Rounds && suspects.Count > 0 && copy.Failure is null; round++)
+        {
+            await Task.Delay(round == 0 ? TimeSpan.Zero : Pause, time, cancellationToken);
+            foreach (var (id, vector) in suspects.ToArray())
+            {
+                // An index overlooks the same vector again for the same query, and the worker caches results by query and k.
+                float[] query = [.. vector.Select(value => value * (1 + (Jitter * (Random.Shared.NextSingle() - 0.5f))))];
+                var found = await copy.SearchAsync(query, ShardScrub.MaxResults - round, cancellationToken);
+                if (found.Contains(id) || !(await control.SearchAsync(query, NearestFew, cancellationToken)).Contains(id))
+                {
+                    suspects.Remove(id);
+                }
+            }
+        }
+
+        if (control.Failure is not null)
+        {
+            copy.Fail($"the replica on worker {control.Copy.WorkerId} stopped answering while it was compared with it");
+        }
+
+        foreach (var id in suspects.Keys.Where(_ => copy.Failure is null))
+        {
+            copy.Missing.Add(id);
+        }
+    }
+
+    // By dot product, a vector need not be near itself. Then its nearest neighbour is looked for instead.
+    private static async Task<Dictionary<string, IEnumerable<float>>> ChooseTargetsAsync(
+        CopyProbe control, IReadOnlyList<Vector> sample, CancellationToken cancellationToken)
+    {
+        var targets = new Dictionary<string, IEnumerable<float>>(StringComparer.Ordinal);
+        foreach (var vector in sample)
+        {
+            if (await control.SearchAsync(vector.Vector_, NearestFew, cancellationToken) is [var nearest, ..] found)
+            {
+                targets.TryAdd(found.Contains(vector.Id) ? vector.Id : nearest, vector.Vector_);
+            }
+        }
+
+        return targets;
+    }
+}

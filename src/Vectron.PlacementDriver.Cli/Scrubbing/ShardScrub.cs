@@ -1,0 +1,80 @@
+using Vectron.PlacementDriver.Protocol.Worker.V1;
+
+namespace Vectron.PlacementDriver.Cli.Scrubbing;
+
+/// <summary>
+/// Compares the copies of one shard by sampling. Workers cannot list their ids, so each replica is searched with random vectors, and every
+/// id that turns up is read from every replica.
+/// </summary>
+internal static class ShardScrub
+{
+    /// <summary>The most ids that a worker returns for one segment of its index.</summary>
+    public const int MaxResults = 100;
+
+    // Reads are linearizable, so a difference that concurrent writes explain is gone at the next reading, unless the same vector is
+    // written and deleted in step with the readings. This many in a row make that negligible.
+    private const int Readings = 16;
+
+    private const int SearchOnlyVectorsPerSearch = 16;
+
+    /// <summary>Checks the copies, and leaves the findings in their probes.</summary>
+    public static async Task RunAsync(
+        IReadOnlyList<CopyProbe> probes, int dimension, ScrubOptions options, TimeProvider time, CancellationToken cancellationToken)
+    {
+        CopyProbe[] replicas = [.. probes.Where(probe => !probe.Copy.SearchOnly)];
+        var existing = new List<Vector>();
+        foreach (var id in await SampleAsync(replicas, dimension, options.Searches, cancellationToken))
+        {
+            if (await CompareAsync(replicas, id, cancellationToken) is { } vector && existing.Count < SearchOnlyVectorsPerSearch * options.Searches)
+            {
+                existing.Add(vector);
+            }
+        }
+
+        foreach (var copy in probes.Where(probe => probe.Copy.SearchOnly))
+        {
+            await SearchOnlyCheck.RunAsync(copy, replicas, existing, time, cancellationToken);
+        }
+    }
+
+    private static async Task<string[]> SampleAsync(CopyProbe[] replicas, int dimension, int searches, CancellationToken cancellationToken)
+    {
+        var ids = new HashSet<string>(StringComparer.Ordinal);
+        for (var i = 0; i < searches; i++)
+        {
+            var found = await Task.WhenAll(replicas.Select(replica => replica.SearchAsync(RandomQuery(dimension), MaxResults, cancellationToken)));
+            ids.UnionWith(found.SelectMany(some => some));
+        }
+
+        string[] sample = [.. ids];
+        Random.Shared.Shuffle(sample);
+        return sample;
+    }
+
+    private static IEnumerable<float> RandomQuery(int dimension) => Enumerable.Range(0, dimension).Select(_ => (2 * Random.Shared.NextSingle()) - 1);
+
+    // Returns the vector that the replicas should hold; null if it was deleted.
+    private static async Task<Vector?> CompareAsync(CopyProbe[] replicas, string id, CancellationToken cancellationToken)
+    {
+        var comparison = await VectorComparison.ReadAsync(replicas, id, cancellationToken);
+        for (var reading = 1; reading < Readings && FindEvidence(comparison).Any(evidence => evidence.NeedsProof); reading++)
+        {
+            comparison = comparison.Intersect(await VectorComparison.ReadAsync(replicas, id, cancellationToken));
+        }
+
+        foreach (var evidence in FindEvidence(comparison))
+        {
+            evidence.Add(id);
+        }
+
+        foreach (var replica in replicas.Where(replica => replica.Failure is null))
+        {
+            replica.Sampled++;
+        }
+
+        return comparison.Expected;
+    }
+
+    private static IEnumerable<Evidence> FindEvidence(VectorComparison comparison) =>
+        comparison.Lacking.Select(replica => replica.Missing).Concat(comparison.Stale.Select(replica => replica.Stale));
+}

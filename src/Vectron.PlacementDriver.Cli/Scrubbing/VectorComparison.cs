@@ -1,0 +1,40 @@
+using Vectron.PlacementDriver.Protocol.Worker.V1;
+
+namespace Vectron.PlacementDriver.Cli.Scrubbing;
+
+/// <summary>Compares what the replicas of a shard hold under one id.</summary>
+/// <remarks>
+/// A replica that missed a write looks the same as the others having missed a delete. So a vector counts as existing only if a majority
+/// holds it, or a replica that the driver has proven complete, or if no replica is proven. Otherwise its holders missed the delete.
+/// </remarks>
+/// <param name="Expected">The vector that every replica should hold; null if none should.</param>
+/// <param name="Lacking">The replicas that lack it.</param>
+/// <param name="Stale">The replicas that hold something else.</param>
+internal sealed record VectorComparison(Vector? Expected, IReadOnlyList<CopyProbe> Lacking, IReadOnlyList<CopyProbe> Stale)
+{
+    /// <summary>Reads a vector from all replicas that still answer, and compares.</summary>
+    public static async Task<VectorComparison> ReadAsync(IReadOnlyList<CopyProbe> replicas, string id, CancellationToken cancellationToken)
+    {
+        var all = await Task.WhenAll(replicas.Select(async replica => (Replica: replica, Vector: await replica.GetAsync(id, cancellationToken))));
+        var answers = all.Where(answer => answer.Replica.Failure is null).ToArray();
+        var holders = answers.Where(answer => answer.Vector is not null).ToArray();
+        var exists = holders.Length > replicas.Count / 2
+            || holders.Any(holder => holder.Replica.Copy.Proven)
+            || !answers.Any(answer => answer.Replica.Copy.Proven);
+        var expected = !exists
+            ? null
+            : holders.GroupBy(holder => holder.Vector)
+                .OrderByDescending(same => same.Count())
+                .ThenByDescending(same => same.Any(holder => holder.Replica.Copy.Proven))
+                .FirstOrDefault()?.Key;
+        return new VectorComparison(
+            expected,
+            [.. answers.Where(answer => answer.Vector is null && expected is not null).Select(answer => answer.Replica)],
+            [.. holders.Where(holder => !holder.Vector!.Equals(expected)).Select(holder => holder.Replica)]);
+    }
+
+    /// <summary>The differences that a later reading shows too. There are none if the vector has changed meanwhile.</summary>
+    public VectorComparison Intersect(VectorComparison later) => Equals(Expected, later.Expected)
+        ? new(Expected, [.. Lacking.Intersect(later.Lacking)], [.. Stale.Intersect(later.Stale)])
+        : new(later.Expected, [], []);
+}

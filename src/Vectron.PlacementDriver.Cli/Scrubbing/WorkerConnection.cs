@@ -1,0 +1,82 @@
+using Grpc.Core;
+using Grpc.Net.Client;
+using Vectron.PlacementDriver.Protocol.Worker.V1;
+
+namespace Vectron.PlacementDriver.Cli.Scrubbing;
+
+/// <summary>Calls one worker, at a limited rate. Workers speak plain text only. Thread-safe.</summary>
+internal sealed class WorkerConnection : IDisposable
+{
+    private const int Attempts = 3;
+
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);
+
+    private readonly Lock sync = new();
+    private readonly GrpcChannel? channel;
+    private readonly WorkerService.WorkerServiceClient? client;
+    private readonly ScrubOptions options;
+    private readonly TimeProvider time;
+    private readonly long started;
+    private TimeSpan nextSlot;
+
+    /// <summary>Connects with the first call.</summary>
+    /// <param name="address">host:port.</param>
+    /// <param name="options">The rate and the timeout.</param>
+    /// <param name="time">The clock.</param>
+    public WorkerConnection(string address, ScrubOptions options, TimeProvider time)
+    {
+        (this.options, this.time, started) = (options, time, time.GetTimestamp());
+        if (!Uri.TryCreate($"http://{address}", UriKind.Absolute, out var uri))
+        {
+            return;
+        }
+
+        channel = GrpcChannel.ForAddress(uri, new GrpcChannelOptions
+        {
+            HttpHandler = new SocketsHttpHandler { UseProxy = false, ConnectTimeout = options.Timeout },
+            DisposeHttpClient = true,
+
+            // Answers carry metadata of any size.
+            MaxReceiveMessageSize = null,
+        });
+        client = new WorkerService.WorkerServiceClient(channel);
+    }
+
+    /// <summary>Makes a call that only reads, and repeats it if the worker may just be electing a leader.</summary>
+    /// <exception cref="RpcException">The last attempt failed.</exception>
+    public async Task<T> ReadAsync<T>(Func<WorkerService.WorkerServiceClient, CallOptions, AsyncUnaryCall<T>> call, CancellationToken cancellationToken)
+    {
+        if (client is null)
+        {
+            throw new RpcException(new Status(StatusCode.InvalidArgument, "the worker's gRPC address cannot be dialed"));
+        }
+
+        for (var attempt = 1; ; attempt++)
+        {
+            await Task.Delay(ReserveSlot(), time, cancellationToken);
+            try
+            {
+                return await call(client, new CallOptions(deadline: (time.GetUtcNow() + options.Timeout).UtcDateTime, cancellationToken: cancellationToken));
+            }
+            catch (RpcException failure) when (attempt < Attempts && failure.StatusCode is StatusCode.Unavailable or StatusCode.Internal or StatusCode.Unknown)
+            {
+                await Task.Delay(RetryPause, time, cancellationToken);
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => channel?.Dispose();
+
+    // Returns how long the caller has to wait. Slots that nobody used are not made up for.
+    private TimeSpan ReserveSlot()
+    {
+        lock (sync)
+        {
+            var now = time.GetElapsedTime(started);
+            var slot = nextSlot > now ? nextSlot : now;
+            nextSlot = slot + (TimeSpan.FromSeconds(1) / options.Rate);
+            return slot - now;
+        }
+    }
+}

@@ -1,0 +1,72 @@
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Placement.Deciders;
+using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Validation;
+
+namespace Vectron.PlacementDriver.Domain.Answers;
+
+/// <summary>Explains why balancing moves nothing, by asking the rules that <see cref="RebalancePlanner"/> asks.</summary>
+public static class BalanceSentences
+{
+    /// <summary>Describes a state for which no balancing move is planned.</summary>
+    public static string Of(PlacementSnapshot snapshot)
+    {
+        var planning = new MovePlanning(snapshot, isLimited: true);
+        var pool = planning.Pool;
+        if (pool.Count < 2)
+        {
+            return $"balancing needs two eligible workers, and there {(pool.Count == 1 ? "is one" : "are none")}{DescribeIneligible(planning)}";
+        }
+
+        var taker = pool.LeastLoaded;
+        if (pool.All.Where(candidate => candidate.IsRelievedBy(taker)).Max(LoadOrder.Instance) is not { } donor)
+        {
+            var (fewest, most) = (pool.All.Min(candidate => candidate.Load), pool.All.Max(candidate => candidate.Load));
+            return Sentence.Of($"the replicas are balanced{(pool.IsUniform ? "" : " by capacity")}: {pool.Count} eligible workers hold ")
+                + (fewest == most ? Sentence.Of($"{most} each") : Sentence.Of($"{fewest} to {most} each"))
+                + DescribeIneligible(planning);
+        }
+
+        return Sentence.Of($"worker {donor.Id} holds {donor.Load} replicas and worker {taker.Id} holds {taker.Load}, but none can move: ")
+            + (planning.IsFullForBalance
+                ? Sentence.Of($"{planning.Context.InFlight.Total} moves are in progress, and balancing leaves half of max_moves to repairs and drains")
+                : FindObstacle(planning, donor, taker));
+    }
+
+    private static string DescribeIneligible(MovePlanning planning)
+    {
+        string[] reasons =
+        [
+            .. planning.Snapshot.Workers.Values
+                .Select(worker => DeciderChain.FindRefusal(new PlacementQuestion(planning.Context, worker)))
+                .OfType<IDecider>()
+                .GroupBy(decider => decider.Name, StringComparer.Ordinal)
+                .Select(refused => Sentence.Of($"{refused.Count()} {refused.First().Short}")),
+        ];
+        return reasons.Length == 0 ? "" : $" (not eligible: {string.Join(", ", reasons)})";
+    }
+
+    // Shards that both workers hold say nothing about why the others stay.
+    private static string FindObstacle(MovePlanning planning, Candidate donor, Candidate taker) =>
+        WorkerCopies.ShardsOf(planning.Snapshot, donor.Worker)
+            .OrderBy(shard => shard.IsHost(taker.Id))
+            .Select(shard => FindObstacle(planning, shard, donor, taker))
+            .FirstOrDefault(obstacle => obstacle is not null)
+        ?? "the best target is busy with other moves, or a move would bring the replicas of a shard closer together";
+
+    private static string? FindObstacle(MovePlanning planning, Shard shard, Candidate donor, Candidate taker)
+    {
+        if (MoveStartRule.FindObstacle(planning.Snapshot, shard) is { } obstacle)
+        {
+            return obstacle;
+        }
+
+        var question = new PlacementQuestion(planning.Context, taker.Worker, shard, MoveKind.Rebalance, donor.Id);
+        return RebalancePlanner.IsIntact(planning, shard)
+            ? DeciderChain.FindRefusal(question)?.Explain(question)
+            : Sentence.Of($"shard {shard.Id} has {planning.CountLive(shard)} live replicas of {shard.Replicas.Length} and should have {shard.ReplicationFactor}");
+    }
+}

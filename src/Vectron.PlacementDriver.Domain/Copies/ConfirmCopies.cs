@@ -1,0 +1,115 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.History;
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Copies;
+
+/// <summary>
+/// An operator declares the present copies of one worker complete, after a scrub found nothing missing. This clears their marks. It says
+/// nothing about future copies. Accepted with the number of copies.
+/// </summary>
+/// <remarks>
+/// Refused as <see cref="RejectionReason.NotFound"/> for an unknown worker, and as <see cref="RejectionReason.Outdated"/> when the scrub
+/// no longer describes the worker: it restarted or fell silent meanwhile, or its shards or their members changed.
+/// </remarks>
+/// <param name="WorkerId">The worker; may be search-only.</param>
+/// <param name="Revision">The revision at which the scrub began.</param>
+/// <param name="Shards">The shards that the scrub has checked. They must include all that the worker holds.</param>
+public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray<CheckedShard> Shards) : Command
+{
+    /// <inheritdoc/>
+    public override string? Validate() =>
+        Shards.IsDefault ? "the list of shards is missing" : Revision < 1 ? "revision is required" : null;
+
+    /// <inheritdoc/>
+    public override int SinceFeatureLevel() => FeatureLevels.MarkedCopies;
+
+    /// <inheritdoc/>
+    public override int EstimateBytes()
+    {
+        // Two 64-bit numbers with their names.
+        const int Shard = 64;
+        return base.EstimateBytes() + (Shard * Shards.Length);
+    }
+
+    internal override CommandOutcome Apply(PlacementDraft draft)
+    {
+        if (draft.FindWorker(WorkerId) is not { } worker)
+        {
+            return CommandOutcome.Rejected(RejectionReason.NotFound, WorkerRule.NotFound(WorkerId));
+        }
+
+        ImmutableArray<Shard> held = [.. WorkerCopies.ShardsOf(draft, worker)];
+        if ((FindChangeOfWorker(draft, worker) ?? FindChangeOfShards(worker, held)) is { } change)
+        {
+            return CommandOutcome.Rejected(RejectionReason.Outdated, change);
+        }
+
+        foreach (var shard in held)
+        {
+            if (shard.IsMarkedOn(WorkerId) || !(worker.IsSearchOnly || shard.IsCompleteOn(WorkerId)))
+            {
+                var cleared = shard.WithMark(WorkerId, isMarked: false);
+                draft.Put(worker.IsSearchOnly ? cleared : cleared.WithCopy(WorkerId, isComplete: true));
+            }
+        }
+
+        // The indexes from before a restart no longer matter. A later outage is measured from what the shards have now.
+        draft.Put(worker with { EarlierIndexes = null, Indexes = worker.IsSearchOnly ? worker.Indexes : FindIndexes(draft, worker) });
+        draft.Note(HistorySubject.Worker, MessageCode.CopiesConfirmed.With(WorkerId, held.Length), WorkerId);
+        return CommandOutcome.Accepted((ulong)held.Length);
+    }
+
+    private static ImmutableArray<ReplicaIndex> FindIndexes(PlacementDraft draft, Worker worker) =>
+    [
+        .. worker.Shards
+            .Select(id => new ReplicaIndex(id, CopyRule.HighestIndex(draft, draft.FindShard(id)!)))
+            .Where(index => index.Applied > 0),
+    ];
+
+    // The history has everything that could have cost the worker vectors: a restart, silence, a hang, or the mark of another scrub.
+    private CodedMessage? FindChangeOfWorker(PlacementDraft draft, Worker worker)
+    {
+        if (!worker.IsServing)
+        {
+            return MessageCode.ConfirmedWorkerNotServing.With(WorkerId);
+        }
+
+        var history = draft.History;
+        if (history.Entries.FirstOrDefault(entry => entry.Revision > Revision && entry.WorkerId == WorkerId) is { } since)
+        {
+            return MessageCode.ConfirmedWorkerChanged.With(WorkerId, since.Text);
+        }
+
+        return history.Entries.FirstOrDefault()?.Revision <= Revision ? null : MessageCode.ConfirmedWorkerUnknown.With(WorkerId);
+    }
+
+    private CodedMessage? FindChangeOfShards(Worker worker, ImmutableArray<Shard> held)
+    {
+        var epochs = new SortedDictionary<ulong, ulong>();
+        foreach (var (id, epoch) in Shards)
+        {
+            epochs[id] = epoch;
+        }
+
+        foreach (var shard in held)
+        {
+            MessageCode? change = !epochs.TryGetValue(shard.Id, out var epoch) ? MessageCode.ConfirmedShardUnchecked
+                : epoch != shard.Epoch || shard.Move is { Phase: MovePhase.Adding or MovePhase.CatchingUp or MovePhase.Removing }
+                    ? MessageCode.ConfirmedShardChanged
+                : worker.StoppedSince(shard.Id) != 0 || worker.HangsOn(shard.Id) ? MessageCode.ConfirmedShardStopped
+                : null;
+            if (change is { } code)
+            {
+                return code.With(WorkerId, shard.Id);
+            }
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,63 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.History;
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Copies;
+
+/// <summary>
+/// Marks copies on one worker that a scrub found to lack vectors. Shards that the worker no longer holds are skipped. Accepted with the
+/// number of new marks; refused as <see cref="RejectionReason.NotFound"/> for an unknown worker.
+/// </summary>
+/// <param name="WorkerId">The worker; may be search-only.</param>
+/// <param name="ShardIds">The shards.</param>
+public sealed record MarkCopies(ulong WorkerId, ImmutableArray<ulong> ShardIds) : Command
+{
+    /// <inheritdoc/>
+    public override string? Validate() => ShardIds.IsDefaultOrEmpty ? "shard_ids is required" : null;
+
+    /// <inheritdoc/>
+    public override int SinceFeatureLevel() => FeatureLevels.MarkedCopies;
+
+    /// <inheritdoc/>
+    public override int EstimateBytes()
+    {
+        const int Id = 21;
+        return base.EstimateBytes() + (Id * ShardIds.Length);
+    }
+
+    internal override CommandOutcome Apply(PlacementDraft draft)
+    {
+        if (draft.FindWorker(WorkerId) is not { } worker)
+        {
+            return CommandOutcome.Rejected(RejectionReason.NotFound, WorkerRule.NotFound(WorkerId));
+        }
+
+        var marked = new List<ulong>();
+        foreach (var id in ShardIds)
+        {
+            if (draft.FindShard(id) is { Retiring: false } shard
+                && (worker.IsSearchOnly || shard.Replicas.Contains(WorkerId))
+                && !shard.IsMarkedOn(WorkerId))
+            {
+                draft.Put(Mark(shard));
+                marked.Add(id);
+            }
+        }
+
+        if (marked.Count > 0)
+        {
+            draft.Note(HistorySubject.Worker, MessageCode.CopiesMarked.With(WorkerId, marked.Count, marked[0]), WorkerId);
+        }
+
+        return CommandOutcome.Accepted((ulong)marked.Count);
+    }
+
+    // A replica that is joining may have received its snapshot from the marked one, whoever leads now.
+    private Shard Mark(Shard shard) => shard.WithMark(WorkerId, isMarked: true) with
+    {
+        Move = shard.Move is { SentVectors: true } move && shard.Replicas.Contains(WorkerId) ? move with { SentVectors = false } : shard.Move,
+    };
+}

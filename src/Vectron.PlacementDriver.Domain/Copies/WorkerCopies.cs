@@ -1,0 +1,40 @@
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Copies;
+
+/// <summary>Says which workers hold a copy of which shards: as replicas, or for searches only.</summary>
+public static class WorkerCopies
+{
+    /// <summary>The shards of which a worker holds a copy, ascending. Deleted shards, and those that serve no keys yet, are left out.</summary>
+    public static IEnumerable<Shard> ShardsOf(IPlacementState state, Worker worker) =>
+        (worker.IsSearchOnly ? worker.Copies : worker.Shards)
+            .Select(state.FindShard)
+            .OfType<Shard>()
+            .Where(shard => shard is { Retiring: false, IsForming: false } && (worker.IsSearchOnly || shard.Replicas.Contains(worker.Id)));
+
+    /// <summary>The search-only workers that run a shard, in order of id.</summary>
+    public static IEnumerable<Worker> FindSearchOnly(PlacementSnapshot snapshot, ulong shardId) => snapshot.SearchOnlyWorkerIds.IsEmpty
+        ? []
+        : snapshot.SearchOnlyWorkerIds.Select(id => snapshot.Workers[id]).Where(worker => worker.Copies.Contains(shardId));
+
+    /// <summary>
+    /// Whether heartbeats or an operator have shown that a replica is complete. <c>trust_replicas</c> does not count, and after a restart
+    /// it is unknown for a few seconds.
+    /// </summary>
+    public static bool IsProven(IPlacementState state, Shard shard, Worker worker) =>
+        CopyRule.MayBeComplete(state, shard, worker.Id) && worker.EarlierIndexes is null && !shard.IsMarkedOn(worker.Id);
+
+    /// <summary>Explains why a copy cannot be compared with the others now; null when it can.</summary>
+    public static string? FindObstacleToReading(Shard shard, Worker worker) => worker switch
+    {
+        { IsRetired: true } => "its disk is lost",
+        { Healthy: false } => "it sends no heartbeats",
+        { IsServing: false } => "it is starting",
+        _ when worker.StoppedSince(shard.Id) != 0 => "it does not run the shard",
+        _ when shard.Move is { Phase: MovePhase.Adding or MovePhase.CatchingUp } move && move.TargetId == worker.Id => "it is still catching up",
+        _ => null,
+    };
+}

@@ -1,0 +1,29 @@
+namespace Vectron.PlacementDriver.Domain.Messages;
+
+/// <summary>Messages about complete and incomplete copies.</summary>
+internal static partial class EnglishMessages
+{
+    /// <summary>The advice for replicas that do not exist yet.</summary>
+    public const string FutureCopiesAdvice = "See docs/vectron-workers.md";
+
+    private const string WhyEmpty = "the workers do not announce full_snapshots, or no replica is known to be complete";
+
+    private static (MessageCode Code, string Template)[] Copies =>
+    [
+        (MessageCode.WorkersWithoutCopy, "whose copy might be empty"),
+        (MessageCode.DeciderCopy, "no complete copy of shard {1} is given up for one on worker {0} that might be empty"),
+        (MessageCode.CopyUnproven, "a new replica of shard {0} might be empty: " + WhyEmpty + ". " + FutureCopiesAdvice),
+        (MessageCode.CannotDrainCopies, "worker '{0}' cannot be drained: new replicas for {1} of its {2} shards might be empty, starting with shard {3}: " + WhyEmpty + ". " + FutureCopiesAdvice),
+        (MessageCode.NewCopyIncomplete, "the new replica on worker {0} is not proven to hold all vectors of shard {1}. Check it with vectron-pd scrub, then run vectron-pd worker confirm {0}"),
+        (MessageCode.ReplicaMightLackVectors, "the replica on worker {0} is not proven to hold all vectors of shard {1}, and the new shards might copy from it. Check it with vectron-pd scrub, then run vectron-pd worker confirm {0}"),
+        (MessageCode.ShardHasMarkedReplica, "a scrub found that worker {0} lacks vectors of shard {1}, so the shard keeps the copies that may hold them. Refill the worker, then run vectron-pd worker confirm {0}"),
+        (MessageCode.CopiesMarked, "a scrub found that worker {0} lacks vectors in {1} of its shards, starting with shard {2}: routes avoid these copies"),
+        (MessageCode.CopiesConfirmed, "an operator confirmed that the {1} copies on worker {0} are complete"),
+        (MessageCode.ConfirmedWorkerChanged, "worker {0} is not confirmed, because it changed during the scrub: {1}"),
+        (MessageCode.ConfirmedWorkerUnknown, "worker {0} is not confirmed: the history does not reach back to the start of the scrub, so a restart cannot be ruled out. Run it again, or raise history_kept"),
+        (MessageCode.ConfirmedWorkerNotServing, "worker {0} is not confirmed: it is silent, or has not sent a heartbeat since it started"),
+        (MessageCode.ConfirmedShardChanged, "worker {0} is not confirmed: the members of shard {1} changed during the scrub, or are changing now"),
+        (MessageCode.ConfirmedShardUnchecked, "worker {0} is not confirmed: its copy of shard {1} was not checked"),
+        (MessageCode.ConfirmedShardStopped, "worker {0} is not confirmed: it does not serve shard {1}"),
+    ];
+}

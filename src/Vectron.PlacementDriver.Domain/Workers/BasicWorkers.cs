@@ -1,0 +1,62 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
+
+namespace Vectron.PlacementDriver.Domain.Workers;
+
+/// <summary>
+/// Rules for workers that use the <see cref="WorkerProtocol.Basic"/> protocol. They report no running shards, members, epochs or log
+/// indexes. A shard that they name a leader for is running, and no change of its members can be verified.
+/// </summary>
+internal static class BasicWorkers
+{
+    /// <summary>The protocol of a worker after a heartbeat; null while it has reported too little to tell.</summary>
+    public static WorkerProtocol? Detect(IPlacementState state, Worker worker, RecordHeartbeat heartbeat) =>
+        state.FeatureLevel < FeatureLevels.BasicWorkers ? null
+        : worker.Protocol == WorkerProtocol.Extended || IsExtended(heartbeat) || WasExtended(worker) ? WorkerProtocol.Extended
+        : heartbeat.Leaders.IsEmpty ? worker.Protocol
+        : WorkerProtocol.Basic;
+
+    /// <summary>The shards that a basic worker runs.</summary>
+    public static ImmutableArray<ulong> FindRunning(RecordHeartbeat heartbeat) =>
+        [.. heartbeat.Leaders.Select(report => report.ShardId).Distinct()];
+
+    /// <summary>
+    /// Explains why the members of a shard must not change: a basic worker may lead it, and only a leader can report the change.
+    /// </summary>
+    /// <returns>Null when no basic worker can lead it.</returns>
+    public static CodedMessage? FindObstacle(IPlacementState state, Shard shard) =>
+        FindHost(state, shard) is var id and not 0 ? MessageCode.BasicWorkerInShard.With(id, shard.Id) : null;
+
+    /// <summary>A basic worker among the replicas of a shard, or about to join them, unless its replica is dead; 0 for none.</summary>
+    public static ulong FindHost(IPlacementState state, Shard shard)
+    {
+        foreach (var id in shard.Replicas)
+        {
+            if (state.FindWorker(id) is { IsBasic: true } && !ReplicaHealth.IsDead(state, shard.Id, id))
+            {
+                return id;
+            }
+        }
+
+        return state.FindWorker(shard.JoiningId) is { IsBasic: true } ? shard.JoiningId : 0;
+    }
+
+    private static bool IsExtended(RecordHeartbeat heartbeat) =>
+        !(heartbeat.RunningShards.IsEmpty && heartbeat.Memberships.IsEmpty && heartbeat.Progress.IsEmpty
+            && heartbeat.ShardLoads.IsEmpty && heartbeat.Origins.IsEmpty)
+        || IsExtended(heartbeat.Load);
+
+    // Looks at the registration, and at what earlier heartbeats left in the state.
+    private static bool WasExtended(Worker worker) =>
+        worker.Resources is not (0, 0, 0)
+        || worker.Location is not ("", "", "")
+        || worker.DataIncarnation.Length > 0
+        || worker.Indexes is { IsEmpty: false }
+        || IsExtended(worker.Load);
+
+    private static bool IsExtended(WorkerLoad load) =>
+        load is not { CpuMilliPercent: 0, MemoryMilliPercent: 0, DiskMilliPercent: 0, MilliQueriesPerSecond: 0, ActiveShards: 0 };
+}

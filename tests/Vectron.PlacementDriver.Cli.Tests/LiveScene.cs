@@ -1,0 +1,84 @@
+using System.Text.Json;
+using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Cluster.Tests;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Simulator.Serving;
+
+namespace Vectron.PlacementDriver.Cli.Tests;
+
+/// <summary>A node as a real process, and three simulated workers that serve the two shards of <c>docs</c> over gRPC.</summary>
+internal sealed class LiveScene : IAsyncDisposable
+{
+    /// <summary>So many writes that both shards compact their logs.</summary>
+    public const int Many = 1_000;
+
+    private readonly ProcessCluster cluster;
+
+    private LiveScene(ProcessCluster cluster)
+    {
+        this.cluster = cluster;
+        Workers = new LiveWorkers([Address]);
+        Client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [Address], CallTimeout = Eventually.Limit });
+    }
+
+    public LiveWorkers Workers { get; }
+
+    public PlacementDriverClient Client { get; }
+
+    public LiveCollection Docs { get; private set; } = null!;
+
+    private string Address => cluster.Nodes[0].Addresses.Grpc;
+
+    public static async Task<LiveScene> StartAsync(int featureLevel = 3, string distance = "cosine")
+    {
+        var scene = new LiveScene(await ProcessCluster.StartAsync(
+            1, "-unhealthy-after", "1h", "-shards-per-collection", "2", "-max-feature-level", $"{featureLevel}"));
+        await Eventually.ResultAsync(() => scene.Client.Admin.GetClusterStatusAsync(), status => status.Value.FeatureLevel == featureLevel);
+        await scene.Workers.AddAsync(3);
+        scene.Docs = await scene.Workers.CreateCollectionAsync("docs", distance: distance);
+        return scene;
+    }
+
+    public Task<CliRun> RunAsync(params string[] arguments) => InProcess.RunAsync([.. arguments, "--address", Address, "--timeout", "1m"]);
+
+    /// <summary>Scrubs <c>docs</c>.</summary>
+    /// <returns>The exit code, and "worker:status" for each copy that is not ok, once for both shards.</returns>
+    public async Task<(int ExitCode, string Findings)> ScrubAsync(params string[] arguments)
+    {
+        var run = await RunAsync(["scrub", "docs", "-o", "json", "--rate", "100000", .. arguments]);
+        using var json = JsonDocument.Parse(run.Output);
+        var findings = json.RootElement.GetProperty("copies").EnumerateArray()
+            .Select(copy => $"{copy.GetProperty("workerId")}:{copy.GetProperty("status")}")
+            .Where(finding => !finding.EndsWith(":ok", StringComparison.Ordinal));
+        return (run.ExitCode, string.Join(' ', findings.Distinct().Order(StringComparer.Ordinal)));
+    }
+
+    /// <summary>The ids of the workers in the route of any shard.</summary>
+    public async Task<ulong[]> RoutedAsync()
+    {
+        var status = await Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "docs" });
+        var addresses = status.Value.Shards.SelectMany(shard => shard.ReplicaGrpcAddresses.Append(shard.LeaderGrpcAddress)).ToHashSet();
+        return [.. Workers.All.Where(worker => addresses.Contains(worker.Address)).Select(worker => worker.Id)];
+    }
+
+    public async Task<CopyDescription[]> CopiesAsync() =>
+        [.. (await Client.Admin.DescribeCopiesAsync(new DescribeCopiesRequest { Collection = "docs" })).Value.Shards.SelectMany(shard => shard.Copies)];
+
+    /// <summary>Stops a worker, does something, and starts it again.</summary>
+    public async Task WithoutAsync(LiveWorker worker, Action meanwhile)
+    {
+        await Workers.BeatAsync();
+        await worker.StopAsync();
+        meanwhile();
+        await Workers.BeatAsync();
+        await worker.StartAsync();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Workers.DisposeAsync();
+        await Client.DisposeAsync();
+        await cluster.DisposeAsync();
+    }
+}

@@ -1,0 +1,180 @@
+using Vectron.PlacementDriver.Client.Routes;
+using Vectron.PlacementDriver.Cluster.Tests;
+
+namespace Vectron.PlacementDriver.Cli.Tests;
+
+/// <summary><c>scrub</c> and <c>worker confirm</c> against workers that lose vectors as Vectron's do.</summary>
+public sealed class ScrubCommandTests
+{
+    [Fact]
+    public async Task OutageUnderWrites_ScrubRefillAndConfirm_EndWithThreeCompleteCopies()
+    {
+        await using var scene = await LiveScene.StartAsync();
+        var (donor, stale) = (scene.Workers[0], scene.Workers[2]);
+        var early = scene.Docs.Write(LiveScene.Many);
+
+        // The worker misses deletes too. What it still holds must not be counted against the others.
+        await using (scene.Docs.StartLoad())
+        {
+            await scene.WithoutAsync(stale, () =>
+            {
+                scene.Docs.Write(LiveScene.Many);
+                scene.Docs.Delete(early.Take(LiveScene.Many / 4));
+            });
+            (await scene.ScrubAsync()).Should().Be((7, "3:lacking"));
+        }
+
+        (await scene.RoutedAsync()).Should().Equal(1, 2);
+        (await scene.RunAsync("doctor")).Output.Should().Contain("2 shards (1, 2) lack vectors on worker 3");
+        (await scene.RunAsync("shards", "--problems")).Output.Should().Contain("copy on 3 lacks vectors");
+        var refused = await scene.RunAsync("worker", "confirm", "3", "--yes", "--rate", "100000");
+        (refused.ExitCode, refused.Errors.Contains("worker 3 is not confirmed: shard 1 on worker 3 lacks", StringComparison.Ordinal)).Should().Be((5, true), refused.ToString());
+
+        await scene.Workers.BeatAsync();
+        await donor.StopAsync();
+        await stale.StopAsync();
+        stale.RefillFrom(donor);
+        await donor.StartAsync();
+        await stale.StartAsync();
+        await Eventually.ResultAsync(() => scene.ScrubAsync(), result => result == (0, ""));
+        (await scene.RoutedAsync()).Should().NotContain(3, "only confirm clears a mark");
+
+        (await scene.RunAsync("worker", "confirm", "3", "--rate", "100000")).ExitCode.Should().Be(9);
+        foreach (var id in (string[])["3", "1"])
+        {
+            var confirmed = await scene.RunAsync("worker", "confirm", id, "--yes", "--rate", "100000");
+            confirmed.Output.Should().Contain($"the 2 copies on worker {id} count as complete", confirmed.ToString()).And.Contain("A sample is no proof");
+        }
+
+        (await scene.CopiesAsync()).Should().HaveCount(6).And.OnlyContain(copy => copy.Proven && !copy.Marked);
+        (await scene.RoutedAsync()).Should().Equal(1, 2, 3);
+        foreach (var worker in scene.Workers.All)
+        {
+            worker.IdsOf("docs").Order().Should().Equal(scene.Docs.Ids.Order());
+        }
+    }
+
+    [Fact]
+    public async Task Scrub_UnderWritesAndDeletes_BlamesNobody()
+    {
+        await using var scene = await LiveScene.StartAsync();
+        scene.Docs.Write(50);
+
+        await using (scene.Docs.StartLoad())
+        {
+            for (var i = 0; i < 3; i++)
+            {
+                (await scene.ScrubAsync()).Should().Be((0, ""));
+            }
+        }
+    }
+
+    [Fact]
+    public async Task Scrub_UnderTrust_StillTakesTheCopyOutOfEveryRoute()
+    {
+        await using var scene = await LiveScene.StartAsync();
+        await using var cache = new RouteCache(scene.Client);
+        var trusted = await scene.RunAsync("settings", "set", "trust_replicas=1");
+        (trusted.ExitCode, trusted.Errors.Contains("warning: trust_replicas=1 can lose data", StringComparison.Ordinal)).Should().Be((0, true));
+        var lost = scene.Docs.Write(20)[0];
+        scene.Workers[0].Lose(lost);
+
+        (await scene.ScrubAsync("--dry-run")).Should().Be((7, "1:lacking"));
+        (await scene.CopiesAsync()).Should().NotContain(copy => copy.Marked);
+        (await scene.ScrubAsync()).Should().Be((7, "1:lacking"));
+
+        (await scene.RunAsync("doctor")).Output.Should().Contain("trust_replicas=1 can lose data");
+        (await scene.RunAsync("route", "docs", lost)).Output.Should().NotContain(scene.Workers[0].Address);
+        await cache.WaitUntilReadyAsync();
+        var shard = await Eventually.ResultAsync(() => Task.FromResult(cache.Find("docs", lost)), found => found?.ReplicaAddresses.Length == 2);
+        shard!.ReplicaAddresses.Should().BeEquivalentTo(scene.Workers[1].Address, scene.Workers[2].Address).And.Contain(shard.ServingAddress);
+    }
+
+    [Fact]
+    public async Task Scrub_WhereEveryReplicaLacksSomething_RoutesToAllAndSaysSo()
+    {
+        await using var scene = await LiveScene.StartAsync();
+        var ids = scene.Docs.Write(60);
+        for (var i = 0; i < ids.Length; i++)
+        {
+            scene.Workers[i % 3].Lose(ids[i]);
+        }
+
+        var run = await scene.RunAsync("scrub", "docs");
+
+        run.ExitCode.Should().Be(7);
+        run.Output.Should().Contain("In 2 shards every replica lacks something");
+        (await scene.RoutedAsync()).Should().Equal(1, 2, 3);
+    }
+
+    [Fact]
+    public async Task ScrubAndConfirm_WhileAReplicaDoesNotAnswer_FailAndMarkNothing()
+    {
+        await using var scene = await LiveScene.StartAsync();
+        scene.Docs.Write(20);
+        await scene.Workers[2].StopAsync();
+
+        await Eventually.ResultAsync(() => scene.ScrubAsync(), result => result == (7, "3:unchecked"));
+        var confirm = await scene.RunAsync("worker", "confirm", "1", "--yes");
+
+        confirm.ExitCode.Should().Be(5);
+        confirm.Errors.Should().Contain("on worker 3 was not checked: Search failed with Unavailable");
+        (await scene.CopiesAsync()).Should().NotContain(copy => copy.Marked);
+    }
+
+    [Theory]
+    [InlineData("cosine")]
+    [InlineData("dot")]
+    public async Task Scrub_OfSearchOnlyWorkers_MarksTheOneThatJoinedLate(string distance)
+    {
+        await using var scene = await LiveScene.StartAsync(distance: distance);
+        await scene.Workers.AddSearchOnlyAsync();
+        scene.Docs.Write(LiveScene.Many);
+        await scene.Workers.AddSearchOnlyAsync();
+        scene.Docs.Write(100);
+        (await scene.RoutedAsync()).Should().Equal(1, 2, 3, 4, 5);
+
+        (await scene.ScrubAsync()).Should().Be((7, "5:lacking"));
+
+        (await scene.RoutedAsync()).Should().Equal(1, 2, 3, 4);
+    }
+
+    [Fact]
+    public async Task Scrub_BelowItsFeatureLevel_ReportsWhatItCannotMark()
+    {
+        await using var scene = await LiveScene.StartAsync(featureLevel: 2);
+        scene.Workers[0].Lose(scene.Docs.Write(20)[0]);
+
+        var run = await scene.RunAsync("scrub", "docs");
+
+        run.ExitCode.Should().Be(7);
+        run.Output.Should().Contain("on worker 1 lacks 1 of").And.Contain("Not all of these copies could be marked").And.Contain("feature level 3");
+    }
+
+    [Fact]
+    public async Task ScrubAndConfirm_PrintWhatTheyPrinted()
+    {
+        await using var scene = await LiveScene.StartAsync();
+        var ids = scene.Docs.Write(20);
+
+        await GoldenAsync("scrub-json", "scrub", "docs", "-o", "json");
+        await GoldenAsync("worker-confirm-dry-run", "worker", "confirm", "1", "--dry-run");
+        await GoldenAsync("worker-confirm", "worker", "confirm", "1", "--yes");
+        await GoldenAsync("worker-confirm-json", "worker", "confirm", "1", "--yes", "-o", "json");
+        scene.Workers[2].Lose(ids[0]);
+        await GoldenAsync("scrub-dry-run", "scrub", "docs", "--dry-run");
+        await GoldenAsync("scrub", "scrub", "docs");
+
+        (await scene.RunAsync("scrub", "nothing")).ExitCode.Should().Be(4);
+        (await scene.RunAsync("worker", "confirm", "9", "--yes")).ExitCode.Should().Be(4);
+        (await scene.RunAsync("worker", "confirm", "x", "--yes")).ExitCode.Should().Be(2);
+        (await scene.RunAsync("scrub", "docs", "--rate", "0")).Errors.Should().Contain("--rate is 0, must be from 1 to 100000");
+
+        async Task GoldenAsync(string name, params string[] arguments)
+        {
+            var run = await scene.RunAsync(arguments);
+            var output = scene.Workers.All.Aggregate(run.Output, (text, worker) => text.Replace(worker.Address, $"<worker-{worker.Id}>", StringComparison.Ordinal));
+            GoldenOutput.ShouldEqual(name, run with { Output = output }, cluster: null);
+        }
+    }
+}

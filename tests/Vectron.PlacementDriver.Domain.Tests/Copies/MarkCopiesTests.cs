@@ -1,0 +1,156 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Tests.Moves;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Tests.Copies;
+
+public sealed class MarkCopiesTests
+{
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Mark_TakesTheCopyOutOfTheRouteUnlessAllAreMarked(bool trusted)
+    {
+        var one = new OneShard(trusted);
+
+        one.Mark(2);
+        one.Targets.Should().Equal(1, 3);
+        CopySentences.OfMarked(one.State).Should().Be("Shard 1 lacks vectors on worker 2, as a scrub found");
+
+        one.Mark(1, 3);
+        one.Targets.Should().Equal(1, 2, 3);
+        CopySentences.OfMarked(one.State).Should().EndWith("Shard 1 has no complete replica, so gateways are sent to all");
+    }
+
+    [Fact]
+    public void Mark_OutlastsRestartsAndEqualVectorCounts()
+    {
+        var one = new OneShard(fullSnapshots: true);
+        one.Mark(3);
+
+        one.Cluster.Register(3, "", WorkerCapability.FullSnapshots);
+        one.Cluster.UnixMs += 10_000;
+        foreach (var id in OneMove.Members)
+        {
+            one.Cluster.Do(OneMove.Report(id, epoch: 1, index: 150, leader: 2) with { ShardLoads = [new ShardLoad(1, 140, 0)] });
+        }
+
+        one.Targets.Should().Equal(1, 2);
+    }
+
+    [Fact]
+    public void Mark_SkipsWhatTheWorkerDoesNotHoldOrIsMarkedAlready()
+    {
+        var one = new OneShard();
+
+        one.Cluster.Do(new MarkCopies(3, [1, 1, 77])).Should().Be(CommandOutcome.Accepted(1));
+        one.Cluster.Do(new MarkCopies(3, [1])).Should().Be(CommandOutcome.Accepted(0));
+        one.Cluster.Do(new MarkCopies(4, [1])).Should().Be(CommandOutcome.Accepted(0));
+        one.Cluster.Do(new MarkCopies(9, [1])).Reason.Should().Be(RejectionReason.NotFound);
+        one.Cluster.Do(new MarkCopies(3, [])).Reason.Should().Be(RejectionReason.InvalidArgument);
+
+        one.Shard.MarkedCopies!.Value.Should().Equal(3UL);
+    }
+
+    [Fact]
+    public void Mark_NeverAllowsAReplicaToLeaveThatHadToStay()
+    {
+        var allowed = 0;
+        foreach (var (trusted, fullSnapshots, missed, down) in
+            from trusted in (bool[])[false, true]
+            from fullSnapshots in (bool[])[false, true]
+            from missed in (bool[])[false, true]
+            from down in (ulong[])[0, 1, 2, 3]
+            select (trusted, fullSnapshots, missed, down))
+        {
+            var one = new OneShard(trusted, fullSnapshots);
+            if (missed)
+            {
+                one.LetThreeMissWrites();
+            }
+
+            if (down != 0)
+            {
+                one.Cluster.LetDown(down);
+            }
+
+            foreach (var marks in (ulong[][])[[1], [2], [3], [1, 2], [1, 3], [2, 3], [1, 2, 3]])
+            {
+                var marked = one.Shard with { MarkedCopies = [.. marks] };
+                foreach (var (kind, source) in from kind in Enum.GetValues<MoveKind>() from source in OneMove.Members select (kind, source))
+                {
+                    if (CopyRule.MayReplace(one.State, marked, kind, source, target: null))
+                    {
+                        allowed++;
+                        CopyRule.MayReplace(one.State, one.Shard, kind, source, target: null).Should().BeTrue();
+                        marks.Should().Contain(source, "the others hold what it lacks").And.HaveCountLessThan(3, "each may hold what the others lack");
+                    }
+                }
+            }
+        }
+
+        allowed.Should().BePositive();
+    }
+
+    [Fact]
+    public void Drain_OfAnUnmarkedReplicaBesideAMarkedOne_IsRefusedEvenUnderTrust()
+    {
+        var one = new OneShard(trusted: true);
+        one.Mark(3);
+
+        one.Cluster.Do(new DrainWorker(1)).Message.ToString().Should().Contain("worker 3 lacks vectors of shard 1").And.EndWith("worker confirm 3");
+    }
+
+    [Fact]
+    public void Repair_OfALostDisk_GoesOnBesideMarks()
+    {
+        var one = new OneShard();
+        one.Mark(3);
+
+        one.Cluster.Do(new DeclareDiskLost(1));
+
+        MovePlanner.Plan(one.State).Should().ContainSingle().Which.SourceId.Should().Be(1);
+    }
+
+    [Fact]
+    public void Mark_WhileARemovalIsDue_KeepsTheUnmarkedSource()
+    {
+        var cluster = OneMove.RemovalDue();
+        cluster.Do(new MarkCopies(4, [1]));
+
+        OneMove.Beat(cluster, 2, epoch: 2, index: 10);
+
+        cluster.Shard(1).Replicas.Should().Equal(1, 2, 3, 4);
+        MoveProgress.WaitsFor(cluster.Current, cluster.Shard(1)).Should().Contain("worker 4 lacks vectors");
+    }
+
+    [Fact]
+    public void Mark_OfAReplicaThatLeaves_GoesWithIt()
+    {
+        var cluster = OneMove.RemovalDue();
+        cluster.Do(new MarkCopies(1, [1]));
+
+        OneMove.Beat(cluster, 2, epoch: 2, index: 10);
+
+        cluster.Shard(1).Replicas.Should().Equal(2, 3, 4);
+        cluster.Shard(1).MarkedCopies.Should().BeNull();
+    }
+
+    [Fact]
+    public void MarkedLeader_IsNotCopiedBySearchOnlyWorkersOrNewReplicas()
+    {
+        var one = new OneShard(fullSnapshots: true);
+        one.AddSearchOnly();
+        var before = one.Cluster.Worker(6).AssignmentsRevision;
+
+        one.Mark(2);
+
+        one.Cluster.List(6)[0].GetProperty("shard_info").GetProperty("leader_id").GetUInt64().Should().Be(1);
+        one.Cluster.Worker(6).AssignmentsRevision.Should().BeGreaterThan(before);
+        CopyRule.IsDoubtful(one.State, one.Shard).Should().BeTrue();
+    }
+}

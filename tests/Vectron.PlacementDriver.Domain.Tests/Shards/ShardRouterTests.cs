@@ -1,0 +1,152 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Tests.Copies;
+using Vectron.PlacementDriver.Domain.Tests.Moves;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Tests.Shards;
+
+/// <summary>A gateway tries only the worker that it picks, so a route holds only the best replicas.</summary>
+public sealed class ShardRouterTests
+{
+    private readonly OneShard one = new();
+
+    [Fact]
+    public void Route_AllServe_HasAll() => one.Targets.Should().Equal(1, 2, 3);
+
+    [Fact]
+    public void Route_LeavesOutSilentStoppedAndHungReplicas()
+    {
+        one.Cluster.Silence(3);
+        one.Targets.Should().Equal(1, 2);
+
+        one.Report(index: 150, 3);
+        one.Cluster.Do(TestCluster.Heartbeat(1));
+        one.Targets.Should().Equal(2, 3);
+
+        one.Cluster.Do(new MarkHungReplicas([new HungReplicas(2, [1])]));
+        one.Targets.Should().Equal(3);
+    }
+
+    [Fact]
+    public void Route_LeavesOutARestartedReplicaUntilItIsKnownWhatItMissed()
+    {
+        one.Cluster.Register(3);
+        one.Report(index: 160, 1, 2, 3);
+        one.Targets.Should().Equal(1, 2);
+
+        one.Cluster.UnixMs += 10_000;
+        one.Report(index: 160, 3);
+        one.Targets.Should().Equal(1, 2, 3);
+
+        one.LetThreeMissWrites();
+        one.Targets.Should().Equal(1, 2);
+    }
+
+    [Fact]
+    public void Route_LeavesOutWorkersInMaintenanceUnlessAllAre()
+    {
+        one.Maintain(2);
+        one.Targets.Should().Equal(1, 3);
+
+        one.Maintain(1);
+        one.Maintain(3);
+        one.Targets.Should().Equal(1, 2, 3);
+    }
+
+    [Fact]
+    public void Route_AfterMaintenance_HasTheWorkerOnlyOnceItIsHeardFrom()
+    {
+        one.Maintain(2);
+        one.Maintain(2, begins: false);
+        one.Targets.Should().Equal([1, 3], "it may be stopped, and its silence takes 30 s to show");
+
+        one.Report(index: 150, 2);
+
+        one.Targets.Should().Equal(1, 2, 3);
+    }
+
+    [Fact]
+    public void Route_PrefersCompleteInMaintenanceThenSilentToIncomplete()
+    {
+        one.LetThreeMissWrites();
+        one.Maintain(1);
+        one.Cluster.Silence(2);
+        one.Targets.Should().Equal(1);
+
+        one.Maintain(1, begins: false);
+        one.Report(index: 300, 1);
+        one.Cluster.Silence(1);
+        one.Report(index: 300, 3);
+        one.Targets.Should().Equal([1, 2], "a failed call is better than a search of an empty replica");
+
+        one.Cluster.Do(new DeclareDiskLost(1));
+        one.Cluster.Do(new DeclareDiskLost(2));
+        one.Targets.Should().Equal(3);
+    }
+
+    [Fact]
+    public void Route_HasSearchOnlyWorkersThatServeAndAreNeitherMarkedNorInMaintenance()
+    {
+        one.AddSearchOnly();
+        one.Targets.Should().Equal(1, 2, 3, 6);
+
+        one.Maintain(6);
+        one.Targets.Should().Equal(1, 2, 3);
+
+        one.Maintain(6, begins: false);
+        one.Cluster.Do(TestCluster.Heartbeat(6) with { RunningShards = [1] });
+        one.Targets.Should().Equal(1, 2, 3, 6);
+
+        one.Mark(6);
+        one.Targets.Should().Equal(1, 2, 3);
+    }
+
+    [Fact]
+    public void Route_LeavesOutANewMemberUntilItHasCaughtUp()
+    {
+        TargetsOf(OneMove.CatchingUp()).Should().Equal(1, 2, 3);
+        TargetsOf(OneMove.RemovalDue()).Should().Equal(1, 2, 3, 4);
+        TargetsOf(OneMove.Removing()).Should().Equal(2, 3, 4);
+    }
+
+    [Fact]
+    public void Route_AfterAMembershipChange_HasOnlyReplicasThatWereToldTheNewEpoch()
+    {
+        var cluster = OneMove.RemovalDue();
+        cluster.UnixMs += 1_000;
+
+        OneMove.Beat(cluster, 2, epoch: 2, index: 10);
+        TargetsOf(cluster).Should().Equal(2);
+
+        OneMove.Beat(cluster, 4, epoch: 2, index: 10);
+        TargetsOf(cluster).Should().Equal(2, 4);
+    }
+
+    [Fact]
+    public void Route_OfANewShard_HasAllFirstMembers()
+    {
+        var cluster = OneMove.Unled();
+        cluster.Beat(1);
+
+        TargetsOf(cluster).Should().Equal([1, 2, 3], "worker 1 is the first to have heard of the shard, not the last to run it");
+    }
+
+    [Fact]
+    public void StopForecast_CountsRoutesAndOtherWorkersInMaintenance()
+    {
+        Forecast(1).Should().Be((1, 0));
+
+        one.Maintain(1);
+        Forecast(1).Should().Be((0, 0));
+
+        one.Maintain(2);
+        Forecast(2).Should().Be((0, 1));
+
+        (int Routed, int LosesQuorum) Forecast(ulong worker) =>
+            StopCheck.Of(one.State, [worker]) is var forecast ? (forecast.Routed, forecast.LosesQuorumWithMaintenance) : default;
+    }
+
+    private static IEnumerable<ulong> TargetsOf(TestCluster cluster) =>
+        ShardRouter.RouteOf(cluster.Current, cluster.Shard(1)).Targets.Select(worker => worker.Id);
+}

@@ -1,0 +1,179 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Freezing;
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Tests.Moves;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Tests.Workers;
+
+/// <summary>Workers that report nothing but shard leaders. Five of them, one shard on 1, 2 and 3, led by 2.</summary>
+public sealed class BasicWorkersTests
+{
+    private const string Reason = "reports only shard leaders";
+
+    private readonly TestCluster cluster = Create(FeatureLevels.Newest);
+
+    [Fact]
+    public void Replicas_ThatNameALeader_AreLiveAfterTheDownTime()
+    {
+        Run(cluster, 600_000);
+
+        OneMove.Members.Should().OnlyContain(id => ReplicaHealth.IsLive(cluster.Current, 1, id));
+        ShardRouter.RouteOf(cluster.Current, cluster.Shard(1)).Targets.Select(worker => worker.Id).Should().Equal(OneMove.Members);
+        MovePlanner.PlanWhole(cluster.Current).Should().BeEmpty();
+        SteadyHeartbeat.Evaluate(cluster.Current, TestCluster.Heartbeat(1) with { Leaders = [new ShardLeaderReport(1, 2)] }, null, cluster.UnixMs)
+            .Should().NotBeNull("their heartbeats need no log entry either");
+    }
+
+    [Fact]
+    public void Replicas_BelowTheirFeatureLevel_CountAsStoppedUntilItIsRaised()
+    {
+        var earlier = Create(FeatureLevels.BasicWorkers - 1);
+        Run(earlier, 600_000);
+        ReplicaHealth.IsDead(earlier.Current, 1, 1).Should().BeTrue();
+
+        earlier.Do(new RaiseFeatureLevel(FeatureLevels.BasicWorkers));
+        Run(earlier, 5_000);
+
+        OneMove.Members.Should().OnlyContain(id => ReplicaHealth.IsLive(earlier.Current, 1, id));
+    }
+
+    [Fact]
+    public void Replica_ThatIsNoLongerNamed_IsStopped()
+    {
+        cluster.Beat(1);
+
+        ReplicaHealth.IsLive(cluster.Current, 1, 1).Should().BeFalse();
+        cluster.Worker(1).IsBasic.Should().BeTrue();
+    }
+
+    [Theory]
+    [InlineData("running")]
+    [InlineData("load")]
+    [InlineData("zone")]
+    public void Worker_ThatOnceSentALaterField_IsTakenAtItsWord(string field)
+    {
+        cluster.Register(1, zone: field == "zone" ? "a" : "");
+        cluster.Do(TestCluster.Heartbeat(1) with
+        {
+            RunningShards = field == "running" ? [1] : [],
+            Load = WorkerLoad.None with { CpuMilliPercent = field == "load" ? 50_000 : 0 },
+        });
+
+        cluster.Register(1);
+        cluster.Beat(1);
+        cluster.Beat(1, (1, 2));
+
+        ReplicaHealth.IsLive(cluster.Current, 1, 1).Should().BeFalse();
+    }
+
+    [Fact]
+    public void MissingProgress_DoesNotMeanThatNothingWasWritten()
+    {
+        cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
+
+        CopyRule.IsDoubtful(cluster.Current, cluster.Shard(1)).Should().BeTrue();
+    }
+
+    [Fact]
+    public void MissingProgress_DoesNotMeanThatARestartMissedEverything()
+    {
+        cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
+        OneMove.Beat(cluster, 2, epoch: 1, index: 5_000);
+
+        cluster.Register(1);
+        cluster.UnixMs += 10_000;
+        cluster.Beat(1, (1, 2));
+
+        CopyRule.IsComplete(cluster.Current, cluster.Shard(1), 1).Should().BeTrue();
+    }
+
+    [Fact]
+    public void Drain_IsRefusedWithTheReason() => cluster.Do(new DrainWorker(1)).Message.ToString().Should().Contain(Reason);
+
+    [Fact]
+    public void Repair_WaitsWithTheReason()
+    {
+        cluster.Do(new DeclareDiskLost(1));
+
+        MovePlanner.PlanWhole(cluster.Current).Should().BeEmpty();
+        cluster.Do(new StartMoves([new MoveStart(1, MoveKind.Repair, 1, 0, 1, CodedMessage.Empty)])).Message.ToString().Should().Contain(Reason);
+        Explainer.Explain(cluster.Current, cluster.Shard(1)).Sentences[^1].Should().StartWith("Its repair waits: worker 2 " + Reason);
+        MoveProgress.Of(cluster.Current).Describe(cluster.Current).Should().ContainMatch("Repairs, drains and balancing wait for the shards of workers 2 and 3*");
+    }
+
+    [Fact]
+    public void Repair_OfTheOnlyBasicWorker_GoesAhead()
+    {
+        OneMove.Beat(cluster, 2, epoch: 1);
+        OneMove.Beat(cluster, 3, epoch: 1);
+
+        cluster.Do(new DeclareDiskLost(1));
+
+        MovePlanner.Plan(cluster.Current).Should().ContainSingle().Which.SourceId.Should().Be(1);
+    }
+
+    [Fact]
+    public void Move_ToAWorkerThatTurnsOutToBeBasic_IsGivenUpBeforeItBecomesAMember()
+    {
+        var moving = OneMove.Starting();
+
+        moving.Beat(4, (1, 0));
+        OneMove.Beat(moving, 2, epoch: 1);
+        moving.Do(new ReviewMoves(MoveTimeouts.FindDue(moving.Current, moving.UnixMs)));
+
+        moving.Shard(1).Move.Should().BeNull();
+        moving.Shard(1).FormerHosts.Should().ContainSingle().Which.WasMember.Should().BeFalse();
+        moving.Do(new StartMoves([new MoveStart(1, MoveKind.Drain, 1, 4, 1, CodedMessage.Empty)])).Message.ToString().Should().Contain(Reason);
+    }
+
+    [Fact]
+    public void DeletedShard_LeavesTheListsWithoutAReportOfItsEpoch()
+    {
+        cluster.Delete("docs");
+
+        Run(cluster, 25_000);
+        cluster.Current.Shards.Should().ContainSingle("gateways may still have its route");
+        Run(cluster, 5_000);
+
+        cluster.Current.Shards.Should().BeEmpty();
+    }
+
+    [Fact]
+    public void Freeze_EndsWithoutAReportOfMembersOnceAllWereHeard()
+    {
+        cluster.Do(new DeclareRestore(""));
+        cluster.Do(new LeaveFreeze(Force: false)).IsAccepted.Should().BeFalse();
+
+        Run(cluster, 15_000);
+
+        cluster.Do(new LeaveFreeze(Force: false)).IsAccepted.Should().BeTrue();
+    }
+
+    private static TestCluster Create(int featureLevel)
+    {
+        var created = TestCluster.WithWorkers(5, new() { ShardsPerCollection = 1, DownAfterMs = 60_000 }, featureLevel);
+        created.UnixMs += 1_000;
+        created.Create("docs");
+        Run(created, 5_000);
+        return created;
+    }
+
+    private static void Run(TestCluster running, long ms)
+    {
+        for (var end = running.UnixMs + ms; running.UnixMs < end;)
+        {
+            running.UnixMs += 5_000;
+            foreach (var id in OneMove.Members)
+            {
+                running.Beat(id, (1, 2)).IsAccepted.Should().BeTrue();
+            }
+        }
+    }
+}
