@@ -319,6 +319,23 @@ tests:
               summary: "pd1:8001 could not write a snapshot: its log grows until it can"
               description: "Its log says why; most often the disk is full."
 
+  - name: scheduled backups stop on one node, and another takes none
+    interval: 1m
+    input_series:
+      - {series: 'vectron_pd_backup_age_seconds{job="vectron-pd",instance="pd1:8001"}', values: '0+60x40'}
+      - {series: 'vectron_pd_backup_interval_seconds{job="vectron-pd",instance="pd1:8001"}', values: '600x40'}
+      - {series: 'vectron_pd_backup_age_seconds{job="vectron-pd",instance="pd2:8001"}', values: '0+60x40'}
+      - {series: 'vectron_pd_backup_interval_seconds{job="vectron-pd",instance="pd2:8001"}', values: '0x40'}
+    alert_rule_test:
+      - {eval_time: 24m, alertname: VectronBackupOld, exp_alerts: []}
+      - eval_time: 27m
+        alertname: VectronBackupOld
+        exp_alerts:
+          - exp_labels: {severity: warning, job: vectron-pd, instance: "pd1:8001"}
+            exp_annotations:
+              summary: "pd1:8001 has missed a scheduled backup"
+              description: "Its log says why; most often the disk is full or -backup-dir is not writable."
+
   - name: an upgrade that was never finished
     interval: 15s
     input_series:

@@ -164,6 +164,13 @@ groups:
           summary: "{{ $labels.instance }} could not write a snapshot: its log grows until it can"
           description: "Its log says why; most often the disk is full."
 
+      - alert: VectronBackupOld
+        expr: vectron_pd_backup_age_seconds > 2 * vectron_pd_backup_interval_seconds + 300 and vectron_pd_backup_interval_seconds > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has missed a scheduled backup"
+          description: "Its log says why; most often the disk is full or -backup-dir is not writable."
+
       - alert: VectronDiskFilling
         expr: vectron_pd_disk_free_bytes / vectron_pd_disk_size_bytes < 0.1
         for: 1m
