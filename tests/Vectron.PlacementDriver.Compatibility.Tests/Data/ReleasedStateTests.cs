@@ -79,7 +79,7 @@ public sealed class ReleasedStateTests
     private static void RemoveRoutesToStoppedReplicas(JsonNode released, PlacementSnapshot state)
     {
         var statuses = released.AsObject().Where(answer => answer.Key.StartsWith("GetCollectionStatus", StringComparison.Ordinal));
-        foreach (var route in statuses.SelectMany(answer => answer.Value?["shards"]?.AsArray() ?? []))
+        foreach (var route in statuses.SelectMany(answer => (answer.Value as JsonObject)?["shards"]?.AsArray() ?? []))
         {
             var shard = state.Shards[route!["shardId"]!.GetValue<ulong>()];
             var stopped = shard.Replicas.Select(id => state.Workers[id])
