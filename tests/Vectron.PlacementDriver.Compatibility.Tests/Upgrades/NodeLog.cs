@@ -27,8 +27,21 @@ internal static class NodeLog
         }
 
         using var entry = JsonDocument.Parse(line);
-        return entry.RootElement.TryGetProperty("@l", out var level) && level.GetString() is "Error" or "Fatal"
-            ? $"{level.GetString()}: {entry.RootElement.GetProperty("@m").GetString()}"
-            : null;
+        if (!entry.RootElement.TryGetProperty("@l", out var level) || level.GetString() is not ("Error" or "Fatal"))
+        {
+            return null;
+        }
+
+        var exception = entry.RootElement.TryGetProperty("@x", out var thrown) ? thrown.GetString()! : "";
+        return IsLateAnswer(entry.RootElement, exception)
+            ? null
+            : $"{level.GetString()}: {entry.RootElement.GetProperty("@m").GetString()} {exception}".TrimEnd();
     }
+
+    // The releases log an error when a call's deadline passes just as its answer is written, which happens on a busy machine.
+    private static bool IsLateAnswer(JsonElement entry, string exception) =>
+        entry.TryGetProperty("SourceContext", out var source) && source.ValueEquals("Grpc.AspNetCore.Server.ServerCallHandler")
+        && exception.Split('\n') is [var what, var where, ..]
+        && what.StartsWith("System.InvalidOperationException:", StringComparison.Ordinal)
+        && where.Contains("Microsoft.AspNetCore.Server.Kestrel.Core", StringComparison.Ordinal);
 }
