@@ -30,7 +30,7 @@ x-node: &node
     - no-new-privileges:true
 
 x-settings: &settings
-  # A cluster that a backup is restored into gets another number than the one that it is of.
+  # With TLS, the certificates name this number.
   VECTRON_PD_CLUSTER_ID: ${VECTRON_PD_CLUSTER_ID:-1}
   VECTRON_PD_INITIAL_MEMBERS: 1:pd1:7001,2:pd2:7001,3:pd3:7001
   VECTRON_PD_GRPC_ADDR: 0.0.0.0:6001

@@ -146,7 +146,7 @@ internal static class OfflineCommands
              What the lost nodes acknowledged after index {read.LastIndex}, and this node never got, is lost for good: workers that
              registered, collections that were created or deleted, replicas that moved.
              Salvage every node that is left and restore the one with the highest index, into a new cluster with empty data
-             directories and another -cluster-id; never start the nodes of the old cluster again.
+             directories, which may keep the -cluster-id; never start the nodes of the old cluster again.
              {(isAccepted ? $"{file} is written: vectron-pd restore {file}" : $"Nothing was written. If the other nodes are gone for good, repeat the command with {AcceptLoss}")}
              """));
         return isAccepted ? ServerExitCode.Ok : ServerExitCode.WrongSettings;
