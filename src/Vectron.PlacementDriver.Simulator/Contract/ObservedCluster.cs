@@ -147,7 +147,7 @@ internal sealed partial class ObservedCluster
         }
 
         worker.LastBeat = exchange.At;
-        worker.Foreign |= request.RunningShards.Any(shard => !worker.EverAssigned.Contains(shard))
+        worker.Foreign |= worker.ReportsUnassigned(request)
             || request.ShardProgress.Any(
                 progress => Shards.TryGetValue(progress.ShardId, out var shard) && progress.ShardEpoch > shard.Epoch);
         LearnLeaders(request, worker);

@@ -16,7 +16,10 @@ internal sealed partial class ShardGroup
     public StoredVector? Find(ulong id, ulong key) => Newest(key, [.. MissingOn(id)])?.Vector;
 
     /// <summary>Whether a worker lacks vectors that a running member has, which would therefore answer a search better.</summary>
-    public bool IsOutdone(ulong id) => log.Count > 0 && !(Members.ContainsKey(id) && IsWhole(id)) && memberIds.Any(IsWhole);
+    public bool IsOutdone(ulong id) => log.Count > 0 && !IsWhole(id) && memberIds.Any(IsWhole);
+
+    /// <summary>Whether a worker is a founder that started late or on an empty disk, and is still catching up.</summary>
+    public bool IsLateFounder(ulong id) => Initial.ContainsKey(id) && replicas.GetValueOrDefault(id) is { Complete: false };
 
     /// <summary>Replaces the store of a stopped replica with a copy of a stopped donor's, which is empty if it has no such replica.</summary>
     public void Refill(ulong id, ulong donorId)

@@ -31,6 +31,9 @@ internal sealed partial class ShardGroups
     /// <inheritdoc cref="ShardGroup.IsOutdone"/>
     public bool IsOutdone(ulong shardId, ulong id) => With(shardId, (group, _) => group.IsOutdone(id));
 
+    /// <inheritdoc cref="ShardGroup.IsLateFounder"/>
+    public bool IsLateFounder(ulong shardId, ulong id) => With(shardId, (group, _) => group.IsLateFounder(id));
+
     /// <inheritdoc cref="ShardGroup.StoreOf"/>
     public StoredVector[] StoreOf(ulong shardId, ulong id) => With(shardId, (group, _) => group.StoreOf(id)) ?? [];
 

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Simulator.Scenarios;
 
 /// <summary>
 /// An operator who restarts workers in turn: <c>worker maintenance ID TIME --wait</c>, the restart, <c>worker maintenance ID 0</c>
-/// as soon as the worker listens again, and then at once the next worker. A wait that fails is repeated.
+/// while the new process is still starting, and then at once the next worker. A wait that fails is repeated.
 /// </summary>
 /// <param name="cluster">The cluster.</param>
 /// <param name="step">Names the workers, and how long each is down.</param>
@@ -19,7 +19,6 @@ internal sealed class RollingRestart(
     SimulatedCluster cluster, ScenarioStep step, Action<IMessage, Func<DriverAnswer, bool>> ask, Func<WorkerProcess, TimeSpan> startTime)
 {
     private static readonly TimeSpan Margin = TimeSpan.FromMinutes(10);
-    private static readonly TimeSpan LookPause = TimeSpan.FromMilliseconds(100);
 
     private readonly Queue<int> waiting = new(cluster.Scenario.Select(step.Workers));
 
@@ -74,20 +73,8 @@ internal sealed class RollingRestart(
         cluster.Timeline.After(step.For, () =>
         {
             process.Start(startTime(process));
-            AwaitReturn(process);
-        });
-    }
-
-    private void AwaitReturn(WorkerProcess process)
-    {
-        if (process.Worker.Listens)
-        {
             SetMaintenance(process, 0, Next);
-        }
-        else
-        {
-            cluster.Timeline.After(LookPause, () => AwaitReturn(process));
-        }
+        });
     }
 
     private void SetMaintenance(WorkerProcess process, long untilUnixMs, Action then) => ask(

@@ -86,6 +86,7 @@ internal sealed record Scenario
         Splits = CanSplit && number <= Workers + Spare,
         Zone = Zones.IsEmpty ? "" : Zones[(number - 1) % Zones.Length],
         NamesItsDisk = NamesDisks,
+        MemoryBytes = (Kind == WorkerKind.Today ? 12L + (number % 3) : 13L) << 20,
         CollectsEarly = (number + Seed) % 2 == 0,
     };
 

@@ -20,4 +20,7 @@ internal enum RequestOutcome
 
     /// <summary>A search was answered from a copy that lacks vectors, although a running replica has them all.</summary>
     Incomplete,
+
+    /// <summary>A search was answered by a founder that is still catching up. Its heartbeats do not show that.</summary>
+    Behind,
 }

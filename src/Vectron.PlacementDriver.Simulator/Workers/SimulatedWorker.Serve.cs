@@ -33,12 +33,12 @@ internal sealed partial class SimulatedWorker
         });
 
     /// <summary>Serves a search of one shard from its own copy. That needs no leader.</summary>
-    public RequestOutcome Search(ulong shardId, ulong epoch) =>
-        Refusal(shardId, epoch) ?? (SearchesAllOf(shardId) ? RequestOutcome.Served : RequestOutcome.Incomplete);
+    public RequestOutcome Search(ulong shardId, ulong epoch) => Refusal(shardId, epoch)
+        ?? (SearchesAllOf(shardId) ? RequestOutcome.Served : groups.IsLateFounder(shardId, Id) ? RequestOutcome.Behind : RequestOutcome.Incomplete);
 
-    /// <summary>Whether it runs a shard, and no running replica would answer a search better.</summary>
+    /// <summary>Whether its search of a shard misses nothing that a running replica would find.</summary>
     public bool SearchesAllOf(ulong shardId) =>
-        running.TryGetValue(shardId, out var replica) && (replica.CopiesFrom == 0 || !groups.IsOutdone(shardId, Id));
+        running.TryGetValue(shardId, out var replica) ? replica.CopiesFrom == 0 || !groups.IsOutdone(shardId, Id) : groups.Entries(shardId) == 0;
 
     /// <summary>The vectors that a search of a shard can find; null if it does not run the shard, or has not connected to it.</summary>
     public StoredVector[]? IndexOf(ulong shardId) => running.GetValueOrDefault(shardId) switch

@@ -192,6 +192,23 @@ public sealed class AnswerChecksTests
         scene.Breaches.Should().BeEmpty();
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void CollectionStatus_ListsDeadWorkers_BrokenUnlessAllAreDead(bool oneLives)
+    {
+        var scene = ContractScene.WithLedDocs();
+        scene.Now += TimeSpan.FromSeconds(70);
+        if (oneLives)
+        {
+            scene.Beat(1, ContractScene.Docs(bootstrap: false, leader: 1));
+        }
+
+        scene.Tell(ContractScene.StatusRequest(), ContractScene.Status());
+
+        scene.BrokenChecks.Should().Equal(oneLives ? ["collection-status"] : []);
+    }
+
     [Fact]
     public void ShardIds_OtherThanRecorded_Broken()
     {

@@ -60,6 +60,21 @@ internal static class RandomScenario
         return scenario with { NamesDisks = scenario.NamesDisks || WipesWhileTwoOthersAreAway(scenario.Steps) };
     }
 
+    public static Scenario Of(int seed, WorkerKind kind)
+    {
+        var scenario = Of(seed).With(kind);
+        return kind switch
+        {
+            // No driver can know that today's worker has lost its disk, unless somebody says so.
+            WorkerKind.Today => scenario with { NamesDisks = true },
+
+            // These workers cannot name their disks, so they restart where an unreported wipe would lose writes.
+            WorkerKind.Specification when WipesWhileTwoOthersAreAway(scenario.Steps) =>
+                scenario with { Steps = [.. scenario.Steps.Select(step => step.Do == StepKind.Wipe ? step with { Do = StepKind.Restart } : step)] },
+            _ => scenario,
+        };
+    }
+
     // Raft itself can lose writes then, unless the wiped worker gets a new id: see WipedWorkerTests.
     private static bool WipesWhileTwoOthersAreAway(ImmutableArray<ScenarioStep> steps) => steps.Any(wipe => wipe.Do == StepKind.Wipe
         && steps.Where(step => step.Do == StepKind.Restart && step.Workers != wipe.Workers && Overlap(step, wipe))

@@ -1,13 +1,13 @@
 using System.Globalization;
-using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Simulator.Scenarios;
-using Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
+using Vectron.PlacementDriver.Simulator.Workers;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 
 /// <summary>
 /// Whatever befalls a cluster: no counter, epoch or id goes back or is used twice, no worker deletes data that counts, no
-/// group is founded twice, and in the end everything is whole again. A failing seed is printed with its scenario, which
+/// group is founded twice, and in the end everything is whole again, or waits for a stated reason (<see cref="KindVerdict"/>).
+/// A failing seed is printed with its scenario, which
 /// can be put into a file and played.
 /// </summary>
 public sealed class RandomScenarioTests
@@ -19,46 +19,46 @@ public sealed class RandomScenarioTests
 
     private const int ShownHistory = 200;
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Play_RandomFaults_InvariantsHoldAndEverythingHeals(bool fullSnapshots) => Play(1, Few, fullSnapshots);
+    public static TheoryData<WorkerKind> Kinds => [.. Enum.GetValues<WorkerKind>()];
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
+    [MemberData(nameof(Kinds))]
+    public void Play_RandomFaults_InvariantsHoldAndEverythingHeals(WorkerKind kind) => Play(1, Few, kind);
+
+    [Theory]
+    [MemberData(nameof(Kinds))]
     [Trait("Category", "Long")]
-    public void Play_ManyRandomFaults_InvariantsHoldAndEverythingHeals(bool fullSnapshots)
+    public void Play_ManyRandomFaults_InvariantsHoldAndEverythingHeals(WorkerKind kind)
     {
         var (first, last) = Seeds();
-        Play(first, last, fullSnapshots);
+
+        Play(first, last, kind);
     }
 
-    private static void Play(int first, int last, bool fullSnapshots)
+    private static void Play(int first, int last, WorkerKind kind)
     {
         var failed = new List<string>();
         for (var seed = first; seed <= last; seed++)
         {
-            PlacementSnapshot? newest = null;
-            var scenario = RandomScenario.Of(seed);
-            var report = VirtualScenario.Play(fullSnapshots ? scenario : Today(scenario), (_, state) => newest = state);
-            if (fullSnapshots ? !report.Missed.IsEmpty : report.Broke)
+            var (report, failures, state) = Play(RandomScenario.Of(seed, kind));
+            if (failures.Length > 0)
             {
-                var history = string.Join('\n', newest!.History.Entries.TakeLast(ShownHistory).Select(entry => $"{entry.UnixMs} {entry.Text}"));
-                failed.Add($"seed {seed}: {string.Join("; ", report.Missed)}\n{ScenarioText.Explain(report)}\nThe driver's history:\n{history}");
+                var history = string.Join('\n', state.History.Entries.TakeLast(ShownHistory).Select(entry => $"{entry.UnixMs} {entry.Text}"));
+                failed.Add($"seed {seed}: {kind}: {string.Join("; ", failures)}\n{ScenarioText.Explain(report)}\nThe driver's history:\n{history}");
             }
         }
 
         failed.Should().BeEmpty("{0}", string.Join('\n', failed));
     }
 
-    // Moves may wait for ever with today's workers. A lost disk that nobody tells of cannot be known.
-    private static Scenario Today(Scenario scenario) => scenario with
+    // Balancing may use a shard's last spare worker, and then a later repair has to wait for a new one. The driver must
+    // report that wait, and the same faults must heal if it keeps the reserve.
+    private static KindVerdict Play(Scenario scenario)
     {
-        FullSnapshots = false,
-        NamesDisks = true,
-        End = scenario.End with { Within = TimeSpan.FromMinutes(10) },
-    };
+        var verdict = KindVerdict.Play(scenario);
+        var reserve = new ScenarioStep { At = TimeSpan.Zero, Do = StepKind.Set, Setting = "reserve_spare_worker", Value = 1 };
+        return verdict.WaitsForASpareWorker ? KindVerdict.Play(scenario with { Steps = scenario.Steps.Insert(0, reserve) }) : verdict;
+    }
 
     private static (int First, int Last) Seeds()
     {

@@ -95,6 +95,7 @@ public sealed class ScenarioFileTests
     [InlineData("""{ "workers": 3, "steps": [ { "at": "1s", "do": "kill", "workers": "3-1" } ] }""", "workers has '3-1'")]
     [InlineData("""{ "workers": 3, "steps": [ { "at": "1s", "do": "create" } ] }""", "collection is ''")]
     [InlineData("""{ "workers": 3, "steps": [ { "do": "kill", "workers": "1" } ] }""", "at")]
+    [InlineData("""{ "workers": 3, "specification_only": true, "names_disks": true }""", "names_disks and can_split must be false")]
     [InlineData("workers: 3", "invalid start of a value")]
     public void Parse_WrongFile_SaysWhereAndWhatIsAllowed(string text, string complaint)
     {

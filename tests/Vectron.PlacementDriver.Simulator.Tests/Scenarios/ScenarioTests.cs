@@ -58,10 +58,11 @@ public sealed class ScenarioTests(ITestOutputHelper output)
     {
         var scenario = ScenarioFile.Read(Path.Combine(Folder(), name + ".json"));
 
-        var report = VirtualScenario.Play(scenario);
+        var (report, failures, _) = KindVerdict.Play(scenario);
 
         ScenarioText.Write(report, output.WriteLine);
         report.Missed.Should().BeEmpty("{0}", ScenarioText.Explain(report));
+        failures.Should().BeEmpty("{0}", ScenarioText.Explain(report));
         ShouldHaveHappened(scenario, report);
     }
 

@@ -30,6 +30,9 @@ internal static class ScenarioText
             ScenarioFile.Write(report.Scenario),
         ]);
 
-    private static string Figures(RequestTally tally) =>
-        $"{tally.Of(RequestOutcome.Served)}, incomplete {tally.Of(RequestOutcome.Incomplete)}, failed {tally.Failed - tally.Of(RequestOutcome.Incomplete)}";
+    private static string Figures(RequestTally tally)
+    {
+        var incomplete = tally.Of(RequestOutcome.Incomplete) + tally.Of(RequestOutcome.Behind);
+        return $"{tally.Of(RequestOutcome.Served)}, incomplete {incomplete}, failed {tally.Failed - incomplete}";
+    }
 }

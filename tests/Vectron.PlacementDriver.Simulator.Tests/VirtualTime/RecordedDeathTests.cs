@@ -21,10 +21,12 @@ public sealed class RecordedDeathTests
 
     private static readonly ClusterSettings Settings = ClusterSettings.Default with
     {
-        ReserveSpareWorker = 1,
         DownAfterMs = 30_000,
         MaxMovesPerLeader = 16,
         MaxMovesPerWorker = 100,
+
+        // The recorded workers follow no move, so balancing must not begin any before the death.
+        ReserveSpareWorker = 1,
     };
 
     [Fact]

@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Simulator.Cluster;
 using Vectron.PlacementDriver.Simulator.Scenarios;
 using Vectron.PlacementDriver.Testing.VirtualTime;
@@ -11,7 +12,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 
 /// <summary>
 /// A scenario and the driver's own code on one thread and one virtual clock. The invariants of the driver's state are
-/// checked after each command; the first breach ends the run.
+/// checked after each command, and routes in each answer; the first breach ends the run.
 /// </summary>
 internal sealed class VirtualScenario : IDriver, IDisposable
 {
@@ -53,6 +54,11 @@ internal sealed class VirtualScenario : IDriver, IDisposable
     public void Send(IMessage request, Action<DriverAnswer> answered)
     {
         var (response, status, detail) = driver.Call(request);
+        if (response is GetCollectionStatusResponse routes && RouteInvariant.Check(driver.Current, routes) is { } breach)
+        {
+            run.Fail(breach);
+        }
+
         answered(new DriverAnswer(response, status, detail));
     }
 

@@ -8,7 +8,7 @@ internal sealed class CollectionStatusCheck : IContractCheck
     public string Name => "collection-status";
 
     public string Sentence =>
-        "A collection's status shows it as created, with replicas that are registered workers, and routes that lead to them.";
+        "A collection's status shows it as created, with replicas that are registered workers, and routes to those that are alive.";
 
     public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
     {
@@ -34,7 +34,7 @@ internal sealed class CollectionStatusCheck : IContractCheck
 
         foreach (var shard in status.Shards)
         {
-            foreach (var problem in OfReplicas(shard, cluster).Concat(OfLeader(shard, cluster)))
+            foreach (var problem in OfReplicas(shard, cluster).Concat(OfLeader(shard, cluster)).Concat(OfDead(shard, cluster, exchange.At)))
             {
                 yield return $"shard {shard.ShardId} {problem}";
             }
@@ -81,6 +81,17 @@ internal sealed class CollectionStatusCheck : IContractCheck
         {
             yield return "has no leader although one was reported";
         }
+    }
+
+    // A gateway tries only the address that it picks.
+    private static IEnumerable<string> OfDead(ShardStatus shard, ObservedCluster cluster, TimeSpan now)
+    {
+        var listed = cluster.Workers.Values
+            .Where(worker => shard.ReplicaGrpcAddresses.Contains(worker.GrpcAddress) || shard.LeaderGrpcAddress == worker.GrpcAddress)
+            .ToArray();
+        var healthy = Array.Find(listed, worker => !worker.SearchOnly && now - worker.LastBeat < ObservedWorker.AliveWithin);
+        return listed.Where(worker => healthy is not null && now - worker.LastBeat > ObservedWorker.DeadAfter)
+            .Select(dead => $"lists worker {dead.Id}, silent for {(now - dead.LastBeat!.Value).TotalSeconds:0} s, beside the healthy worker {healthy!.Id}");
     }
 
     private static string AddressOf(ulong id, ObservedCluster cluster) =>

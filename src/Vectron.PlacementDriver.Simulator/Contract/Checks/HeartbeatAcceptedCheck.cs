@@ -35,5 +35,5 @@ internal sealed class HeartbeatAcceptedCheck : IContractCheck
 
     // The contract requires the driver to refuse a heartbeat with a shard that it never assigned to the worker.
     private static bool ReportsForeignShard(HeartbeatRequest request, ObservedWorker sender) =>
-        sender.Foreign || request.RunningShards.Any(shard => !sender.EverAssigned.Contains(shard));
+        sender.Foreign || sender.ReportsUnassigned(request);
 }

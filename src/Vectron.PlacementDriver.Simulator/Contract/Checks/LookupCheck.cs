@@ -6,9 +6,6 @@ namespace Vectron.PlacementDriver.Simulator.Contract.Checks;
 /// <summary>Checks where the driver routes a vector.</summary>
 internal sealed class LookupCheck : IContractCheck
 {
-    // The contract's limit is 30 s. A new driver leader waits for heartbeats for another 30 s before it considers workers dead.
-    private static readonly TimeSpan DeadAfter = TimeSpan.FromSeconds(65);
-
     public string Name => "lookup";
 
     public string Sentence =>
@@ -48,7 +45,7 @@ internal sealed class LookupCheck : IContractCheck
         {
             yield return $"shard {owner.Id} was sent to {response.GrpcAddress}, which is none of its replicas";
         }
-        else if (worker.LastBeat is { } beat && exchange.At - beat > DeadAfter)
+        else if (worker.LastBeat is { } beat && exchange.At - beat > ObservedWorker.DeadAfter)
         {
             yield return $"shard {owner.Id} was sent to worker {worker.Id}, silent for "
                 + $"{(exchange.At - beat).TotalSeconds:0} s";

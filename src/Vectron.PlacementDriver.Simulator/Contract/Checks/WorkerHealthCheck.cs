@@ -5,10 +5,6 @@ namespace Vectron.PlacementDriver.Simulator.Contract.Checks;
 /// <summary>Checks which workers are shown as healthy.</summary>
 internal sealed class WorkerHealthCheck : IContractCheck
 {
-    // The contract's limit is 30 s. A new driver leader waits for heartbeats for another 30 s before it considers workers dead.
-    private static readonly TimeSpan DeadAfter = TimeSpan.FromSeconds(65);
-    private static readonly TimeSpan AliveWithin = TimeSpan.FromSeconds(25);
-
     public string Name => "worker-health";
 
     public string Sentence => "A worker that beats is healthy; one that has been silent for a minute is not.";
@@ -29,7 +25,7 @@ internal sealed class WorkerHealthCheck : IContractCheck
             }
 
             var silence = exchange.At - lastBeat;
-            if (shown.Healthy ? silence > DeadAfter : silence < AliveWithin)
+            if (shown.Healthy ? silence > ObservedWorker.DeadAfter : silence < ObservedWorker.AliveWithin)
             {
                 yield return
                     $"worker {id} is healthy={shown.Healthy} {silence.TotalSeconds:0} s after its last heartbeat";

@@ -1,0 +1,89 @@
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Simulator.Scenarios;
+using Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
+using Vectron.PlacementDriver.Simulator.Workers;
+
+namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
+
+/// <summary>
+/// Plays a scenario with one kind of worker and judges it. With <c>full_snapshots</c> it must end as it says. With the
+/// other kinds moves may wait for ever, but then nothing is lost, and the driver says why they wait.
+/// </summary>
+/// <param name="Report">The result of the run.</param>
+/// <param name="Failures">Why it failed; empty if it passed.</param>
+/// <param name="State">The driver's last state.</param>
+internal sealed record KindVerdict(ScenarioReport Report, string[] Failures, PlacementSnapshot State)
+{
+    // Longer than the down time and the moves that follow it.
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(20);
+
+    /// <summary>Whether it failed only because every usable worker is or was a member of the shards that need a replica, and the driver says so.</summary>
+    public bool WaitsForASpareWorker
+    {
+        get
+        {
+            if (Report.Broke || Report.Missed.IsEmpty || !Failures.SequenceEqual(Report.Missed))
+            {
+                return false;
+            }
+
+            var usable = State.Workers.Values.Where(worker => worker is { IsServing: true, IsDraining: false }).Select(worker => worker.Id).ToArray();
+            var needy = State.Shards.Values.Where(shard => !shard.Retiring && shard.Replicas.Count(usable.Contains) < shard.ReplicationFactor).ToArray();
+            return needy.Length > 0
+                && needy.All(shard => usable.All(id => shard.Replicas.Contains(id) || shard.FormerHosts.Any(former => former.WasMember && former.WorkerId == id)))
+                && MovePlan.Next(State).Describe(State)[0].StartsWith("Nothing can move", StringComparison.Ordinal);
+        }
+    }
+
+    public static KindVerdict Play(Scenario scenario)
+    {
+        var state = PlacementSnapshot.Empty;
+        var end = scenario.Kind == WorkerKind.FullSnapshots ? scenario.End : scenario.End with { Within = Patience };
+        var report = VirtualScenario.Play(scenario with { End = end }, (_, newest) => state = newest);
+        var failures = report.Broke || scenario.Kind == WorkerKind.FullSnapshots ? report.Missed : Judge(report, state);
+        return new(report, [.. failures, .. JudgeSearches(report)], state);
+    }
+
+    // The driver cannot know what a search-only worker lacks, or a worker whose disk was wiped without a word.
+    private static IEnumerable<string> JudgeSearches(ScenarioReport report) =>
+        report.Searches.Of(RequestOutcome.Incomplete) is > 0 and var count
+        && report.Scenario.SearchOnly == 0
+        && (report.Scenario.NamesDisks || report.Scenario.Steps.All(step => step.Do != StepKind.Wipe))
+            ? [$"{count} searches were answered by an incomplete replica while a complete one was running"]
+            : [];
+
+    private static IEnumerable<string> Judge(ScenarioReport report, PlacementSnapshot state)
+    {
+        var isSpecified = report.Scenario.Kind == WorkerKind.Specification;
+        if (isSpecified && report.Tally.Added + report.Tally.Removed > 0)
+        {
+            yield return $"{report.Tally.Added} members were added and {report.Tally.Removed} removed, which these workers cannot confirm";
+        }
+
+        if (isSpecified && state.Workers.Values.FirstOrDefault(worker => worker.Healthy && !worker.StoppedShards.IsEmpty) is { } mistaken)
+        {
+            yield return $"the driver believes that worker {mistaken.Id} does not run {mistaken.StoppedShards.Length} of its shards";
+        }
+
+        if (report.Missed.IsEmpty)
+        {
+            yield break;
+        }
+
+        var sentences = MovePlan.Next(state).Describe(state);
+        if (!NeedsMoves(report.Scenario))
+        {
+            yield return $"nothing had to move, but {string.Join("; ", report.Missed)}";
+        }
+        else if (!sentences.Any(sentence => sentence.Contains(isSpecified ? "cannot be verified" : "might be empty", StringComparison.Ordinal)))
+        {
+            yield return $"{string.Join("; ", report.Missed)}, and the driver only says: {string.Join(' ', sentences)}";
+        }
+    }
+
+    // A collection that is created while a worker is away lies unevenly afterwards.
+    private static bool NeedsMoves(Scenario scenario) => scenario.End.Moves != 0 && scenario.Steps.Any(step =>
+        step.Do is StepKind.Kill or StepKind.Drain or StepKind.Remove or StepKind.Start or StepKind.Create
+        || (step.Do == StepKind.Wipe && scenario.NamesDisks));
+}

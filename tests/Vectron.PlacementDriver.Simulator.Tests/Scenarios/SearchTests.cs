@@ -1,0 +1,103 @@
+using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Simulator.Cluster;
+using Vectron.PlacementDriver.Simulator.Scenarios;
+using Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
+using Vectron.PlacementDriver.Simulator.Workers;
+
+namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
+
+/// <summary>A gateway searches all the time, at one address of its cached routes, while workers die, return and restart.</summary>
+public sealed class SearchTests
+{
+    // Routes that the driver gave just before it noticed a death are still on their way to the gateway.
+    private static readonly TimeSpan OnTheWay = TimeSpan.FromMilliseconds(200);
+
+    public static TheoryData<WorkerKind> Kinds => [.. Enum.GetValues<WorkerKind>()];
+
+    [Theory]
+    [MemberData(nameof(Kinds))]
+    public void Play_OneOfThreeWorkersDead_NoCallFailsOnceItIsNoticedAndRoutesHaveExpired(WorkerKind kind)
+    {
+        var scenario = new Scenario
+        {
+            Workers = 3,
+            Steps = [new() { At = TimeSpan.FromSeconds(20), Do = StepKind.Kill, Workers = "1" }],
+            End = new ScenarioEnd { Within = TimeSpan.FromMinutes(12) },
+        };
+        TimeSpan? noticed = null;
+
+        var report = VirtualScenario.Play(
+            scenario.With(kind), (at, state) => noticed ??= state.Shards.Count > 0 && state.Workers.Values.Any(worker => !worker.Healthy) ? at : null);
+
+        report.Broke.Should().BeFalse("{0}", ScenarioText.Explain(report));
+        (noticed - report.Stood).Should().BeLessThan(TimeSpan.FromSeconds(55));
+        foreach (var calls in new[] { report.Requests, report.Searches, report.FanOuts })
+        {
+            calls.Unreachable.Should().BePositive("calls go to the dead worker at first");
+            calls.LastFailure.Should().BeLessThanOrEqualTo(noticed!.Value + CachedRoutes.Kept + OnTheWay);
+            calls.Of(RequestOutcome.Served).Should().BeGreaterThan(600);
+        }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Play_TodaysWorkerReturnsIncomplete_AnswersNoSearch(bool isWiped)
+    {
+        var scenario = new Scenario
+        {
+            Workers = 3,
+            Collections = 0,
+            FullSnapshots = false,
+            NamesDisks = true,
+            Steps =
+            [
+                new() { At = TimeSpan.Zero, Do = StepKind.Set, Setting = "shards_per_collection", Value = 2 },
+                new() { At = TimeSpan.FromSeconds(1), Do = StepKind.Create, Collection = "busy" },
+                new() { At = TimeSpan.FromMinutes(1), Do = isWiped ? StepKind.Wipe : StepKind.Restart, Workers = "2", For = TimeSpan.FromMinutes(8) },
+            ],
+            End = new ScenarioEnd { Quiet = TimeSpan.FromMinutes(5) },
+        };
+        var incomplete = 0;
+
+        var report = VirtualScenario.Play(
+            scenario, (_, state) => incomplete = state.Shards.Values.Sum(shard => shard.Replicas.Count(id => !CopyRule.IsComplete(state, shard, id))));
+
+        report.Missed.Should().BeEmpty("{0}", ScenarioText.Explain(report));
+        incomplete.Should().Be(2, "the worker is a live member of both shards again, and lacks what was compacted");
+        report.Searches.Of(RequestOutcome.Served).Should().BeGreaterThan(700);
+        report.Searches.Of(RequestOutcome.Incomplete).Should().Be(0);
+        report.FanOuts.Of(RequestOutcome.Incomplete).Should().Be(0);
+    }
+
+    [Theory]
+    [MemberData(nameof(Kinds))]
+    public void Play_AllWorkersRestartInTurn_NoSearchFails(WorkerKind kind)
+    {
+        foreach (var seed in Enumerable.Range(1, 6))
+        {
+            var scenario = InTurn().With(kind) with { Seed = seed, Workers = 3 + (seed % 3) };
+            scenario = scenario with { Steps = [scenario.Steps[0] with { For = TimeSpan.FromSeconds(seed % 2 == 0 ? 0 : 8 * seed) }] };
+
+            var report = VirtualScenario.Play(scenario with { End = scenario.End with { Within = TimeSpan.FromMinutes(10), Quiet = CachedRoutes.Kept } });
+
+            report.Missed.Should().BeEmpty("{0}", ScenarioText.Explain(report));
+            report.Narration.Count(line => line.EndsWith("restarts in maintenance", StringComparison.Ordinal)).Should().Be(scenario.Workers);
+            report.Searches.Of(RequestOutcome.Served).Should().BeGreaterThan(100);
+            (report.Searches.Failed, report.FanOuts.Failed).Should().Be((0, 0), "{0}", ScenarioText.Explain(report));
+            report.Requests.Unreachable.Should().Be(0, "writes and reads may meet an election, but no stopped worker");
+        }
+    }
+
+    [Fact]
+    public void Play_RestartWithoutMaintenance_FailsSearches()
+    {
+        var scenario = InTurn();
+
+        var report = VirtualScenario.Play(scenario with { Steps = [scenario.Steps[0] with { Do = StepKind.Restart, Workers = "1" }] });
+
+        report.FanOuts.Unreachable.Should().BePositive("the gateway tries no second address");
+    }
+
+    private static Scenario InTurn() => ScenarioFile.Read(Path.Combine(ScenarioTests.Folder(), "restart-in-turn.json"));
+}

@@ -1,0 +1,116 @@
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Simulator.Scenarios;
+using Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
+using Vectron.PlacementDriver.Simulator.Workers;
+using Xunit.Abstractions;
+
+namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
+
+/// <summary>The scenario files with the kinds of workers that they were not written for. <see cref="KindVerdict"/> says what must hold.</summary>
+public sealed class WorkerKindsTests(ITestOutputHelper output)
+{
+    private static readonly (string, WorkerKind)[] Excepted =
+    [
+        // A disk that is lost while nobody says so looks like a restart: no driver can know that today's worker stays empty.
+        ("worker-wiped-silently", WorkerKind.Today),
+
+        // The shards of these workers are not split, so this story does not happen.
+        ("driver-restored-mid-split", WorkerKind.Today),
+        ("driver-restored-mid-split", WorkerKind.Specification),
+
+        // These end differently, and have tests of their own below.
+        ("worker-absent-for-long", WorkerKind.FullSnapshots),
+        ("zone-lost", WorkerKind.Specification),
+    ];
+
+    public static TheoryData<string, WorkerKind> Files
+    {
+        get
+        {
+            var files = new TheoryData<string, WorkerKind>();
+            foreach (var name in Directory.GetFiles(ScenarioTests.Folder(), "*.json").Select(path => Path.GetFileNameWithoutExtension(path)!).Order(StringComparer.Ordinal))
+            {
+                foreach (var kind in Enum.GetValues<WorkerKind>().Where(kind => kind != Read(name).Kind && !Excepted.Contains((name, kind))))
+                {
+                    files.Add(name, kind);
+                }
+            }
+
+            return files;
+        }
+    }
+
+    [Theory]
+    [InlineData("cluster-doubled", WorkerKind.Today)]
+    [InlineData("drain-one", WorkerKind.Today)]
+    [InlineData("three-workers-one-wiped", WorkerKind.Today)]
+    [InlineData("worker-killed", WorkerKind.Today)]
+    [InlineData("drain-one", WorkerKind.Specification)]
+    [InlineData("worker-flapping", WorkerKind.Specification)]
+    [InlineData("worker-killed", WorkerKind.Specification)]
+    public void Play_OftenSeen_LosesNothingAndSaysWhatWaits(string name, WorkerKind kind) => Play(name, kind);
+
+    [Theory]
+    [MemberData(nameof(Files))]
+    [Trait("Category", "Long")]
+    public void Play_File_LosesNothingAndSaysWhatWaits(string name, WorkerKind kind) => Play(name, kind);
+
+    /// <summary>Groups take no former member back, so the worker cannot get its even share again.</summary>
+    [Fact]
+    [Trait("Category", "Long")]
+    public void Play_LongAbsenceWithFullSnapshots_IsRepairedMeanwhile()
+    {
+        var scenario = Read("worker-absent-for-long").With(WorkerKind.FullSnapshots);
+
+        var (report, failures, _) = KindVerdict.Play(scenario with { End = scenario.End with { Spread = int.MaxValue } });
+
+        failures.Should().BeEmpty("{0}", ScenarioText.Explain(report));
+        report.Moves.Should().BeGreaterThanOrEqualTo(12, "the worker held so many replicas");
+    }
+
+    /// <summary>The specification has no zones, so some shards have their majority in the one that is lost.</summary>
+    [Fact]
+    [Trait("Category", "Long")]
+    public void Play_ZoneOfSpecifiedWorkersLost_WaitsAndHasEverythingWhenItReturns()
+    {
+        var scenario = Read("zone-lost").With(WorkerKind.Specification);
+        var back = scenario.Steps[0] with { At = TimeSpan.FromMinutes(20), Do = StepKind.Start };
+        var whileDown = PlacementSnapshot.Empty;
+
+        var report = VirtualScenario.Play(
+            scenario with { Steps = scenario.Steps.Add(back) }, (at, state) => whileDown = at < back.At ? state : whileDown);
+
+        report.Missed.Should().BeEmpty("{0}", ScenarioText.Explain(report));
+        (report.Tally.Added, report.Tally.Removed).Should().Be((0, 0));
+        MovePlan.Next(whileDown).Describe(whileDown).Should().ContainMatch("Nothing can move*").And.ContainMatch("*cannot be verified*");
+    }
+
+    [Fact]
+    public void Play_WithShortLogs_MovesAsEver()
+    {
+        var report = VirtualScenario.Play(Read("drain-one").With(WorkerKind.Today) with { Vectors = 20 });
+
+        report.Missed.Should().BeEmpty("a log below 100 entries is replayed whole:\n{0}", ScenarioText.Explain(report));
+    }
+
+    [Fact]
+    public void Play_AtTheFirstFeatureLevel_LosesCopies()
+    {
+        var report = VirtualScenario.Play(Read("cluster-doubled").With(WorkerKind.Today), featureLevel: FeatureLevels.First);
+
+        report.Broke.Should().BeTrue("the first release knows nothing of empty copies:\n{0}", ScenarioText.Explain(report));
+        report.Problems.Should().Contain(text => text.Contains("complete ones left, it had 3", StringComparison.Ordinal));
+    }
+
+    private static Scenario Read(string name) => ScenarioFile.Read(Path.Combine(ScenarioTests.Folder(), name + ".json"));
+
+    private void Play(string name, WorkerKind kind)
+    {
+        var (report, failures, _) = KindVerdict.Play(Read(name).With(kind));
+
+        output.WriteLine($"{name}: {(report.Missed.IsEmpty ? "ends as it must" : string.Join("; ", report.Missed))}");
+        failures.Should().BeEmpty("{0}\n{1}", string.Join("; ", failures), ScenarioText.Explain(report));
+    }
+}

@@ -1,0 +1,44 @@
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Protocol.V1;
+
+namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
+
+/// <summary>
+/// Compares routes with what the driver knows. While a complete replica serves, a route must not lead to a worker that is
+/// known to be dead, or to a replica that is not known to be complete.
+/// </summary>
+internal static class RouteInvariant
+{
+    /// <returns>What is wrong, or null.</returns>
+    public static string? Check(PlacementSnapshot state, GetCollectionStatusResponse status)
+    {
+        foreach (var route in status.Shards)
+        {
+            var shard = state.Shards[route.ShardId];
+            if (!shard.Replicas.Any(id => Serves(state, shard, id)))
+            {
+                continue;
+            }
+
+            foreach (var address in route.ReplicaGrpcAddresses.Append(route.LeaderGrpcAddress).Where(address => address.Length > 0))
+            {
+                if (!shard.Replicas.Any(id => state.Workers[id].GrpcAddress == address && IsGood(state, shard, id))
+                    && !state.Workers.Values.Any(worker => worker is { IsSearchOnly: true, IsServing: true } && worker.GrpcAddress == address))
+                {
+                    return $"the route of shard {shard.Id} leads to {address}, which is dead or incomplete, while a complete replica serves";
+                }
+            }
+        }
+
+        return null;
+    }
+
+    private static bool IsGood(PlacementSnapshot state, Shard shard, ulong id) => state.Workers[id].IsServing && CopyRule.IsComplete(state, shard, id);
+
+    private static bool Serves(PlacementSnapshot state, Shard shard, ulong id) => IsGood(state, shard, id)
+        && shard.Move?.TargetId != id
+        && state.Workers[id].StoppedSince(shard.Id) == 0
+        && state.Workers[id].HungShards?.Contains(shard.Id) != true;
+}
