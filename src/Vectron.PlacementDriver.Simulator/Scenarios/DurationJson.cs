@@ -8,13 +8,16 @@ namespace Vectron.PlacementDriver.Simulator.Scenarios;
 /// <summary>Durations in files: as on the command line, plus <c>0s</c>.</summary>
 internal sealed class DurationJson : JsonConverter<TimeSpan>
 {
+    /// <summary>What a duration must be, for error messages.</summary>
+    public const string Expected = "a time like 500ms, 5s, 2m or 1h, at most 480h";
+
     public override TimeSpan Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
     {
         var text = reader.TokenType == JsonTokenType.String ? reader.GetString() : null;
         return text == "0s"
             ? TimeSpan.Zero
             : Durations.Parse(text)
-                ?? throw new JsonException($"'{text}' must be a time like 500ms, 5s, 2m or 1h, at most 480h");
+                ?? throw new JsonException($"'{text}' must be {Expected}");
     }
 
     public override void Write(Utf8JsonWriter writer, TimeSpan value, JsonSerializerOptions options) =>

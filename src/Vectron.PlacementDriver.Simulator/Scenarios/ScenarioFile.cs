@@ -30,8 +30,9 @@ internal static class ScenarioFile
     {
         try
         {
-            var scenario = JsonSerializer.Deserialize<Scenario>(text, ScenarioJson.Options)
-                ?? throw new ScenarioFormatException($"{name}: is null, must be a scenario");
+            var root = JsonSerializer.Deserialize<JsonElement>(text, ScenarioJson.Options);
+            ScenarioShape.Check(root);
+            var scenario = root.Deserialize<Scenario>(ScenarioJson.Options)!;
             Check(scenario);
             return scenario;
         }

@@ -88,20 +88,31 @@ public sealed class ScenarioFileTests
 
     [Theory]
     [InlineData("""{ "workers": 0 }""", "workers is 0, must be 1 to 10000")]
-    [InlineData("""{ "workers": 3, "colour": 1 }""", "colour")]
-    [InlineData("""{ "workers": 3, "steps": [ { "at": "soon", "do": "kill", "workers": "1" } ] }""", "'soon' must be a time")]
-    [InlineData("""{ "workers": 3, "steps": [ { "at": "1s", "do": "kick", "workers": "1" } ] }""", "steps[0].do")]
+    [InlineData("""{ "workers": 3, "colour": 1 }""", "$.colour is unknown, the fields are about, seed, workers")]
+    [InlineData("""{ "workers": 3, "steps": [ { "at": "soon", "do": "kill", "workers": "1" } ] }""", "$.steps[0].at is \"soon\", must be a time like")]
+    [InlineData("""{ "workers": 3, "steps": [ { "at": "1s", "do": "kick", "workers": "1" } ] }""", "$.steps[0].do is \"kick\", must be one of kill, start, restart, restart_in_turn")]
     [InlineData("""{ "workers": 3, "steps": [ { "at": "1s", "do": "kill", "workers": "4" } ] }""", "workers is '4', must name some of 1 to 3")]
     [InlineData("""{ "workers": 3, "steps": [ { "at": "1s", "do": "kill", "workers": "3-1" } ] }""", "workers has '3-1'")]
     [InlineData("""{ "workers": 3, "steps": [ { "at": "1s", "do": "create" } ] }""", "collection is ''")]
-    [InlineData("""{ "workers": 3, "steps": [ { "do": "kill", "workers": "1" } ] }""", "at")]
+    [InlineData("""{ "workers": 3, "steps": [ { "do": "kill", "workers": "1" } ] }""", "$.steps[0].at is missing, must be a time")]
+    [InlineData("""{ "workers": "three" }""", "$.workers is \"three\", must be a whole number")]
+    [InlineData("""{ "workers": 3, "kind": "today" }""", "$.kind is unknown")]
+    [InlineData("""{ "workers": 3, "can_split": 1 }""", "$.can_split is 1, must be true or false")]
+    [InlineData("""{ "workers": 3, "zones": "a" }""", "$.zones is \"a\", must be an array")]
+    [InlineData("""{ "workers": 3, "steps": [ null ] }""", "$.steps[0] is null, must be an object")]
+    [InlineData("""{ "workers": 3, "steps": [ { "at": "1s", "do": "kill", "workers": 1 } ] }""", "$.steps[0].workers is 1, must be a text in quotes")]
+    [InlineData("""{ "workers": 3, "steps": [ { "at": "1s", "do": "kill", "workers": null } ] }""", "$.steps[0].workers is null")]
+    [InlineData("""{ "workers": 3, "end": { "moves": 1.5 } }""", "$.end.moves is 1.5, must be a whole number")]
+    [InlineData("{}", "$.workers is missing")]
+    [InlineData("null", "$ is null, must be an object")]
     [InlineData("""{ "workers": 3, "specification_only": true, "names_disks": true }""", "names_disks and can_split must be false")]
     [InlineData("workers: 3", "invalid start of a value")]
     public void Parse_WrongFile_SaysWhereAndWhatIsAllowed(string text, string complaint)
     {
         var parse = () => ScenarioFile.Parse(text, "story.json");
 
-        parse.Should().Throw<ScenarioFormatException>().WithMessage($"story.json: *{complaint}*");
+        parse.Should().Throw<ScenarioFormatException>().WithMessage($"story.json: *{complaint}*")
+            .Which.Message.Should().NotContainAny("System.", "Vectron.", ".NET");
     }
 
     [Theory]
