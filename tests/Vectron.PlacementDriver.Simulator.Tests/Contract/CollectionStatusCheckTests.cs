@@ -1,0 +1,84 @@
+namespace Vectron.PlacementDriver.Simulator.Tests.Contract;
+
+/// <summary>The check of a collection's status and routes, with answers that keep it and answers that break it.</summary>
+public sealed class CollectionStatusCheckTests
+{
+    [Theory]
+    [InlineData("leader without address")]
+    [InlineData("ready without leader")]
+    [InlineData("leader forgotten")]
+    [InlineData("address of another worker")]
+    [InlineData("address of a stranger")]
+    [InlineData("no address")]
+    [InlineData("replica twice")]
+    [InlineData("other distance")]
+    public void CollectionStatus_Wrong_Broken(string what)
+    {
+        var scene = ContractScene.WithLedDocs();
+        var status = ContractScene.Status();
+        var shard = status.Shards[0];
+        switch (what)
+        {
+            case "leader without address":
+                shard.LeaderGrpcAddress = "";
+                break;
+            case "ready without leader":
+                shard.LeaderId = 0;
+                break;
+            case "leader forgotten":
+                shard.LeaderId = 0;
+                shard.LeaderGrpcAddress = "";
+                shard.Ready = false;
+                break;
+            case "address of another worker":
+                shard.ReplicaGrpcAddresses[0] = "g2:1";
+                break;
+            case "address of a stranger":
+                shard.ReplicaGrpcAddresses[2] = "g9:1";
+                break;
+            case "no address":
+                shard.ReplicaGrpcAddresses.Clear();
+                break;
+            case "replica twice":
+                shard.Replicas[2] = 1;
+                break;
+            default:
+                status.Distance = "dot";
+                break;
+        }
+
+        scene.Tell(ContractScene.StatusRequest(), status);
+
+        scene.BrokenChecks.Should().Equal("collection-status");
+    }
+
+    [Fact]
+    public void CollectionStatus_RoutesLeaveOutTheLeader_NothingBroken()
+    {
+        var scene = ContractScene.WithLedDocs();
+        var status = ContractScene.Status();
+        status.Shards[0].ReplicaGrpcAddresses.RemoveAt(0);
+        status.Shards[0].LeaderGrpcAddress = "g2:1";
+
+        scene.Tell(ContractScene.StatusRequest(), status);
+
+        scene.Breaches.Should().BeEmpty();
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void CollectionStatus_ListsDeadWorkers_BrokenUnlessAllAreDead(bool oneLives)
+    {
+        var scene = ContractScene.WithLedDocs();
+        scene.Now += TimeSpan.FromSeconds(70);
+        if (oneLives)
+        {
+            scene.Beat(1, ContractScene.Docs(bootstrap: false, leader: 1));
+        }
+
+        scene.Tell(ContractScene.StatusRequest(), ContractScene.Status());
+
+        scene.BrokenChecks.Should().Equal(oneLives ? ["collection-status"] : []);
+    }
+}
