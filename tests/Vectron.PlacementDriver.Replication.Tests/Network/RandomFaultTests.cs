@@ -139,8 +139,11 @@ public sealed class RandomFaultTests(ITestOutputHelper output)
         var began = TimeProvider.System.GetTimestamp();
         _ = await cluster.CommitAsync(majority, "last");
         output.WriteLine($"committed after {TimeProvider.System.GetElapsedTime(began).TotalSeconds:F1} s; {acknowledged.Count} writes before");
+
+        // The writer's final write may follow that one.
         await writing;
-        await Until.True(() => majority.All(node => node.State.Values.ContainsKey("last")));
+        _ = await cluster.CommitAsync(majority, "end");
+        await Until.True(() => majority.All(node => node.State.Values.ContainsKey("end")));
         foreach (var node in majority)
         {
             node.State.Values.Keys.Should().Contain(acknowledged, $"seed {seed}");
