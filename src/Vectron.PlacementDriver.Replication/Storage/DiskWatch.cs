@@ -8,6 +8,7 @@ internal sealed class DiskWatch(ReplicationOptions options, TimeProvider time, I
 {
     // A single slow write happens on any busy machine.
     private const int WritesWorthReporting = 3;
+    private const int ThreadsThatWaitForTheDisk = 4;
     private const long NotWriting = long.MinValue;
 
     private static readonly TimeSpan Memory = TimeSpan.FromMinutes(5);
@@ -56,6 +57,7 @@ internal sealed class DiskWatch(ReplicationOptions options, TimeProvider time, I
         }
 
         ReplicationMetrics.SlowWrites.Add(1);
+        ReserveThreads();
         var now = time.GetTimestamp();
         lock (slow)
         {
@@ -71,5 +73,13 @@ internal sealed class DiskWatch(ReplicationOptions options, TimeProvider time, I
             warnedAt = now;
             StorageLog.SlowWrite(logger, (long)took.TotalMilliseconds, (long)options.Timings.SlowWrite.TotalMilliseconds);
         }
+    }
+
+    // A write blocks a thread of the pool, and so does each caller that waits for it. With few processors, none would be left to
+    // answer the other nodes.
+    private static void ReserveThreads()
+    {
+        ThreadPool.GetMinThreads(out var workers, out var ports);
+        _ = ThreadPool.SetMinThreads(Math.Max(workers, Environment.ProcessorCount + ThreadsThatWaitForTheDisk), ports);
     }
 }
