@@ -71,11 +71,16 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
             }
 
             var result = await engine.TakeEntriesAsync(caller, request, overlap);
+
+            // A refused leader goes on after the index in the answer, or else goes back by a single entry in each round. That takes
+            // a second for each entry while another member hangs.
+            var isMismatch = result.Value.Result is HeartbeatResult.Rejected && result.Term <= request.Term
+                && request.PrevIndex <= result.Value.LastIndex;
             return new AppendEntriesResponse
             {
                 Term = result.Term,
                 Outcome = WireOutcome.Write(result.Value.Result),
-                LastIndex = result.Value.LastIndex,
+                LastIndex = isMismatch ? engine.CommitIndex : result.Value.LastIndex,
             };
         }
         finally

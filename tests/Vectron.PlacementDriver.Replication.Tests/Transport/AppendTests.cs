@@ -144,6 +144,17 @@ public sealed class AppendTests
     }
 
     [Fact]
+    public async Task AppendEntries_AfterAnUncommittedEntryThatDiffers_SendsTheLeaderBackToTheCommitIndex()
+    {
+        await using var follower = await LoneFollower.StartAsync();
+        _ = await follower.AppendAsync(1, 0, 0, 1, Entry(1, "a=1"), Entry(1, "b=1"), Entry(1, "c=1"), Entry(1, "d=1"));
+
+        var answer = await follower.AppendAsync(3, 4, 2, 1);
+
+        (answer.Outcome, answer.LastIndex).Should().Be((AppendOutcome.Rejected, 1));
+    }
+
+    [Fact]
     public async Task AppendEntries_ThatWereAcknowledged_AreThereAfterARestart()
     {
         await using var follower = await LoneFollower.StartAsync();
