@@ -78,13 +78,21 @@ public sealed class ReleasedStateTests
     // A correction since the releases: they sent gateways to replicas that their workers had not started yet.
     private static void RemoveRoutesToStoppedReplicas(JsonNode released, PlacementSnapshot state)
     {
-        var statuses = released.AsObject().Where(answer => answer.Key.StartsWith("GetCollectionStatus", StringComparison.Ordinal));
-        foreach (var route in statuses.SelectMany(answer => (answer.Value as JsonObject)?["shards"]?.AsArray() ?? []))
+        foreach (var name in state.Collections.Keys)
         {
-            var shard = state.Shards[route!["shardId"]!.GetValue<ulong>()];
-            var stopped = shard.Replicas.Select(id => state.Workers[id])
-                .Where(worker => shard.Bootstrapped && worker.StoppedSince(shard.Id) != 0).Select(worker => worker.GrpcAddress).ToArray();
-            route["replicaGrpcAddresses"]!.AsArray().RemoveAll(address => stopped.Contains(address!.GetValue<string>()));
+            var routed = new HashSet<string>(StringComparer.Ordinal);
+            foreach (var route in released[$$"""GetCollectionStatus { "name": "{{name}}" }"""]!["shards"]!.AsArray())
+            {
+                var shard = state.Shards[route!["shardId"]!.GetValue<ulong>()];
+                var stopped = shard.Replicas.Select(id => state.Workers[id])
+                    .Where(worker => shard.Bootstrapped && worker.StoppedSince(shard.Id) != 0).Select(worker => worker.GrpcAddress).ToArray();
+                var addresses = route["replicaGrpcAddresses"]!.AsArray();
+                addresses.RemoveAll(address => stopped.Contains(address!.GetValue<string>()));
+                routed.UnionWith(addresses.GetValues<string>());
+            }
+
+            (released[$$"""ListWorkersForCollection { "collection": "{{name}}" }"""] as JsonObject)?["grpcAddresses"]!.AsArray()
+                .RemoveAll(address => !routed.Contains(address!.GetValue<string>()));
         }
     }
 
