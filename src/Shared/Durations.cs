@@ -1,15 +1,16 @@
 using System.CommandLine.Parsing;
+using System.Globalization;
 
 namespace Vectron.PlacementDriver.Shared;
 
-/// <summary>Durations on the command line, in the format of the driver's flags. The unit is required.</summary>
+/// <summary>Durations on the command line, in the format of the driver's flags or with leading days, such as 7d or 1d12h. The unit is required.</summary>
 internal static class Durations
 {
     private static readonly TimeSpan Longest = TimeSpan.FromDays(20);
 
     /// <summary>Parses a duration; null if it is missing, malformed, not above 0 or longer than 20 days.</summary>
     public static TimeSpan? Parse(string? text) =>
-        text is [.., not (>= '0' and <= '9')] && GoDuration.TryParse(text, out var duration) && duration > TimeSpan.Zero && duration <= Longest
+        text is [.., not (>= '0' and <= '9')] && GoDuration.TryParse(DaysAsHours(text), out var duration) && duration > TimeSpan.Zero && duration <= Longest
             ? duration
             : null;
 
@@ -22,4 +23,9 @@ internal static class Durations
                 $"{name} is '{result.Tokens[0].Value}', must be a time like 500ms, 5s, 2m or 1h, at most 480h");
         }
     }
+
+    private static string DaysAsHours(string text) =>
+        text.Split('d', 2) is [var count, var rest] && decimal.TryParse(count, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var days) && days <= Longest.Days
+            ? string.Create(CultureInfo.InvariantCulture, $"{days * 24}h{rest}")
+            : text;
 }

@@ -41,4 +41,28 @@ public sealed partial class PlacementDriverAdmin
             request,
             call,
             cancellationToken);
+
+    /// <summary>Creates a collection with its own number of shards, replication factor and rules; sent with an idempotency key.</summary>
+    /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
+    public Task<PlacementAnswer<CreateCustomCollectionResponse>> CreateCustomCollectionAsync(
+        CreateCustomCollectionRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
+        runner.RunAsync(
+            nameof(CollectionService.CollectionServiceClient.CreateCustomCollection),
+            CallKind.Write,
+            static (node, message, options) => node.Collections.CreateCustomCollectionAsync(message, options),
+            request,
+            call,
+            cancellationToken);
+
+    /// <summary>Protects a collection from deletion, or ends that; sent with an idempotency key.</summary>
+    /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
+    public Task<PlacementAnswer<SetDeleteProtectionResponse>> SetDeleteProtectionAsync(
+        SetDeleteProtectionRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
+        runner.RunAsync(
+            nameof(CollectionService.CollectionServiceClient.SetDeleteProtection),
+            CallKind.Write,
+            static (node, message, options) => node.Collections.SetDeleteProtectionAsync(message, options),
+            request,
+            call,
+            cancellationToken);
 }

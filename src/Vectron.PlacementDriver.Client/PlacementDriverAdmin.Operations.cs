@@ -152,4 +152,28 @@ public sealed partial class PlacementDriverAdmin
             request,
             call,
             cancellationToken);
+
+    /// <summary>Moves one replica to another worker; sent with an idempotency key.</summary>
+    /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
+    public Task<PlacementAnswer<MoveReplicaResponse>> MoveReplicaAsync(
+        MoveReplicaRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
+        runner.RunAsync(
+            nameof(OperationsService.OperationsServiceClient.MoveReplica),
+            CallKind.Write,
+            static (node, message, options) => node.Operations.MoveReplicaAsync(message, options),
+            request,
+            call,
+            cancellationToken);
+
+    /// <summary>Cancels the move of a shard; sent with an idempotency key.</summary>
+    /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
+    public Task<PlacementAnswer<CancelMoveResponse>> CancelMoveAsync(
+        CancelMoveRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
+        runner.RunAsync(
+            nameof(OperationsService.OperationsServiceClient.CancelMove),
+            CallKind.Write,
+            static (node, message, options) => node.Operations.CancelMoveAsync(message, options),
+            request,
+            call,
+            cancellationToken);
 }

@@ -27,6 +27,9 @@ public sealed class PlacementDriverException : Exception
     /// <summary>How often the call was sent.</summary>
     public int Attempts { get; internal init; }
 
+    /// <summary>Joins what failed, the status and its detail. A deadline that passed has no detail.</summary>
+    internal static string Format(string what, StatusCode status, string detail) => detail.Length == 0 ? $"{what}: {status}" : $"{what}: {status}: {detail}";
+
     /// <summary>Whether the call was a write that may have been applied although no answer came.</summary>
     public bool MayHaveHappened { get; internal init; }
 }

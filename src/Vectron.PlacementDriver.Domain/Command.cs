@@ -54,6 +54,8 @@ namespace Vectron.PlacementDriver.Domain;
 [JsonDerivedType(typeof(PauseScheduling), "pauseScheduling")]
 [JsonDerivedType(typeof(ResumeScheduling), "resumeScheduling")]
 [JsonDerivedType(typeof(StartMoves), "startMoves")]
+[JsonDerivedType(typeof(MoveReplica), "moveReplica")]
+[JsonDerivedType(typeof(CancelMove), "cancelMove")]
 [JsonDerivedType(typeof(ReviewMoves), "reviewMoves")]
 [JsonDerivedType(typeof(ReplaceUnledShards), "replaceUnledShards")]
 [JsonDerivedType(typeof(PreferLeaders), "preferLeaders")]
@@ -62,6 +64,7 @@ namespace Vectron.PlacementDriver.Domain;
 [JsonDerivedType(typeof(CreateCollection), "createCollection")]
 [JsonDerivedType(typeof(DeleteCollection), "deleteCollection")]
 [JsonDerivedType(typeof(SetCollectionPlacement), "setCollectionPlacement")]
+[JsonDerivedType(typeof(SetDeleteProtection), "setDeleteProtection")]
 public abstract record Command
 {
     /// <summary>

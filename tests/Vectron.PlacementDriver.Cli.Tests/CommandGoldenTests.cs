@@ -177,6 +177,7 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
         var four = await StartAsync(4);
         await TryAsync("members-add", "members", "add", "4", four);
         await TableAsync("members-add", "members", "add", "4", four);
+        (await cluster.RunAsync("members")).Output.Should().NotContain("not a member", "it was just added");
         await LetFollowAsync(4);
         await TryAsync("members-remove", "members", "remove", "4");
         await TableAsync("members-remove", "members", "remove", "4", "--yes");

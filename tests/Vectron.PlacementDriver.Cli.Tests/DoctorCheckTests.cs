@@ -40,6 +40,8 @@ public sealed class DoctorCheckTests
     [InlineData("loopback", "advertised", nameof(Severity.Error), "node 3 tells clients to dial 127.0.0.1:9190", "-advertise-grpc-addr")]
     [InlineData("same-address", "advertised", nameof(Severity.Error), "nodes 2 and 3 advertise the same address n2:9190", "its own -advertise-grpc-addr")]
     [InlineData("notice", "noticed", nameof(Severity.Error), "two workers register with the same raft address w1:9191", "see the log of node 3")]
+    [InlineData("spelling", "advertised", nameof(Severity.Error), "the same address n2:9190, also spelt N2.:09190", "its own -advertise-grpc-addr")]
+    [InlineData("all-held-back", "feature-level", nameof(Severity.Warning), "stays at feature level 2, although this version has level 3", "without -max-feature-level")]
     [InlineData("held-back", "feature-level", nameof(Severity.Warning), "stays at feature level 1: node 3 supports no higher one", "upgrade it")]
     [InlineData("version", "version", nameof(Severity.Warning), "1.0 on 1, 2; 1.1 on 3", "finish the upgrade")]
     public void NodeChecks_OfADriverThatIsWrong_SayWhatToDo(
@@ -119,6 +121,23 @@ public sealed class DoctorCheckTests
     [Fact]
     public void WorkerChecks_OfAWorkerThatCameBackWithANewDisk_DoNotBlameItsAddress() =>
         WorkerChecks.Run(Fleet("replaced")).Should().NotContain(finding => finding.Check == "advertised");
+
+    [Theory]
+    [InlineData("w1:9191", "W1:9191", true)]
+    [InlineData("w1.example:9191", "w1.example.:9191", true)]
+    [InlineData("localhost:9191", "127.0.0.1:9191", true)]
+    [InlineData("[fd00::1]:9191", "[FD00:0:0::01]:9191", true)]
+    [InlineData("10.0.0.1:9191", "[::ffff:10.0.0.1]:9191", true)]
+    [InlineData("w1:9191", "w1:9192", false)]
+    [InlineData("w1:9191", "w2:9191", false)]
+    public void WorkerChecks_OfRaftAddressesThatDifferOnlyInSpelling_FindThem(string one, string other, bool areSame)
+    {
+        var picture = Fleet("replaced");
+        var workers = picture.Workers.Values.Where(worker => worker.State != "retired").ToArray();
+        (workers[0].RaftAddress, workers[1].RaftAddress) = (one, other);
+
+        WorkerChecks.Run(picture).Any(finding => finding.What.Contains($"{one}, also spelt {other}", StringComparison.Ordinal)).Should().Be(areSame);
+    }
 
     [Fact]
     public void SchedulingChecks_WhenNothingIsStopped_FindNothing() => SchedulingChecks.Run(new GetSchedulingResponse()).Should().BeEmpty();
@@ -204,6 +223,8 @@ public sealed class DoctorCheckTests
             case "lag-small": last.AppliedIndex -= 10_000; break;
             case "loopback": last.GrpcAddress = "127.0.0.1:9190"; break;
             case "same-address": last.GrpcAddress = "n2:9190"; break;
+            case "spelling": last.GrpcAddress = "N2.:09190"; break;
+            case "all-held-back": foreach (var node in status.Nodes) { node.MaxFeatureLevel = 2; } (status.FeatureLevel, status.NewestFeatureLevel) = (2, 3); break;
             case "notice": last.Notices.Add("two workers register with the same raft address w1:9191"); break;
             case "version": last.Version = "1.1"; break;
             case "newcomer": last.Member = false; break;

@@ -12,6 +12,9 @@ public sealed class DurationsTests
     [InlineData("2h", 7_200_000)]
     [InlineData("1h30m", 5_400_000)]
     [InlineData("480h", 1_728_000_000)]
+    [InlineData("7d", 604_800_000)]
+    [InlineData("1.5d", 129_600_000)]
+    [InlineData("1d12h", 129_600_000)]
     public void Parse_NumbersAndUnits_IsRead(string text, double milliseconds) =>
         Durations.Parse(text)!.Value.TotalMilliseconds.Should().Be(milliseconds);
 
@@ -26,5 +29,8 @@ public sealed class DurationsTests
     [InlineData("1s\n")]
     [InlineData("1e9h")]
     [InlineData("481h")]
+    [InlineData("21d")]
+    [InlineData("d")]
+    [InlineData("1d1d")]
     public void Parse_AnythingElse_IsNull(string? text) => Durations.Parse(text).Should().BeNull();
 }

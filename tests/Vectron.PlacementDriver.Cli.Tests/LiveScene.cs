@@ -28,6 +28,9 @@ internal sealed class LiveScene : IAsyncDisposable
 
     public LiveCollection Docs { get; private set; } = null!;
 
+    /// <summary>What the node has logged.</summary>
+    public string Log => cluster.Nodes[0].Output;
+
     private string Address => cluster.Nodes[0].Addresses.Grpc;
 
     public static async Task<LiveScene> StartAsync(int featureLevel = 3, string distance = "cosine")
@@ -52,6 +55,14 @@ internal sealed class LiveScene : IAsyncDisposable
             .Select(copy => $"{copy.GetProperty("workerId")}:{copy.GetProperty("status")}")
             .Where(finding => !finding.EndsWith(":ok", StringComparison.Ordinal));
         return (run.ExitCode, string.Join(' ', findings.Distinct().Order(StringComparer.Ordinal)));
+    }
+
+    /// <summary>Runs a command and compares its output with a golden file.</summary>
+    public async Task GoldenAsync(string name, params string[] arguments)
+    {
+        var run = await RunAsync(arguments);
+        var output = Workers.All.Aggregate(run.Output, (text, worker) => text.Replace(worker.Address, $"<worker-{worker.Id}>", StringComparison.Ordinal));
+        GoldenOutput.ShouldEqual(name, run with { Output = output }, cluster: null);
     }
 
     /// <summary>The ids of the workers in the route of any shard.</summary>

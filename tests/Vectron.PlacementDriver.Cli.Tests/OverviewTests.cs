@@ -53,6 +53,9 @@ public sealed class OverviewTests(ClusterFixture cluster)
     public async Task Workers_AreListed() => await GoldenAsync("workers", numbers: false, "workers");
 
     [Fact]
+    public async Task Workers_Wide_HaveEveryColumn() => await GoldenAsync("workers-wide", numbers: false, "workers", "--wide");
+
+    [Fact]
     public async Task Workers_AsJson_AreListed() => await GoldenAsync("workers-json", numbers: false, "workers", "-o", "json");
 
     [Fact]

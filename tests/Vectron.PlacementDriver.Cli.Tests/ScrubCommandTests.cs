@@ -157,24 +157,17 @@ public sealed class ScrubCommandTests
         await using var scene = await LiveScene.StartAsync();
         var ids = scene.Docs.Write(20);
 
-        await GoldenAsync("scrub-json", "scrub", "docs", "-o", "json");
-        await GoldenAsync("worker-confirm-dry-run", "worker", "confirm", "1", "--dry-run");
-        await GoldenAsync("worker-confirm", "worker", "confirm", "1", "--yes");
-        await GoldenAsync("worker-confirm-json", "worker", "confirm", "1", "--yes", "-o", "json");
+        await scene.GoldenAsync("scrub-json", "scrub", "docs", "-o", "json");
+        await scene.GoldenAsync("worker-confirm-dry-run", "worker", "confirm", "1", "--dry-run");
+        await scene.GoldenAsync("worker-confirm", "worker", "confirm", "1", "--yes");
+        await scene.GoldenAsync("worker-confirm-json", "worker", "confirm", "1", "--yes", "-o", "json");
         scene.Workers[2].Lose(ids[0]);
-        await GoldenAsync("scrub-dry-run", "scrub", "docs", "--dry-run");
-        await GoldenAsync("scrub", "scrub", "docs");
+        await scene.GoldenAsync("scrub-dry-run", "scrub", "docs", "--dry-run");
+        await scene.GoldenAsync("scrub", "scrub", "docs");
 
         (await scene.RunAsync("scrub", "nothing")).ExitCode.Should().Be(4);
         (await scene.RunAsync("worker", "confirm", "9", "--yes")).ExitCode.Should().Be(4);
         (await scene.RunAsync("worker", "confirm", "x", "--yes")).ExitCode.Should().Be(2);
         (await scene.RunAsync("scrub", "docs", "--rate", "0")).Errors.Should().Contain("--rate is 0, must be from 1 to 100000");
-
-        async Task GoldenAsync(string name, params string[] arguments)
-        {
-            var run = await scene.RunAsync(arguments);
-            var output = scene.Workers.All.Aggregate(run.Output, (text, worker) => text.Replace(worker.Address, $"<worker-{worker.Id}>", StringComparison.Ordinal));
-            GoldenOutput.ShouldEqual(name, run with { Output = output }, cluster: null);
-        }
     }
 }

@@ -23,11 +23,12 @@ public sealed class WorkersReportTests
         var console = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(output), Ansi = AnsiSupport.No });
         console.Profile.Width = 400;
         report.Render(console);
-        var lines = output.ToString().Split('\n').Where(line => line.Contains(":9191", StringComparison.Ordinal)).ToArray();
-        lines[0].Should().Contain(" healthy ");
-        lines[1].Should().Contain(" impaired ").And.Contain("does not serve 6 of its shards: 4, 5, 6, 7, 8, …");
-        lines[2].Should().Contain(" impaired ").And.Contain("longer than 4 MiB");
-        lines[3].Should().Contain(" impaired ").And.Contain("has not reached, so it is told nothing");
+        var lines = output.ToString().Split('\n');
+        lines.Count(line => line.Contains(" healthy ", StringComparison.Ordinal)).Should().Be(1);
+        lines.Where(line => line.Contains(" impaired ", StringComparison.Ordinal)).Should().HaveCount(3).And.OnlyContain(line => line.Length <= 100);
+        lines.Should().ContainMatch("worker 2: does not serve 6 of its shards: 4, 5, 6, 7, 8, …")
+            .And.ContainMatch("worker 3: *longer than 4 MiB*")
+            .And.ContainMatch("worker 4: *has not reached, so it is told nothing");
     }
 
     private static WorkerView Worker(int id) => new()

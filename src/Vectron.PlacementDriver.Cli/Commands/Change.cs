@@ -29,6 +29,9 @@ internal sealed record Change
     /// <summary>Says what will be destroyed, for the confirmation; returns null for nothing. Null if the change can be undone.</summary>
     public Func<Session, CancellationToken, Task<string?>>? Destroys { get; init; }
 
+    /// <summary>Says what the operator should know first, see <see cref="Confirmation.Warn"/>; returns null for nothing.</summary>
+    public Func<Session, CancellationToken, Task<string?>>? Warns { get; init; }
+
     /// <summary>What else a dry run reports: the risks of the change, and what could not be tried.</summary>
     public Func<Session, CancellationToken, Task<ImmutableArray<string>>>? Dangers { get; init; }
 
@@ -46,7 +49,7 @@ internal sealed record Change
     public Command By(Command command)
     {
         command.Options.Add(DryRun);
-        if (Destroys is not null)
+        if (Destroys is not null || Warns is not null)
         {
             command.Options.Add(Confirmation.Yes);
         }
@@ -76,6 +79,11 @@ internal sealed record Change
         if (Destroys is not null && await Destroys(session, cancellationToken) is { } cost)
         {
             Confirmation.Require(session, cost);
+        }
+
+        if (Warns is not null && await Warns(session, cancellationToken) is { } risk)
+        {
+            Confirmation.Warn(session, risk + ".", asks: true);
         }
 
         var messages = new List<string>();

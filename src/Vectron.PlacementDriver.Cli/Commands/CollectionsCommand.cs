@@ -5,42 +5,35 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary><c>collections</c>: lists, creates and deletes collections.</summary>
+/// <summary><c>collections</c>: lists, creates, protects and deletes collections.</summary>
 internal static class CollectionsCommand
 {
     /// <summary>The command.</summary>
-    public static Command Build() => new Command("collections", "Lists the collections and the state of their shards") { Create(), Delete() }.Reports(
+    public static Command Build() => new Command("collections", "Lists the collections and the state of their shards")
+    {
+        CreateCollectionCommand.Build(),
+        Delete(),
+        Protect("protect", "Refuses every deletion of a collection, also by gateways", isProtected: true),
+        Protect("unprotect", "Allows a protected collection to be deleted again", isProtected: false),
+    }.Reports(
         async (session, cancellationToken) =>
             CollectionsReport.Of(await Pictures.TakeAsync(session, cancellationToken)));
 
-    private static Command Create()
+    private static Command Protect(string verb, string description, bool isProtected)
     {
-        var name = new Argument<string>("name") { Description = "Its name, 1 to 255 bytes" };
-        var dimension = new Option<int>("--dimension") { Description = "Components of each vector, 1 to 65536", Required = true };
-        var distance = new Option<string>("--distance") { Description = "cosine, euclidean or dot", DefaultValueFactory = _ => "cosine" };
+        var name = new Argument<string>("name") { Description = "Its name" };
         return new Change
         {
             Wanted = Change.One(session => new DryRunRequest
             {
-                CreateCollection = new CreateCollectionRequest
-                {
-                    Name = session.Need(name),
-                    Dimension = session.Get(dimension),
-                    Distance = session.Get(distance),
-                },
+                SetDeleteProtection = new SetDeleteProtectionRequest { Collection = session.Need(name), DeleteProtected = isProtected },
             }),
             Carry = async (session, change, cancellationToken) =>
             {
-                var created = change.CreateCollection.Name;
-                await session.Client.CreateCollectionAsync(change.CreateCollection, null, cancellationToken);
-                return new Change.Done(
-                    $"{created} is created; to see its shards: vectron-pd shards {created}",
-                    $"shards of {created} without a leader",
-                    picture => picture.Shards.Values.Count(shard => shard.Collection == created && !shard.Retiring && shard.LeaderId == 0),
-                    $"{created} is created, and every shard of it has a leader");
+                await session.Admin.SetDeleteProtectionAsync(change.SetDeleteProtection, null, cancellationToken);
+                return new Change.Done($"{session.Need(name)} {(isProtected ? "is protected from deletion" : "can be deleted")}");
             },
-            TakesTime = true,
-        }.By(new Command("create", "Creates a collection; its shards are placed at once") { name, dimension, distance });
+        }.By(new Command(verb, description) { name });
     }
 
     private static Command Delete()

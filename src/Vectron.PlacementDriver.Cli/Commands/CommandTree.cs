@@ -59,6 +59,7 @@ internal static class CommandTree
         }
 
         Numbers.Use(root);
+        Confirmation.AcceptEverywhere(root);
 
         return root;
     }

@@ -10,6 +10,20 @@ internal static class Confirmation
     /// <summary>Skips the question.</summary>
     public static Option<bool> Yes { get; } = new("--yes", "-y") { Description = "Do not ask for confirmation" };
 
+    /// <summary>Lets every change in a tree of commands take <c>--yes</c>, so that scripts need not know which ones ask.</summary>
+    public static void AcceptEverywhere(Command command)
+    {
+        if (command.Options.Contains(Change.DryRun) && !command.Options.Contains(Yes))
+        {
+            command.Options.Add(new Option<bool>(Yes.Name, [.. Yes.Aliases]) { Hidden = true });
+        }
+
+        foreach (var below in command.Subcommands)
+        {
+            AcceptEverywhere(below);
+        }
+    }
+
     /// <summary>Ends the command unless the operator agrees.</summary>
     /// <param name="session">Its command must have the option <see cref="Yes"/>.</param>
     /// <param name="what">What will be done and what it costs.</param>
@@ -32,7 +46,7 @@ internal static class Confirmation
         }
     }
 
-    /// <summary>Warns of a risk, and asks on a terminal. Scripts go on: the command was released without a question.</summary>
+    /// <summary>Warns of a risk, and asks on a terminal. Scripts go on.</summary>
     /// <param name="session">Its command must have the option <see cref="Yes"/>.</param>
     /// <param name="risk">What can go wrong.</param>
     /// <param name="asks">False to only warn.</param>

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
@@ -110,6 +111,7 @@ internal static class MembersCommand
         {
             case DryRunRequest.ChangeOneofCase.AddMember:
                 var added = await session.Admin.AddMemberAsync(change.AddMember, patience, cancellationToken);
+                await WaitUntilItKnowsAsync(session, change.AddMember.NodeId, cancellationToken);
                 return new Change.Done(added.Value.Message);
             case DryRunRequest.ChangeOneofCase.RemoveMember:
                 var removed = await session.Admin.RemoveMemberAsync(change.RemoveMember, patience, cancellationToken);
@@ -119,7 +121,28 @@ internal static class MembersCommand
             default:
                 var request = change.ReadmitMember;
                 await session.Admin.ReadmitMemberAsync(request, patience, cancellationToken);
+                await WaitUntilItKnowsAsync(session, request.NodeId, cancellationToken);
                 return new Change.Done($"node {request.NodeId} is a member with incarnation {request.Incarnation}");
+        }
+    }
+
+    // A node learns of its admission a moment after the commit, and calls itself "not a member" until then. The change is done either
+    // way, so this gives up without an error.
+    private static async Task WaitUntilItKnowsAsync(Session session, ulong nodeId, CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(session.Timeout);
+        try
+        {
+            while (!(await session.Admin.GetClusterStatusAsync(null, limit.Token)).Value.Nodes
+                .Any(node => node.NodeId == nodeId && node is { Member: true, Problem: "", WaitingFor: "" }))
+            {
+                await Task.Delay(TimeSpan.FromMilliseconds(50), limit.Token);
+            }
+        }
+        catch (Exception failure) when (failure is OperationCanceledException or PlacementDriverException && !cancellationToken.IsCancellationRequested)
+        {
+            CommandOutput.Note($"node {nodeId} does not serve yet: see vectron-pd members");
         }
     }
 

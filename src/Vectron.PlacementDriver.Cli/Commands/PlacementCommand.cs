@@ -30,11 +30,8 @@ internal static class PlacementCommand
     private static Command Set()
     {
         var collection = new Argument<string>("collection") { Description = "Name of the collection" };
-        var factor = new Option<int?>("--replication-factor") { Description = "Replicas of each shard, 1 to 7" };
-        var required = Many("--" + Required, "Capability that a worker must announce to hold replicas, such as gpu");
-        var used = Many("--" + Used, "Allowed zone; may be repeated");
-        var avoided = Many("--" + Avoided, "Forbidden zone; may be repeated");
-        var clear = Many("--clear", $"Rules to remove: {Required}, {Used}, {Avoided}");
+        var (factor, required, used, avoided) = (RuleOptions.Factor, RuleOptions.Require, RuleOptions.UseZone, RuleOptions.AvoidZone);
+        var clear = RuleOptions.Many("--clear", $"Rules to remove: {Required}, {Used}, {Avoided}");
         clear.CompletionSources.Add(Required, Used, Avoided);
         clear.Validators.Add(result =>
         {
@@ -79,7 +76,4 @@ internal static class PlacementCommand
             rule.AddRange(values ?? []);
         }
     }
-
-    private static Option<string[]> Many(string name, string description) =>
-        new(name) { Description = description, AllowMultipleArgumentsPerToken = true };
 }

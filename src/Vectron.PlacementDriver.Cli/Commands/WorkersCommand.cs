@@ -8,10 +8,13 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 internal static class WorkersCommand
 {
     /// <summary>The command.</summary>
-    public static Command Build() => new Command("workers", "Lists the workers: place, state, health, replicas, load").Reports(
-        async (session, cancellationToken) =>
+    public static Command Build()
+    {
+        var wide = new Option<bool>("--wide") { Description = "Also show the raft address, the role and the load" };
+        return new Command("workers", "Lists the workers: place, state, health, replicas, load") { wide }.Reports(async (session, cancellationToken) =>
         {
             var scheduling = await session.Admin.GetSchedulingAsync(new GetSchedulingRequest(), null, cancellationToken);
-            return WorkersReport.Of(await Pictures.TakeAsync(session, cancellationToken), scheduling.Value);
+            return WorkersReport.Of(await Pictures.TakeAsync(session, cancellationToken), scheduling.Value) with { Wide = session.Get(wide) };
         });
+    }
 }

@@ -1,16 +1,27 @@
+using System.Net;
+
 namespace Vectron.PlacementDriver.Cli.Diagnosis;
 
 /// <summary>What the text of an address reveals.</summary>
 internal static class AddressName
 {
-    /// <summary>The host in host:port.</summary>
+    /// <summary>The host in host:port, in one spelling: lower case, without a final dot, and an IP address in its shortest form.</summary>
     public static string HostOf(string address)
     {
         var colon = address.LastIndexOf(':');
-        return colon < 0 ? address : address[..colon];
+        var host = (colon < 0 ? address : address[..colon]).TrimEnd('.').ToLowerInvariant();
+        return IPAddress.TryParse(host, out var ip) ? (ip.IsIPv4MappedToIPv6 ? ip.MapToIPv4() : ip).ToString()
+            : host == "localhost" ? IPAddress.Loopback.ToString()
+            : host;
     }
 
     /// <summary>Whether it is a loopback address, with which every machine reaches only itself.</summary>
-    public static bool IsLoopback(string address) => HostOf(address) is var host
-        && (host is "localhost" or "::1" or "[::1]" || host.StartsWith("127.", StringComparison.Ordinal));
+    public static bool IsLoopback(string address) => IPAddress.TryParse(HostOf(address), out var ip) && IPAddress.IsLoopback(ip);
+
+    /// <summary>Finds the things that share an address, however it is spelt.</summary>
+    /// <returns>Each group of two or more, with its spellings for a message.</returns>
+    public static IEnumerable<(T[] Sharers, string Address)> FindShared<T>(IEnumerable<T> things, Func<T, string> addressOf) => things
+        .GroupBy(thing => (HostOf(addressOf(thing)), addressOf(thing).Split(':')[^1].TrimStart('0')))
+        .Where(group => group.Count() > 1)
+        .Select(group => (group.ToArray(), string.Join(", also spelt ", group.Select(addressOf).Distinct(StringComparer.Ordinal))));
 }

@@ -17,7 +17,7 @@ internal static class NodeChecks
     {
         var members = status.Nodes.Where(node => node.Member).ToArray();
         return Count(members).Concat(Leader(status)).Concat(members.SelectMany(node => Of(node, status.ClockUnixMs))).Concat(Lag(members))
-            .Concat(Addresses(status.Nodes)).Concat(Versions(members)).Concat(Level(status.FeatureLevel, members));
+            .Concat(Addresses(status.Nodes)).Concat(Versions(members)).Concat(Level(status.FeatureLevel, status.NewestFeatureLevel, members));
     }
 
     private static IEnumerable<Finding> Count(NodeStatus[] members)
@@ -148,18 +148,18 @@ internal static class NodeChecks
                 "set -advertise-grpc-addr to a name that clients can resolve");
         }
 
-        foreach (var same in nodes.Where(node => node.GrpcAddress.Length > 0).GroupBy(node => node.GrpcAddress).Where(group => group.Count() > 1))
+        foreach (var (same, address) in AddressName.FindShared(nodes.Where(node => node.GrpcAddress.Length > 0), node => node.GrpcAddress))
         {
             yield return new Finding(
                 Severity.Error,
                 "advertised",
-                $"nodes {string.Join(" and ", same.Select(node => node.NodeId))} advertise the same address {same.Key}",
+                $"nodes {string.Join(" and ", same.Select(node => node.NodeId))} advertise the same address {address}",
                 "give each node its own -advertise-grpc-addr");
         }
     }
 
     // A single node that was forgotten in an upgrade keeps the others from using new features.
-    private static IEnumerable<Finding> Level(uint level, NodeStatus[] members)
+    private static IEnumerable<Finding> Level(uint level, uint newest, NodeStatus[] members)
     {
         var held = members.Where(node => node.MaxFeatureLevel <= level).Select(node => node.NodeId).ToArray();
         if (held.Length > 0 && members.Any(node => node.MaxFeatureLevel > level))
@@ -169,6 +169,14 @@ internal static class NodeChecks
                 "feature-level",
                 $"the cluster stays at feature level {level}: node {string.Join(" and ", held)} supports no higher one, or does not answer",
                 "upgrade it, or start it without -max-feature-level; until then every node can return to the version before");
+        }
+        else if (newest > level && held.Length == members.Length && level > 0)
+        {
+            yield return new Finding(
+                Severity.Warning,
+                "feature-level",
+                $"the cluster stays at feature level {level}, although this version has level {newest}: no node offers a higher one",
+                "once you no longer need the way back, restart all nodes without -max-feature-level (VECTRON_PD_MAX_FEATURE_LEVEL)");
         }
     }
 

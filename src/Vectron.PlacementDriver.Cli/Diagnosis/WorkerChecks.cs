@@ -100,12 +100,13 @@ internal static class WorkerChecks
         }
 
         // A worker with a new disk gets a new id at its old address.
-        foreach (var same in picture.Workers.Values.Where(worker => worker.State != "retired").GroupBy(worker => worker.GrpcAddress).Where(group => group.Count() > 1))
+        var present = picture.Workers.Values.Where(worker => worker.State != "retired").ToArray();
+        foreach (var (same, address) in AddressName.FindShared(present, worker => worker.GrpcAddress).Concat(AddressName.FindShared(present, worker => worker.RaftAddress)))
         {
             yield return new Finding(
                 Severity.Error,
                 "advertised",
-                $"workers {string.Join(" and ", same.Select(worker => worker.WorkerId))} registered the same address {same.Key}",
+                $"workers {string.Join(" and ", same.Select(worker => worker.WorkerId))} registered the same address {address}",
                 "give each worker its own address; copied containers often share one");
         }
     }

@@ -20,19 +20,20 @@ internal sealed record CollectionsReport(long Revision, ImmutableArray<Collectio
             shards[collection.Name].Count(),
             shards[collection.Name].Count(shard => picture.Workers.GetValueOrDefault(shard.LeaderId) is { Serving: true }),
             shards[collection.Name].Count(shard => shard.Replicas.Count < collection.ReplicationFactor),
-            collection.CreatedUnixMs))]);
+            collection.CreatedUnixMs,
+            collection.DeleteProtected))]);
     }
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        var table = Sheet.Create("collection", "dimension#", "distance", "replicas#", "shards#", "led#", "too few replicas#", "created");
+        var table = Sheet.Create("collection", "dimension#", "distance", "replicas#", "shards#", "led#", "too few replicas#", "created", "");
         foreach (var collection in Collections)
         {
             table.Add(
                 collection.Name, Sheet.Of(collection.Dimension), collection.Distance, Sheet.Of(collection.ReplicationFactor),
                 Sheet.Of(collection.Shards), Sheet.Of(collection.LedShards), Sheet.Of(collection.UnderReplicatedShards),
-                Sheet.Time(collection.CreatedUnixMs));
+                Sheet.Time(collection.CreatedUnixMs), collection.DeleteProtected ? "protected" : "");
         }
 
         Sheet.Write(console, table);
@@ -47,5 +48,6 @@ internal sealed record CollectionsReport(long Revision, ImmutableArray<Collectio
         int Shards,
         int LedShards,
         int UnderReplicatedShards,
-        long CreatedUnixMs);
+        long CreatedUnixMs,
+        bool DeleteProtected);
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using System.Text.Json.Serialization;
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Client.Watching;
@@ -11,6 +12,28 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport.WorkerRow> Workers) : Report
 {
     private const int Named = 5;
+
+    private static readonly (string Name, bool IsWide, Func<WorkerRow, string> Cell)[] Columns =
+    [
+        ("worker#", false, worker => Sheet.Of(worker.WorkerId)),
+        ("clients", false, worker => worker.GrpcAddress),
+        ("raft", true, worker => worker.RaftAddress),
+        ("zone", false, worker => string.Join('/', new[] { worker.Region, worker.Zone, worker.Rack }.Where(part => part.Length > 0))),
+        ("role", true, worker => worker.Role),
+        ("state", false, worker => worker.State),
+        ("health", false, worker => !worker.Healthy ? "unhealthy" : Problems(worker).Any() ? "impaired" : "healthy"),
+        ("heard", false, worker => Sheet.Age(TimeSpan.FromMilliseconds(worker.HeardAgoMs))),
+        ("replicas#", false, worker => Sheet.Of(worker.Replicas)),
+        ("leads#", false, worker => Sheet.Of(worker.Leads)),
+        ("vectors#", true, worker => Sheet.Of(worker.Vectors)),
+        ("cpu#", true, worker => Percent(worker.CpuPercent)),
+        ("memory#", true, worker => Percent(worker.MemoryPercent)),
+        ("disk#", true, worker => Percent(worker.DiskPercent)),
+    ];
+
+    /// <summary>Whether the table has all columns.</summary>
+    [JsonIgnore]
+    public bool Wide { get; init; }
 
     /// <summary>Creates the report from a cluster state.</summary>
     /// <param name="picture">The state.</param>
@@ -46,30 +69,18 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        var table = Sheet.Create(
-            "worker#", "clients", "raft", "zone", "role", "state", "health", "heard", "replicas#", "leads#", "vectors#",
-            "cpu#", "memory#", "disk#", "");
+        var columns = Columns.Where(column => Wide || !column.IsWide).ToArray();
+        var table = Sheet.Create([.. columns.Select(column => column.Name)]);
         foreach (var worker in Workers)
         {
-            table.Add(
-                Sheet.Of(worker.WorkerId),
-                worker.GrpcAddress,
-                worker.RaftAddress,
-                string.Join('/', new[] { worker.Region, worker.Zone, worker.Rack }.Where(part => part.Length > 0)),
-                worker.Role,
-                worker.State,
-                !worker.Healthy ? "unhealthy" : Problems(worker).Any() ? "impaired" : "healthy",
-                $"{Sheet.Age(TimeSpan.FromMilliseconds(worker.HeardAgoMs))}",
-                Sheet.Of(worker.Replicas),
-                Sheet.Of(worker.Leads),
-                Sheet.Of(worker.Vectors),
-                Percent(worker.CpuPercent),
-                Percent(worker.MemoryPercent),
-                Percent(worker.DiskPercent),
-                string.Join("; ", Problems(worker)));
+            table.Add([.. columns.Select(column => column.Cell(worker))]);
         }
 
         Sheet.Write(console, table);
+        foreach (var worker in Workers.Where(worker => Problems(worker).Any()))
+        {
+            console.WriteLine($"worker {worker.WorkerId}: {string.Join("; ", Problems(worker))}");
+        }
     }
 
     private static IEnumerable<string> Problems(WorkerRow worker)

@@ -94,7 +94,7 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
         var detail = lastFailure is null ? "" : ConnectionFault.Describe(lastFailure) is { } fault
             ? $"{lastNode?.Address}: {fault}"
             : lastFailure.Status.Detail;
-        return new PlacementDriverException($"{what}: {status}: {detail}", status, detail, lastFailure)
+        return new PlacementDriverException(PlacementDriverException.Format(what, status, detail), status, detail, lastFailure)
         {
             Node = lastNode?.Address ?? "",
             Attempts = Attempts,

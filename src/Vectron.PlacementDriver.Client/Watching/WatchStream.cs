@@ -56,7 +56,7 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
         var status = lastFailure?.StatusCode ?? StatusCode.DeadlineExceeded;
         var detail = lastFailure?.Status.Detail ?? "";
         return new PlacementDriverException(
-            $"Watch got no picture within {timeout.TotalSeconds:0.###} s and {attempts} attempt(s): {status}: {detail}",
+            PlacementDriverException.Format($"Watch got no picture within {timeout.TotalSeconds:0.###} s and {attempts} attempt(s)", status, detail),
             status,
             detail,
             lastFailure)
@@ -89,7 +89,7 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
         catch (RpcException refused)
         {
             throw new PlacementDriverException(
-                $"Watch was refused by {lastNode}: {refused.StatusCode}: {refused.Status.Detail}",
+                PlacementDriverException.Format($"Watch was refused by {lastNode}", refused.StatusCode, refused.Status.Detail),
                 refused.StatusCode,
                 refused.Status.Detail,
                 refused)

@@ -59,14 +59,9 @@ public static class BalanceSentences
 
     private static string? FindObstacle(MovePlanning planning, Shard shard, Candidate donor, Candidate taker)
     {
-        if (MoveStartRule.FindObstacle(planning.Snapshot, shard) is { } obstacle)
-        {
-            return obstacle;
-        }
-
         var question = new PlacementQuestion(planning.Context, taker.Worker, shard, MoveKind.Rebalance, donor.Id);
-        return RebalancePlanner.IsIntact(planning, shard)
-            ? DeciderChain.FindRefusal(question)?.Explain(question)
-            : Sentence.Of($"shard {shard.Id} has {planning.CountLive(shard)} live replicas of {shard.Replicas.Length} and should have {shard.ReplicationFactor}");
+        return MoveStartRule.FindObstacle(planning.Snapshot, shard)
+            ?? MoveStartRule.FindDamage(planning.Snapshot, shard)
+            ?? DeciderChain.FindRefusal(question)?.Explain(question);
     }
 }

@@ -30,9 +30,9 @@ public static class Explainer
             sentences.Add($"It was on {Wording.Workers([.. shard.FormerHosts.Select(former => former.WorkerId)])} before; its group takes no former member back.");
         }
 
-        if (SpareSentences.Of(snapshot, shard) is { } spare)
+        if (SpareSentences.Of(snapshot, [shard]) is { } spare)
         {
-            sentences.Add(spare);
+            sentences.Add(spare + ".");
         }
 
         sentences.AddRange(CopySentences.FindMarked(snapshot, shard).Where(id => !shard.IsHost(id))

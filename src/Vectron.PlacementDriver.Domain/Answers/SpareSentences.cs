@@ -11,10 +11,14 @@ public static class SpareSentences
 
     /// <summary>Describes the shards without a spare worker. Walks over all shards.</summary>
     /// <returns>Null when there are none.</returns>
-    public static string? Of(PlacementSnapshot snapshot)
+    public static string? Of(PlacementSnapshot snapshot) => Of(snapshot, snapshot.Shards.Values);
+
+    /// <summary>Describes those of some shards that have no spare worker.</summary>
+    /// <returns>Null when there are none.</returns>
+    public static string? Of(PlacementSnapshot snapshot, IEnumerable<Shard> candidates)
     {
         var context = new PlacementContext(snapshot, isLimited: false);
-        ulong[] shards = [.. snapshot.Shards.Values.Where(shard => HasNone(context, shard)).Select(shard => shard.Id)];
+        ulong[] shards = [.. candidates.Where(shard => HasNone(context, shard)).Select(shard => shard.Id)];
         return shards.Length == 0 ? null : $"{Wording.Shards(shards)} {(shards.Length == 1 ? "has" : "have")} no spare worker: {Consequence}";
     }
 
@@ -30,10 +34,6 @@ public static class SpareSentences
         ];
         return shards.Length == 0 ? null : $"{Wording.Shards(shards)} will have no spare worker: {Consequence}";
     }
-
-    /// <summary>Describes one shard; null when it has a spare worker.</summary>
-    internal static string? Of(PlacementSnapshot snapshot, Shard shard) =>
-        HasNone(new PlacementContext(snapshot, isLimited: false), shard) ? $"It has no spare worker: {Consequence}." : null;
 
     // A cluster with only as many workers as replicas never had a spare one. That is reported for the cluster, not for each shard.
     private static bool HasNone(PlacementContext context, Shard shard) =>

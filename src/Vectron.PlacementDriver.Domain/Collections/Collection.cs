@@ -25,4 +25,10 @@ public sealed record Collection
 
     /// <summary>When it was created, cluster clock.</summary>
     public required long CreatedUnixMs { get; init; }
+
+    /// <summary>The number of shards that an operator chose, below which merges do not go; null for the cluster's setting.</summary>
+    public int? ChosenShards { get; init; }
+
+    /// <summary>Whether it cannot be deleted.</summary>
+    public bool IsDeleteProtected { get; init; }
 }

@@ -1,5 +1,8 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Collections;
 
@@ -10,6 +13,8 @@ namespace Vectron.PlacementDriver.Domain.Collections;
 public sealed record CollectionPlacement(
     ImmutableArray<string> RequiredCapabilities, ImmutableArray<string> UseZones, ImmutableArray<string> AvoidZones)
 {
+    private const int MaxWords = 64;
+
     /// <summary>No restrictions.</summary>
     public static CollectionPlacement Anywhere { get; } = new([], [], []);
 
@@ -42,4 +47,36 @@ public sealed record CollectionPlacement(
             ? AvoidZones.Contains(zone) ? MessageCode.LacksOtherZone.With(zone) : null
             : MessageCode.LacksZones.With(UseZones);
     }
+
+    /// <summary>The workers that satisfy the rules.</summary>
+    internal ImmutableArray<Worker> Filter(ImmutableArray<Worker> workers) =>
+        AllowsAll ? workers : workers.RemoveAll(worker => FindLack(worker.Capabilities, worker.Location.Zone) is not null);
+
+    /// <summary>The same rules with every list in order and without duplicates.</summary>
+    internal CollectionPlacement Normalize() => new(InOrder(RequiredCapabilities), InOrder(UseZones), InOrder(AvoidZones));
+
+    /// <summary>Returns an error message for the first invalid rule; null when all are valid.</summary>
+    internal string? Validate() =>
+        Validate("required capability", RequiredCapabilities) ?? Validate("zone to use", UseZones) ?? Validate("zone to avoid", AvoidZones);
+
+    private static string? Validate(string what, ImmutableArray<string> words)
+    {
+        if (words.IsDefault || words.Length > MaxWords)
+        {
+            return string.Create(CultureInfo.InvariantCulture, $"at most {MaxWords} of {what} are allowed");
+        }
+
+        foreach (var word in words)
+        {
+            if (TextRule.FindRequiredFault(what, word ?? "") is { } fault)
+            {
+                return fault;
+            }
+        }
+
+        return null;
+    }
+
+    private static ImmutableArray<string> InOrder(ImmutableArray<string> words) =>
+        [.. words.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
 }

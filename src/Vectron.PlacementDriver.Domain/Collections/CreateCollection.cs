@@ -12,16 +12,28 @@ namespace Vectron.PlacementDriver.Domain.Collections;
 
 /// <summary>
 /// Creates a collection and places its shards. Rejected with <see cref="RejectionReason.AlreadyExists"/>, with
-/// <see cref="RejectionReason.FailedPrecondition"/> when no worker is eligible or the cluster is frozen, or with
+/// <see cref="RejectionReason.FailedPrecondition"/> when too few workers are eligible or the cluster is frozen, or with
 /// <see cref="RejectionReason.LimitReached"/>.
 /// </summary>
 public sealed record CreateCollection(string Name, int Dimension, Distance Distance) : Command
 {
+    /// <summary>An operator's choices; null for the cluster's settings, and as many replicas as there are workers for.</summary>
+    public CollectionOptions? Options { get; init; }
+
     /// <inheritdoc/>
     public override string? Validate() =>
         CollectionRule.FindNameFault(Name)
         ?? CollectionRule.FindDimensionFault(Dimension)
-        ?? (Enum.IsDefined(Distance) ? null : $"distance must be {DistanceName.Allowed}");
+        ?? (Enum.IsDefined(Distance) ? null : $"distance must be {DistanceName.Allowed}")
+        ?? Options?.Validate();
+
+    /// <inheritdoc/>
+    public override int SinceFeatureLevel() => Options is null ? FeatureLevels.First : FeatureLevels.CollectionOptions;
+
+    /// <inheritdoc/>
+    public override int EstimateBytes() => base.EstimateBytes() + (Options is { Placement: var rules }
+        ? 3 * rules.RequiredCapabilities.Concat(rules.UseZones).Concat(rules.AvoidZones).Sum(word => word.Length + 1)
+        : 0);
 
     /// <inheritdoc/>
     public override bool IsBulk() => true;
@@ -52,10 +64,19 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
                 MessageCode.NoWorkerForCollection.With(Name, eligible.ExplainOthers()));
         }
 
+        // Replicas that are added later may be empty, so an operator's choices have to be met now.
+        var suitable = Options?.Placement.Filter(eligible.Workers) ?? eligible.Workers;
+        if (suitable.IsEmpty || (Options is { Forced: false } && suitable.Length < FactorIn(draft)))
+        {
+            return CommandOutcome.Rejected(
+                RejectionReason.FailedPrecondition,
+                MessageCode.TooFewWorkersForCollection.With(Name, FactorIn(draft), suitable.Length, eligible.Workers.Length));
+        }
+
         var sets = ReplicaPlacer.Place(
-            eligible.Workers,
-            draft.Settings.ShardsPerCollection,
-            draft.Settings.ReplicationFactor,
+            suitable,
+            ShardsIn(draft),
+            FactorIn(draft),
             draft.FindShard,
             MovesInFlight.Of(draft).ReplicasOf,
             draft.FeatureLevel);
@@ -69,29 +90,32 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
         return CommandOutcome.Accepted();
     }
 
-    private static CodedMessage? FindLimit(PlacementDraft draft)
+    private int ShardsIn(PlacementDraft draft) => Options?.Shards > 0 ? Options.Shards : draft.Settings.ShardsPerCollection;
+
+    private int FactorIn(PlacementDraft draft) => Options?.ReplicationFactor > 0 ? Options.ReplicationFactor : draft.Settings.ReplicationFactor;
+
+    private CodedMessage? FindLimit(PlacementDraft draft)
     {
-        var settings = draft.Settings;
+        var (settings, shards) = (draft.Settings, ShardsIn(draft));
         if (draft.CollectionCount >= settings.MaxCollections)
         {
             return MessageCode.TooManyCollections.With(draft.CollectionCount, settings.MaxCollections);
         }
 
-        if (draft.ShardCount + settings.ShardsPerCollection > settings.MaxShards)
+        if (draft.ShardCount + shards > settings.MaxShards)
         {
-            return MessageCode.TooManyShardsForCollection.With(draft.ShardCount, settings.ShardsPerCollection, settings.MaxShards);
+            return MessageCode.TooManyShardsForCollection.With(draft.ShardCount, shards, settings.MaxShards);
         }
 
         // Two messages of the wire protocol carry 32-bit shard ids.
-        return draft.NextShardId + (uint)settings.ShardsPerCollection - 1 > uint.MaxValue
+        return draft.NextShardId + (uint)shards - 1 > uint.MaxValue
             ? MessageCode.ShardIdsUsedUp.With((ulong)uint.MaxValue)
             : null;
     }
 
     private void Create(PlacementDraft draft, ImmutableArray<ReplicaSet> sets)
     {
-        var settings = draft.Settings;
-        var ranges = KeyRange.SplitWhole(settings.ShardsPerCollection);
+        var ranges = KeyRange.SplitWhole(sets.Length);
         var routes = new (ulong ShardId, KeyRange Range)[ranges.Length];
         for (var i = 0; i < ranges.Length; i++)
         {
@@ -106,7 +130,10 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
             Name = Name,
             Dimension = Dimension,
             Distance = Distance,
-            ReplicationFactor = settings.ReplicationFactor,
+            ReplicationFactor = FactorIn(draft),
+            Placement = Options?.Placement.Normalize() ?? CollectionPlacement.Anywhere,
+            ChosenShards = Options?.Shards > 0 ? Options.Shards : null,
+            IsDeleteProtected = Options?.DeleteProtected == true,
             Routes = RouteTable.Create(routes),
             CreatedUnixMs = draft.ClockUnixMs,
         });
@@ -124,7 +151,7 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
         Distance = Distance,
         Range = range,
         Epoch = 1,
-        ReplicationFactor = draft.Settings.ReplicationFactor,
+        ReplicationFactor = FactorIn(draft),
         Replicas = set.Replicas,
         BootstrapMembers = set.Replicas,
         PlacementReason = draft.Keep(set.Reason),

@@ -1,8 +1,6 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;
-using Vectron.PlacementDriver.Domain.Validation;
 
 namespace Vectron.PlacementDriver.Domain.Collections;
 
@@ -20,15 +18,9 @@ namespace Vectron.PlacementDriver.Domain.Collections;
 public sealed record SetCollectionPlacement(
     string Name, int ReplicationFactor, CollectionPlacement Placement, bool Forced) : Command
 {
-    private const int MaxWords = 64;
-
     /// <inheritdoc/>
     public override string? Validate() =>
-        CollectionRule.FindNameFault(Name)
-        ?? FindFactorFault()
-        ?? Validate("required capability", Placement.RequiredCapabilities)
-        ?? Validate("zone to use", Placement.UseZones)
-        ?? Validate("zone to avoid", Placement.AvoidZones);
+        CollectionRule.FindNameFault(Name) ?? CollectionRule.FindFactorFault(ReplicationFactor, Forced) ?? Placement.Validate();
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
@@ -37,8 +29,7 @@ public sealed record SetCollectionPlacement(
             return CommandOutcome.Rejected(RejectionReason.NotFound, CollectionRule.NotFound(Name));
         }
 
-        var placement = new CollectionPlacement(
-            InOrder(Placement.RequiredCapabilities), InOrder(Placement.UseZones), InOrder(Placement.AvoidZones));
+        var placement = Placement.Normalize();
         if (collection.ReplicationFactor == ReplicationFactor && collection.Placement == placement)
         {
             return CommandOutcome.Accepted();
@@ -65,34 +56,6 @@ public sealed record SetCollectionPlacement(
         return CommandOutcome.Accepted();
     }
 
-    private string? FindFactorFault() =>
-        ReplicationFactor is < 1 or > 7
-            ? string.Create(CultureInfo.InvariantCulture, $"replication_factor {ReplicationFactor} must be from 1 to 7")
-            : ReplicationFactor % 2 == 0 && !Forced
-                ? string.Create(CultureInfo.InvariantCulture, $"replication_factor {ReplicationFactor} must be odd: an even number of replicas adds no safety; force it if you must")
-                : null;
-
-    private static string? Validate(string what, ImmutableArray<string> words)
-    {
-        if (words.IsDefault || words.Length > MaxWords)
-        {
-            return string.Create(CultureInfo.InvariantCulture, $"at most {MaxWords} of {what} are allowed");
-        }
-
-        foreach (var word in words)
-        {
-            if (TextRule.FindRequiredFault(what, word ?? "") is { } fault)
-            {
-                return fault;
-            }
-        }
-
-        return null;
-    }
-
     private static CodedMessage Describe(MessageCode what, ImmutableArray<string> words) =>
         words.IsEmpty ? CodedMessage.Empty : what.With(words);
-
-    private static ImmutableArray<string> InOrder(ImmutableArray<string> words) =>
-        [.. words.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
 }

@@ -103,5 +103,7 @@ internal enum MessageCode
     // Feature level 3, see CodedMessage.At. New codes go at the end.
     CopiesMarked, CopiesConfirmed, ShardHasMarkedReplica, CannotDrainBecause, ConfirmedWorkerChanged, ConfirmedWorkerUnknown,
     ConfirmedWorkerNotServing, ConfirmedShardChanged, ConfirmedShardUnchecked, ConfirmedShardStopped, BasicWorkerInShard,
-    WorkersBasic, DeciderReportsMembers, DeciderMayUseSpare,
+    WorkersBasic, DeciderReportsMembers, DeciderMayUseSpare, CollectionProtected, CollectionUnprotected, CollectionIsProtected,
+    TooFewWorkersForCollection, RequestedByOperator, CancelledByOperator, ShardNotFound, ShardNotIntact, NoMoveToCancel,
+    RemovalAlreadyServed, MoveAlreadyRolledBack, CancelWouldLoseCopy,
 }

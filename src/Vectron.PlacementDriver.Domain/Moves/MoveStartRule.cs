@@ -17,4 +17,13 @@ public static class MoveStartRule
         { Bootstrapped: false } => MessageCode.ShardNeverLed.With(shard.Id),
         _ => BasicWorkers.FindObstacle(state, shard),
     };
+
+    /// <summary>Whether a shard has as many replicas as it should, all of them live. Other shards are not balanced or moved by hand.</summary>
+    internal static bool IsIntact(IPlacementState state, Shard shard) =>
+        shard.Replicas.Length == shard.ReplicationFactor && MoveObstacle.CountLive(state, shard) == shard.Replicas.Length;
+
+    /// <summary>Explains why a shard is not intact; null when it is.</summary>
+    internal static CodedMessage? FindDamage(IPlacementState state, Shard shard) => IsIntact(state, shard)
+        ? null
+        : MessageCode.ShardNotIntact.With(shard.Id, MoveObstacle.CountLive(state, shard), shard.Replicas.Length, shard.ReplicationFactor);
 }

@@ -73,7 +73,8 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
             : CommandOutcome.Accepted(begun);
     }
 
-    private static CodedMessage? FindRefusal(PlacementDraft draft, PlacementContext context, MoveStart start) =>
+    /// <summary>Explains why a move may not start now; null when it may.</summary>
+    internal static CodedMessage? FindRefusal(PlacementDraft draft, PlacementContext context, MoveStart start) =>
         draft.FindShard(start.ShardId) is not { } shard
             ? MessageCode.ShardGone.With(start.ShardId)
             : FindObstacle(draft, shard, start)

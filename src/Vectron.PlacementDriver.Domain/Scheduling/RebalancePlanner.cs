@@ -55,10 +55,6 @@ internal static class RebalancePlanner
         }
     }
 
-    /// <summary>Whether a shard has as many replicas as it should, all of them live. Other shards are not balanced.</summary>
-    public static bool IsIntact(MovePlanning planning, Shard shard) =>
-        shard.Replicas.Length == shard.ReplicationFactor && planning.CountLive(shard) == shard.Replicas.Length;
-
     // Prefers shards that keep a spare worker, even if they have to wait. Among these, it prefers shards that the donor does not lead, so
     // that leadership stays where it is.
     private static (Shard Shard, Candidate Target)? FindMove(MovePlanning planning, Candidate donor, ref bool isThrottled)
@@ -84,7 +80,7 @@ internal static class RebalancePlanner
             var shard = planning.Snapshot.Shards[id];
             if (shard.LeaderId == donor.Id != leads
                 || !shard.Replicas.Contains(donor.Id)
-                || !IsIntact(planning, shard)
+                || !MoveStartRule.IsIntact(planning.Snapshot, shard)
                 || SpareDecider.CountSpare(planning.Context, shard) >= 2 != keepsSpare
                 || CopyRule.IsDoubtful(planning.Snapshot, shard))
             {

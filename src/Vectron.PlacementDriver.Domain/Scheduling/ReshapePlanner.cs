@@ -82,7 +82,8 @@ public static class ReshapePlanner
         PlacementSnapshot snapshot, LoadMap loads, Collections.Collection collection)
     {
         var ids = collection.Routes.ShardIds;
-        var spare = ids.Length - snapshot.Settings.ShardsPerCollection;
+        var fewest = collection.ChosenShards ?? snapshot.Settings.ShardsPerCollection;
+        var spare = ids.Length - fewest;
         for (var i = 0; i + 1 < ids.Length && spare > 0; i++)
         {
             if (!loads.Knows(ids[i]) || !loads.Knows(ids[i + 1]))
@@ -100,7 +101,7 @@ public static class ReshapePlanner
                     [one.Id, other.Id],
                     [one.Epoch, other.Epoch],
                     hosts.Id,
-                    MessageCode.PlanMerge.With(one.Id, other.Id, together, snapshot.Settings.MergeVectors, collection.Name, ids.Length, snapshot.Settings.ShardsPerCollection));
+                    MessageCode.PlanMerge.With(one.Id, other.Id, together, snapshot.Settings.MergeVectors, collection.Name, ids.Length, fewest));
                 i++;
                 spare--;
             }

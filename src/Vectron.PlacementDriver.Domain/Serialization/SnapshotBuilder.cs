@@ -185,6 +185,8 @@ internal sealed class SnapshotBuilder
             ReplicationFactor = collection.ReplicationFactor,
             Placement = collection.Placement,
             CreatedUnixMs = collection.CreatedUnixMs,
+            ChosenShards = collection.ChosenShards,
+            IsDeleteProtected = collection.DeleteProtected == true,
             Routes = RouteTable.Create(collection.ShardIds.Select(id => (id, RangeOf(id)))),
         });
 

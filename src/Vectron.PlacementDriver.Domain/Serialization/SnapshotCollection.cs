@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
@@ -11,4 +12,11 @@ internal sealed record SnapshotCollection(
     int ReplicationFactor,
     CollectionPlacement Placement,
     long CreatedUnixMs,
-    ImmutableArray<ulong> ShardIds);
+    ImmutableArray<ulong> ShardIds)
+{
+    [SinceLevel(FeatureLevels.CollectionOptions)]
+    public int? ChosenShards { get; init; }
+
+    [SinceLevel(FeatureLevels.CollectionOptions)]
+    public bool? DeleteProtected { get; init; }
+}

@@ -71,7 +71,11 @@ internal sealed class SnapshotWriter(Stream output, int level, bool withMessages
         collection.ReplicationFactor,
         collection.Placement,
         collection.CreatedUnixMs,
-        collection.Routes.ShardIds);
+        collection.Routes.ShardIds)
+    {
+        ChosenShards = collection.ChosenShards,
+        DeleteProtected = collection.IsDeleteProtected ? true : null,
+    };
 
     private static SnapshotTotals Totals(PlacementSnapshot snapshot, int level) => new()
     {

@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Routing;
 
 namespace Vectron.PlacementDriver.Domain.Shards;
@@ -50,9 +51,13 @@ public sealed record ReplaceUnledShards(ImmutableArray<ulong> ShardIds) : Comman
 
     private static void Replace(PlacementDraft draft, Shard lost, Collection collection, EligibleWorkers eligible)
     {
+        var suitable = draft.FeatureLevel >= FeatureLevels.CollectionOptions && collection.Placement.Filter(eligible.Workers) is { IsEmpty: false } allowed
+            ? allowed
+            : eligible.Workers;
+
         // A worker that never started the lost shard holds few others, so it would be chosen first, and might not start this one either.
-        var starters = eligible.Workers.RemoveAll(worker => ShardFounding.IsIdle(draft, lost.Id, worker));
-        var workers = starters.Length >= lost.ReplicationFactor ? starters : eligible.Workers;
+        var starters = suitable.RemoveAll(worker => ShardFounding.IsIdle(draft, lost.Id, worker));
+        var workers = starters.Length >= lost.ReplicationFactor ? starters : suitable;
         var set = ReplicaPlacer.Place(
             workers, 1, lost.ReplicationFactor, draft.FindShard, MovesInFlight.Of(draft).ReplicasOf, draft.FeatureLevel)[0];
         var shard = new Shard

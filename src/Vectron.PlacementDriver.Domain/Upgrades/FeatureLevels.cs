@@ -91,6 +91,12 @@ public static class FeatureLevels
     /// <summary>A worker whose maintenance has ended returns to the routes with its next heartbeat.</summary>
     public const int ReturnFromMaintenance = 3;
 
+    /// <summary>A collection can be created with its own shard count, replication factor and rules, and be protected from deletion.</summary>
+    public const int CollectionOptions = 3;
+
+    /// <summary>An operator can move one replica, and cancel a move.</summary>
+    public const int ManualMoves = 3;
+
     /// <summary>The highest level that this program supports.</summary>
     public const int Newest = MarkedCopies;
 }

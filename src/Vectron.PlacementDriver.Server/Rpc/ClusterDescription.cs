@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Diagnostics;
@@ -28,6 +29,7 @@ internal static class ClusterDescription
             LeaderNodeId = self.LeaderNodeId,
             Counts = CountsOf(snapshot),
             FeatureLevel = (uint)snapshot.FeatureLevel,
+            NewestFeatureLevel = FeatureLevels.Newest,
             Frozen = snapshot.Freeze?.Reason ?? "",
         };
         response.Nodes.AddRange(NodesOf(snapshot, members).OrderBy(node => node.NodeId));

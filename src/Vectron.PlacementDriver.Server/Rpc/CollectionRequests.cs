@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Grpc.Core;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Validation;
@@ -26,11 +27,19 @@ internal static class CollectionRequests
         : name;
 
     /// <summary>
-    /// The refusal of a new collection whose name would garble the lines in which it is shown. The command itself accepts
-    /// such names, because existing Raft logs contain collections that have one.
+    /// Carries out a creation, unless the name would garble the lines in which it is shown. The command itself accepts such names,
+    /// because existing Raft logs contain collections that have one.
     /// </summary>
-    public static RpcException Disruptive(string name) => RpcStatus.InvalidArgument(
-        $"collection name {VisibleText.Of(QuotedText.Of(name))} holds a line separator or a direction mark");
+    public static async Task CreateAsync(ReplicaCalls calls, CreateCollection command, IMessage request, ServerCallContext context)
+    {
+        // An existing collection passes, so that the client still gets ALREADY_EXISTS.
+        if (VisibleText.IsDisruptive(command.Name) && !(await calls.ReadAsync(context)).Collections.ContainsKey(command.Name))
+        {
+            throw RpcStatus.InvalidArgument($"collection name {VisibleText.Of(QuotedText.Of(command.Name))} holds a line separator or a direction mark");
+        }
+
+        await calls.CarryOutAsync(command, request, context);
+    }
 
     /// <summary>There is no such collection.</summary>
     public static RpcException Unknown(string name) => RpcStatus.NotFound(CollectionRule.NotFound(name));

@@ -24,11 +24,34 @@ internal sealed class CollectionService(ReplicaCalls calls) : Protocol.Admin.V1.
         var command = new RequestCheck().Pass(new SetCollectionPlacement(
             request.Collection,
             rules.ReplicationFactor,
-            new CollectionPlacement([.. rules.RequiredCapabilities], [.. rules.UseZones], [.. rules.AvoidZones]),
+            ToPlacement(rules),
             request.Force));
         var committed = await calls.CarryOutAsync(command, request, context);
         return new SetPlacementResponse { Revision = committed.Snapshot.Revision };
     }
+
+    /// <inheritdoc/>
+    public override async Task<CreateCustomCollectionResponse> CreateCustomCollection(CreateCustomCollectionRequest request, ServerCallContext context)
+    {
+        var (check, rules) = (new RequestCheck(), request.Rules ?? new PlacementRules());
+        var command = check.Pass(new CreateCollection(request.Name, request.Dimension, check.Distance(request.Distance))
+        {
+            Options = new CollectionOptions(request.Shards, rules.ReplicationFactor, ToPlacement(rules), request.DeleteProtected, request.Force),
+        });
+        await CollectionRequests.CreateAsync(calls, command, request, context);
+        return new CreateCustomCollectionResponse();
+    }
+
+    /// <inheritdoc/>
+    public override async Task<SetDeleteProtectionResponse> SetDeleteProtection(SetDeleteProtectionRequest request, ServerCallContext context)
+    {
+        var command = new RequestCheck().Pass(new SetDeleteProtection(request.Collection, request.DeleteProtected));
+        await calls.CarryOutAsync(command, request, context);
+        return new SetDeleteProtectionResponse();
+    }
+
+    private static CollectionPlacement ToPlacement(PlacementRules rules) =>
+        new([.. rules.RequiredCapabilities], [.. rules.UseZones], [.. rules.AvoidZones]);
 
     private static PlacementRules Describe(Collection collection) => new()
     {

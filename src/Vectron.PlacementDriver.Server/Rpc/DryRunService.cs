@@ -30,12 +30,16 @@ internal sealed class DryRunService(
         DryRunRequest.ChangeOneofCase.DeleteCollection => placement.DeleteCollection(request.DeleteCollection, context),
         DryRunRequest.ChangeOneofCase.DrainWorker => placement.DrainWorker(request.DrainWorker, context),
         DryRunRequest.ChangeOneofCase.RemoveWorker => placement.RemoveWorker(request.RemoveWorker, context),
-        DryRunRequest.ChangeOneofCase.Rebalance => TryRebalanceAsync(request.Rebalance, context),
+        DryRunRequest.ChangeOneofCase.Rebalance => NoteAsync(placement.Rebalance(request.Rebalance, context), answer => answer.Message, context),
         DryRunRequest.ChangeOneofCase.UndrainWorker => workers.UndrainWorker(request.UndrainWorker, context),
         DryRunRequest.ChangeOneofCase.SetMaintenance => workers.SetMaintenance(request.SetMaintenance, context),
         DryRunRequest.ChangeOneofCase.DeclareDiskLost => workers.DeclareDiskLost(request.DeclareDiskLost, context),
         DryRunRequest.ChangeOneofCase.ConfirmCopies => workers.ConfirmCopies(request.ConfirmCopies, context),
         DryRunRequest.ChangeOneofCase.SetPlacement => collections.SetPlacement(request.SetPlacement, context),
+        DryRunRequest.ChangeOneofCase.CreateCustomCollection => collections.CreateCustomCollection(request.CreateCustomCollection, context),
+        DryRunRequest.ChangeOneofCase.SetDeleteProtection => collections.SetDeleteProtection(request.SetDeleteProtection, context),
+        DryRunRequest.ChangeOneofCase.MoveReplica => NoteAsync(operations.MoveReplica(request.MoveReplica, context), answer => answer.Warning, context),
+        DryRunRequest.ChangeOneofCase.CancelMove => NoteAsync(operations.CancelMove(request.CancelMove, context), answer => answer.Warning, context),
         DryRunRequest.ChangeOneofCase.ApplyPlan => operations.ApplyPlan(request.ApplyPlan, context),
         DryRunRequest.ChangeOneofCase.PauseScheduling => operations.PauseScheduling(request.PauseScheduling, context),
         DryRunRequest.ChangeOneofCase.ResumeScheduling => operations.ResumeScheduling(request.ResumeScheduling, context),
@@ -49,11 +53,11 @@ internal sealed class DryRunService(
         _ => throw RpcStatus.InvalidArgument("change is required"),
     };
 
-    private async Task TryRebalanceAsync(Protocol.V1.RebalanceRequest request, ServerCallContext context)
+    private static async Task NoteAsync<T>(Task<T> call, Func<T, string> noteOf, ServerCallContext context)
     {
-        if (await placement.Rebalance(request, context) is { Message: { Length: > 0 } message })
+        if (noteOf(await call) is { Length: > 0 } note)
         {
-            DryRunContext.Of(context)!.Answer.Notes.Add(message);
+            DryRunContext.Of(context)!.Answer.Notes.Add(note);
         }
     }
 

@@ -79,6 +79,25 @@ internal sealed class OperationsService(ReplicaCalls calls, StateArchive archive
     }
 
     /// <inheritdoc/>
+    public override async Task<MoveReplicaResponse> MoveReplica(MoveReplicaRequest request, ServerCallContext context)
+    {
+        var check = new RequestCheck();
+        var command = check.Pass(new MoveReplica(request.ShardId, check.WorkerId(request.SourceWorkerId), check.WorkerId(request.TargetWorkerId)));
+        var state = (await calls.CarryOutAsync(command, request, context)).Snapshot;
+        return new MoveReplicaResponse { Warning = state.FindShard(request.ShardId) is { } shard ? SpareSentences.Of(state, [shard]) ?? "" : "" };
+    }
+
+    /// <inheritdoc/>
+    public override async Task<CancelMoveResponse> CancelMove(CancelMoveRequest request, ServerCallContext context)
+    {
+        var joined = (await calls.CarryOutAsync(new CancelMove(request.ShardId), request, context)).Outcome.Id;
+        return new CancelMoveResponse
+        {
+            Warning = joined == 0 ? "" : $"Worker {joined} has already joined shard {request.ShardId}. Once removed, it can never hold that shard again",
+        };
+    }
+
+    /// <inheritdoc/>
     public override async Task<CanStopResponse> CanStop(CanStopRequest request, ServerCallContext context)
     {
         var check = new RequestCheck();

@@ -1,6 +1,5 @@
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.V1;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Rpc;
 
@@ -10,16 +9,7 @@ internal sealed partial class PlacementService
     public override async Task<CreateCollectionResponse> CreateCollection(
         CreateCollectionRequest request, ServerCallContext context)
     {
-        var command = CollectionRequests.ToCommand(request);
-
-        // An existing collection passes, so that the client still gets ALREADY_EXISTS.
-        if (VisibleText.IsDisruptive(command.Name)
-            && !(await calls.ReadAsync(context)).Collections.ContainsKey(command.Name))
-        {
-            throw CollectionRequests.Disruptive(command.Name);
-        }
-
-        await calls.CarryOutAsync(command, request, context);
+        await CollectionRequests.CreateAsync(calls, CollectionRequests.ToCommand(request), request, context);
         return new CreateCollectionResponse { Success = true };
     }
 

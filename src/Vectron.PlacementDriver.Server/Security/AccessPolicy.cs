@@ -77,6 +77,8 @@ internal static class AccessPolicy
             [
                 ("GetPlacement", new(Role.Operator)),
                 ("SetPlacement", new(Role.Operator, Audited: true)),
+                ("CreateCustomCollection", new(Role.Operator, Audited: true)),
+                ("SetDeleteProtection", new(Role.Operator, Audited: true)),
             ]),
         Service(
             "vectron.placementdriver.admin.v1.OperationsService",
@@ -84,6 +86,8 @@ internal static class AccessPolicy
                 ("ExplainShard", new(Role.Operator)),
                 ("PlanMoves", new(Role.Operator)),
                 ("ApplyPlan", new(Role.Operator, Audited: true)),
+                ("MoveReplica", new(Role.Operator, Audited: true)),
+                ("CancelMove", new(Role.Operator, Audited: true)),
                 ("CanStop", new(Role.Operator)),
                 ("GetProgress", new(Role.Operator)),
                 ("GetHistory", new(Role.Operator)),

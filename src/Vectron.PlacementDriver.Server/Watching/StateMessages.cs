@@ -61,6 +61,7 @@ internal static class StateMessages
         Distance = DistanceName.Of(collection.Distance),
         ReplicationFactor = collection.ReplicationFactor,
         CreatedUnixMs = collection.CreatedUnixMs,
+        DeleteProtected = collection.IsDeleteProtected,
     };
 
     /// <summary>What a gateway needs to know about a shard, at the epoch that the replica to ask is believed to know.</summary>

@@ -21,7 +21,7 @@ public sealed class SpareWorkerTests
         cluster.ShouldBeWell(workers);
         cluster.Spread().Should().Be((6, 6));
         SpareSentences.Of(cluster.Current).Should().StartWith($"6 shards ({string.Join(", ", cluster.Worker(4).Shards.Take(5))} and 1 more) have no spare worker");
-        Explainer.Explain(cluster.Current, cluster.Shard(cluster.Worker(4).Shards[0])).Sentences.Should().ContainMatch("It has no spare worker*");
+        Explainer.Explain(cluster.Current, cluster.Shard(cluster.Worker(4).Shards[0])).Sentences.Should().ContainMatch("Shard * has no spare worker*");
         BalanceSentences.Of(cluster.Current).Should().Be("the replicas are balanced: 4 eligible workers hold 6 each");
 
         cluster.LetDown(4);

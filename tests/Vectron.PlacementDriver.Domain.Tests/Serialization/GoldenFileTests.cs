@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Domain.Upgrades;
 
@@ -104,6 +105,16 @@ public sealed class GoldenFileTests
     }
 
     [Fact]
+    public void WriteAndRead_CreationWithOptions_GiveGoldenBytesAndTheCommand()
+    {
+        var options = new CollectionOptions(64, 5, new CollectionPlacement(["gpu"], ["a"], ["b"]), DeleteProtected: true, Forced: false);
+        var batch = new CommandBatch(1, [new Proposal(Guid.Empty, new CreateCollection("docs", 8, Distance.Dot) { Options = options })]);
+
+        GoldenFile.ShouldEqual("batch-v3-CreateCollection.json", WriteBatch(batch));
+        CommandBatchCodec.Read(new ReadOnlySequence<byte>(WriteBatch(batch))).Proposals.Should().Equal(batch.Proposals);
+    }
+
+    [Fact]
     public void Write_SnapshotAtLevel3_GivesGoldenBytes() =>
         GoldenFile.ShouldEqual("snapshot-v3.jsonl", SampleSnapshot.Write(SampleSnapshot.WithMarks));
 
@@ -114,6 +125,7 @@ public sealed class GoldenFileTests
 
         var state = SnapshotCodec.Read(new MemoryStream(golden));
 
+        state.Collections["kept"].Should().BeEquivalentTo(new { ChosenShards = 1, IsDeleteProtected = true });
         state.Shards[1].MarkedCopies!.Value.Should().Equal(3UL);
         state.Workers.Values.Select(worker => worker.IsBasic).Should().Equal(false, false, false, true);
         SampleSnapshot.Write(state).Should().Equal(golden);
@@ -127,7 +139,7 @@ public sealed class GoldenFileTests
         SnapshotCodec.Write(SampleSnapshot.WithMarks, bytes, newestLevel: 2);
 
         Encoding.UTF8.GetString(bytes.ToArray()).Should()
-            .NotContainAny("markedCopies", "protocol", "unheardSinceMaintenance", "reserveSpareWorker", "copiesMarked", "cannotDrainBecause")
+            .NotContainAny("markedCopies", "protocol", "unheardSinceMaintenance", "reserveSpareWorker", "chosenShards", "deleteProtected", "copiesMarked", "cannotDrainBecause")
             .And.ContainAll("a scrub found that worker 3 lacks vectors", "workerRegistered");
     }
 

@@ -42,6 +42,7 @@ internal static class SampleSnapshot
     {
         var cluster = TestCluster.WithOneShard(featureLevel: FeatureLevels.MarkedCopies);
         cluster.Do(new UpdateSettings([new SettingValue("reserve_spare_worker", 1)]));
+        cluster.Do(new CreateCollection("kept", 4, Distance.Dot) { Options = new(1, 1, CollectionPlacement.Anywhere, DeleteProtected: true, Forced: false) });
         cluster.Lead();
         cluster.Do(new MarkCopies(3, [1]));
         cluster.Do(new SetWorkerMaintenance(2, cluster.UnixMs + 1));

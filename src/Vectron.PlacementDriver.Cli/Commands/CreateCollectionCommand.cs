@@ -1,0 +1,70 @@
+using System.CommandLine;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Protocol.V1;
+
+namespace Vectron.PlacementDriver.Cli.Commands;
+
+/// <summary><c>collections create NAME</c>: creates a collection, with the cluster's settings or its own.</summary>
+internal static class CreateCollectionCommand
+{
+    private static readonly Argument<string> Name = new("name") { Description = "Its name, 1 to 255 bytes" };
+    private static readonly Option<int> Dimension = new("--dimension") { Description = "Components of each vector, 1 to 65536", Required = true };
+    private static readonly Option<string> Distance = new("--distance") { Description = "cosine, euclidean or dot", DefaultValueFactory = _ => "cosine" };
+    private static readonly Option<int?> Shards = new("--shards") { Description = "Number of shards, 1 to 4096 (default: shards_per_collection)" };
+    private static readonly Option<bool> Protect = new("--protect") { Description = "Protect it from deletion" };
+    private static readonly Option<bool> Force = new("--force") { Description = "Allow an even replication factor, and fewer suitable workers than replicas" };
+
+    private static readonly Option[] Custom = [Shards, RuleOptions.Factor, RuleOptions.Require, RuleOptions.UseZone, RuleOptions.AvoidZone, Protect];
+
+    /// <summary>The command.</summary>
+    public static Command Build()
+    {
+        var command = new Command("create", "Creates a collection; its shards are placed at once") { Name, Dimension, Distance };
+        foreach (var option in Custom.Append(Force))
+        {
+            command.Options.Add(option);
+        }
+
+        return new Change { Wanted = Change.One(ToRequest), Carry = CarryAsync, TakesTime = true }.By(command);
+    }
+
+    // Without options of its own it is the call that every version of the driver knows.
+    private static DryRunRequest ToRequest(Session session) => Custom.All(option => session.Parsed.GetResult(option) is null or { Implicit: true })
+        ? new() { CreateCollection = new CreateCollectionRequest { Name = session.Need(Name), Dimension = session.Get(Dimension), Distance = session.Get(Distance) } }
+        : new()
+        {
+            CreateCustomCollection = new CreateCustomCollectionRequest
+            {
+                Name = session.Need(Name),
+                Dimension = session.Get(Dimension),
+                Distance = session.Get(Distance),
+                Shards = ReadCount(session, Shards),
+                Rules = new PlacementRules
+                {
+                    ReplicationFactor = ReadCount(session, RuleOptions.Factor),
+                    RequiredCapabilities = { session.Get(RuleOptions.Require) ?? [] },
+                    UseZones = { session.Get(RuleOptions.UseZone) ?? [] },
+                    AvoidZones = { session.Get(RuleOptions.AvoidZone) ?? [] },
+                },
+                DeleteProtected = session.Get(Protect),
+                Force = session.Get(Force),
+            },
+        };
+
+    // The driver would read 0 as "not given".
+    private static int ReadCount(Session session, Option<int?> option) =>
+        session.Get(option) is 0 ? throw new UsageException($"{option.Name} is 0, must be at least 1") : session.Get(option) ?? 0;
+
+    private static async Task<Change.Done> CarryAsync(Session session, DryRunRequest change, CancellationToken cancellationToken)
+    {
+        await (change.CreateCustomCollection is { } custom
+            ? (Task)session.Admin.CreateCustomCollectionAsync(custom, null, cancellationToken)
+            : session.Client.CreateCollectionAsync(change.CreateCollection, null, cancellationToken));
+        var created = session.Need(Name);
+        return new Change.Done(
+            $"{created} is created; to see its shards: vectron-pd shards {created}",
+            $"shards of {created} without a leader",
+            picture => picture.Shards.Values.Count(shard => shard.Collection == created && !shard.Retiring && shard.LeaderId == 0),
+            $"{created} is created, and every shard of it has a leader");
+    }
+}

@@ -1,0 +1,32 @@
+using Vectron.PlacementDriver.Domain.History;
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Upgrades;
+
+namespace Vectron.PlacementDriver.Domain.Collections;
+
+/// <summary>Protects a collection from deletion, or ends that. Rejected with <see cref="RejectionReason.NotFound"/>.</summary>
+public sealed record SetDeleteProtection(string Name, bool IsProtected) : Command
+{
+    /// <inheritdoc/>
+    public override string? Validate() => CollectionRule.FindNameFault(Name);
+
+    /// <inheritdoc/>
+    public override int SinceFeatureLevel() => FeatureLevels.CollectionOptions;
+
+    internal override CommandOutcome Apply(PlacementDraft draft)
+    {
+        if (draft.FindCollection(Name) is not { } collection)
+        {
+            return CommandOutcome.Rejected(RejectionReason.NotFound, CollectionRule.NotFound(Name));
+        }
+
+        if (collection.IsDeleteProtected != IsProtected)
+        {
+            draft.Put(collection with { IsDeleteProtected = IsProtected });
+            draft.Note(
+                HistorySubject.Collection, (IsProtected ? MessageCode.CollectionProtected : MessageCode.CollectionUnprotected).With(Name), collection: Name);
+        }
+
+        return CommandOutcome.Accepted();
+    }
+}

@@ -1,0 +1,12 @@
+using Grpc.Core;
+
+namespace Vectron.PlacementDriver.Client.Tests;
+
+public sealed class PlacementDriverExceptionTests
+{
+    [Theory]
+    [InlineData("", "the call failed: DeadlineExceeded")]
+    [InlineData("no leader", "the call failed: DeadlineExceeded: no leader")]
+    public void Format_LeavesNoEmptyDetail(string detail, string expected) =>
+        PlacementDriverException.Format("the call failed", StatusCode.DeadlineExceeded, detail).Should().Be(expected);
+}

@@ -1,0 +1,95 @@
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
+
+namespace Vectron.PlacementDriver.Domain.Tests.Collections;
+
+/// <summary>Six workers: 1 to 4 in zone east, 5 and 6 in zone west.</summary>
+public sealed class CollectionOptionsTests
+{
+    private static readonly CollectionOptions Plain = new(0, 0, CollectionPlacement.Anywhere, DeleteProtected: false, Forced: false);
+
+    private readonly TestCluster cluster = new();
+
+    public CollectionOptionsTests()
+    {
+        for (var number = 1; number <= 6; number++)
+        {
+            cluster.Register(number, number <= 4 ? "east" : "west");
+            cluster.Beat((ulong)number);
+        }
+    }
+
+    [Fact]
+    public void Create_WithOptions_PlacesByThemFromTheStart()
+    {
+        Create(Plain with { Shards = 5, ReplicationFactor = 1, Placement = In("west", "west") }).IsAccepted.Should().BeTrue();
+
+        cluster.Current.Shards.Values.Should().HaveCount(5)
+            .And.OnlyContain(shard => shard.ReplicationFactor == 1 && shard.Replicas.Length == 1 && shard.Replicas[0] >= 5);
+        cluster.Current.Collections["docs"].Should().BeEquivalentTo(new { ReplicationFactor = 1, ChosenShards = 5, Placement = In("west") });
+    }
+
+    [Fact]
+    public void Create_WithoutCounts_TakesTheSettings()
+    {
+        Create(Plain);
+
+        cluster.Current.Shards.Values.Should().HaveCount(16).And.OnlyContain(shard => shard.Replicas.Length == 3);
+        cluster.Current.Collections["docs"].ChosenShards.Should().BeNull();
+    }
+
+    [Fact]
+    public void Create_WithFewerSuitableWorkersThanReplicas_NeedsForceAndAtLeastOne()
+    {
+        Create(Plain with { Placement = In("west") }).Message.ToString().Should()
+            .Be("collection 'docs' needs 3 replicas of each shard, but only 2 of the 6 eligible workers satisfy its rules");
+        Create(Plain with { Placement = In("wset"), Forced = true }).Reason.Should().Be(RejectionReason.FailedPrecondition);
+
+        Create(Plain with { Placement = In("west"), Forced = true }).IsAccepted.Should().BeTrue();
+
+        cluster.Current.MisreplicatedShards.Should().HaveCount(16);
+    }
+
+    [Theory]
+    [InlineData(-1, 0, "must be from 1 to 4096")]
+    [InlineData(4_097, 0, "must be from 1 to 4096")]
+    [InlineData(0, 8, "must be from 1 to 7")]
+    [InlineData(0, 2, "must be odd")]
+    public void Create_WithCountsOutOfBounds_NamesTheBound(int shards, int factor, string bound) =>
+        Create(Plain with { Shards = shards, ReplicationFactor = factor }).Message.ToString().Should().Contain(bound);
+
+    [Fact]
+    public void Create_WithOptions_WaitsForItsFeatureLevel() =>
+        new CreateCollection("docs", 4, Distance.Dot) { Options = Plain }
+            .FindLevelObstacle(new TestCluster(FeatureLevels.CollectionOptions - 1).Current).Should().NotBeNull();
+
+    [Fact]
+    public void ShardThatNeverGetsALeader_IsReplacedWithinTheRules()
+    {
+        Create(Plain with { Shards = 1, ReplicationFactor = 1, Placement = In("west") });
+        cluster.LetDown(5);
+
+        cluster.Do(new ReplaceUnledShards([1]));
+
+        cluster.Shard(2).Replicas.Should().Equal(6);
+    }
+
+    [Fact]
+    public void Delete_IsRefusedWhileTheCollectionIsProtected()
+    {
+        Create(Plain with { DeleteProtected = true });
+        cluster.Create("other");
+
+        cluster.Delete("docs").Message.ToString().Should().EndWith("vectron-pd collections unprotect 'docs'");
+        cluster.Delete("other").IsAccepted.Should().BeTrue("protection is off by default");
+        cluster.Do(new SetDeleteProtection("other", IsProtected: true)).Reason.Should().Be(RejectionReason.NotFound);
+
+        cluster.Do(new SetDeleteProtection("docs", IsProtected: false));
+        cluster.Delete("docs").IsAccepted.Should().BeTrue();
+    }
+
+    private static CollectionPlacement In(params string[] zones) => new([], [.. zones], []);
+
+    private CommandOutcome Create(CollectionOptions options) => cluster.Do(new CreateCollection("docs", 4, Distance.Dot) { Options = options });
+}

@@ -1,0 +1,107 @@
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Tests.Copies;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Tests.Moves;
+
+public sealed class ManualMoveTests
+{
+    [Fact]
+    public void Move_WhileBalancingIsPaused_MovesTheReplica()
+    {
+        var (cluster, workers, source, target) = Start();
+
+        workers.Run(300_000);
+
+        cluster.ShouldBeWell(workers);
+        cluster.Shard(1).Replicas.Should().Contain(target).And.NotContain(source);
+    }
+
+    [Theory]
+    [InlineData(9, 1, 4, "shard 9 not found")]
+    [InlineData(1, 9, 4, "worker '9' not found")]
+    [InlineData(1, 1, 9, "worker '9' not found")]
+    [InlineData(1, 5, 4, "worker 5 has no replica of shard 1")]
+    [InlineData(1, 1, 2, "worker 2 has shard 1 already")]
+    [InlineData(1, 1, 4, "a new replica of shard 1 might be empty")]
+    public void Move_AgainstARule_IsRefusedWithIt(ulong shard, ulong source, ulong target, string reason) =>
+        new OneShard().Cluster.Do(new MoveReplica(shard, source, target)).Message.ToString().Should().StartWith(reason);
+
+    [Fact]
+    public void Move_WhileAReplicaIsSilent_IsRefused()
+    {
+        var one = new OneShard(trusted: true);
+        one.Cluster.Silence(1);
+
+        one.Cluster.Do(new MoveReplica(1, 1, 4)).Message.ToString().Should().StartWith("shard 1 has 2 live replicas of 3");
+    }
+
+    [Theory]
+    [InlineData(MovePhase.Starting, false)]
+    [InlineData(MovePhase.Adding, true)]
+    [InlineData(MovePhase.CatchingUp, true)]
+    [InlineData(MovePhase.RemovalDue, true)]
+    public void Cancel_BeforeTheRemoval_RestoresTheReplicas(MovePhase phase, bool hasJoined)
+    {
+        var (cluster, workers, source, target) = Start();
+        for (var beat = 0UL; cluster.Shard(1).Move!.Phase != phase; beat++)
+        {
+            cluster.UnixMs += 1_000;
+            workers.Beat((beat % 5) + 1);
+        }
+
+        cluster.Do(new CancelMove(1)).Should().Be(CommandOutcome.Accepted(hasJoined ? target : 0));
+        workers.Run(300_000);
+
+        cluster.ShouldBeWell(workers);
+        cluster.Shard(1).Replicas.Should().Contain(source).And.NotContain(target);
+        cluster.Shard(1).FormerHosts.Should().ContainSingle().Which.WasMember.Should().Be(hasJoined);
+        cluster.Worker(target).StartFailedUnixMs.Should().Be(0);
+    }
+
+    [Fact]
+    public void Cancel_OnceTheRemovalWasServed_IsRefused()
+    {
+        OneMove.Removing().Do(new CancelMove(1)).Message.ToString().Should().Contain("was already told to remove worker 1");
+        OneMove.Led().Do(new CancelMove(1)).Message.ToString().Should().Be("shard 1 has no move in progress");
+        OneMove.Led().Do(new CancelMove(9)).Reason.Should().Be(RejectionReason.NotFound);
+    }
+
+    [Fact]
+    public void Cancel_OfARepair_IsPossibleOnlyUntilTheDeadReplicaIsRemoved()
+    {
+        var (cluster, workers) = MovingCluster.Create(5);
+        var dead = cluster.Shard(1).Replicas[1];
+        workers.Dead.Add(dead);
+        cluster.Do(new DeclareDiskLost(dead));
+        workers.Schedule();
+        cluster.Do(new CancelMove(1)).Should().Be(CommandOutcome.Accepted());
+
+        while (cluster.Shard(1).Move?.Phase != MovePhase.Starting && cluster.Shard(1).FormerHosts.Length < 2)
+        {
+            workers.Run(5_000);
+        }
+
+        cluster.Do(new CancelMove(1)).Message.ToString().Should().Contain($"was already told to remove worker {dead}");
+    }
+
+    [Fact]
+    public void Cancel_ThatWouldKeepASilentSourceAndDropItsReplacement_IsRefused()
+    {
+        var cluster = OneMove.RemovalDue();
+        cluster.Silence(1);
+
+        cluster.Do(new CancelMove(1)).Message.ToString().Should().Contain("the one on worker 1 is silent or may lack vectors");
+    }
+
+    private static (TestCluster Cluster, HonestWorkers Workers, ulong Source, ulong Target) Start()
+    {
+        var (cluster, workers) = MovingCluster.Create(5);
+        cluster.Do(new PauseScheduling(SchedulingKind.Rebalance, ""));
+        var shard = cluster.Shard(1);
+        var (source, target) = (shard.Replicas.First(id => id != shard.LeaderId), cluster.Current.Workers.Keys.First(id => !shard.IsHost(id)));
+        cluster.Do(new MoveReplica(1, source, target)).Should().Be(CommandOutcome.Accepted());
+        return (cluster, workers, source, target);
+    }
+}
