@@ -26,17 +26,16 @@ public sealed class MaintenanceCommandTests
     public async Task Wait_WhenTheWorkerMustNotStop_FailsWithTheReason()
     {
         await using var scene = await LiveScene.StartAsync();
-        (await scene.RunAsync("worker", "maintenance", "1", "20s", "--wait")).Errors.Should().Contain("would end before --wait does");
+        (await scene.RunAsync("worker", "maintenance", "1", "35s", "--wait")).Errors.Should().Contain("leaves no time for a restart");
 
         await scene.RunAsync("worker", "maintenance", "1", "10m");
         await ShouldFailAsync(2, "2 shards would lose their majority, because another of their workers is in maintenance too");
 
         await scene.RunAsync("worker", "maintenance", "1", "0", "--wait");
         var ids = scene.Docs.Write(40);
-        foreach (var id in ids)
+        for (var i = 0; i < ids.Length; i++)
         {
-            scene.Workers[0].Lose(id);
-            scene.Workers[2].Lose(id);
+            scene.Workers[i % 2 == 0 ? 0 : 2].Lose(ids[i]);
         }
 
         (await scene.ScrubAsync()).Should().Be((7, "1:lacking 3:lacking"));

@@ -108,6 +108,36 @@ public sealed class ScrubCommandTests
     }
 
     [Fact]
+    public async Task Scrub_WhereOneProvenReplicaMissedADelete_DoesNotBlameTheOthers()
+    {
+        await using var scene = await LiveScene.StartAsync();
+        var id = scene.Docs.Write(20)[0];
+        scene.Workers[0].Lose(id);
+        scene.Workers[1].Lose(id);
+        (await scene.CopiesAsync()).Should().OnlyContain(copy => copy.Proven);
+
+        (await scene.ScrubAsync()).Should().Be((7, "3:stale"));
+
+        (await scene.RunAsync("scrub", "docs")).Output.Should().Contain("were really deleted");
+        (await scene.RoutedAsync()).Should().Equal(1, 2, 3);
+    }
+
+    [Fact]
+    public async Task Confirm_WithoutARefill_LooksForTheVectorThatProvedTheMark()
+    {
+        await using var scene = await LiveScene.StartAsync();
+        var lost = scene.Docs.Write(20)[0];
+        scene.Workers[2].Lose(lost);
+        (await scene.ScrubAsync()).Should().Be((7, "3:lacking"));
+
+        // A new sample has about one vector in thirty.
+        scene.Docs.Write(20 * LiveScene.Many);
+        var run = await scene.RunAsync("worker", "confirm", "3", "--yes", "--searches", "1", "--rate", "100000");
+
+        (run.ExitCode, run.Errors.Contains($"such as '{lost}'", StringComparison.Ordinal)).Should().Be((5, true), run.ToString());
+    }
+
+    [Fact]
     public async Task ScrubAndConfirm_WhileAReplicaDoesNotAnswer_FailAndMarkNothing()
     {
         await using var scene = await LiveScene.StartAsync();

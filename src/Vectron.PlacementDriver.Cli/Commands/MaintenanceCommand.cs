@@ -10,6 +10,7 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 internal static class MaintenanceCommand
 {
     private static readonly TimeSpan AlmostASecond = TimeSpan.FromMilliseconds(999);
+    private static readonly TimeSpan ShortestRestart = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Longest = TimeSpan.FromDays(7);
 
     /// <summary>The command.</summary>
@@ -61,7 +62,8 @@ internal static class MaintenanceCommand
     // The driver applies this a moment later and rounds the remaining time down to seconds: without the extra, 10m would show as 599 s.
     private static long UntilUnixMs(string text, TimeSpan waited) => text == "0" ? 0
         : Durations.Parse(text) is not { } time ? throw new UsageException($"'{text}' must be a time like 90s, 15m, 2h or 7d, or 0")
-        : time <= waited ? throw new UsageException($"a maintenance of {text} would end before --wait does: give more time than --route-ttl")
+        : waited > TimeSpan.Zero && time < waited + ShortestRestart
+            ? throw new UsageException($"a maintenance of {text} leaves no time for a restart after --wait: give at least a minute more than --route-ttl")
         : time > Longest ? throw new UsageException($"a maintenance of {text} is longer than 7 days: drain the worker instead")
         : (TimeProvider.System.GetUtcNow() + (time + AlmostASecond > Longest ? Longest - AlmostASecond : time + AlmostASecond)).ToUnixTimeMilliseconds();
 }

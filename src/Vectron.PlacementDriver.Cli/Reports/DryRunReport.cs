@@ -33,7 +33,7 @@ internal sealed record DryRunReport(
         answers.Sum(answer => answer.Collections),
         answers.Sum(answer => answer.Shards),
         [.. answers.SelectMany(answer => answer.Plan)],
-        [.. answers.SelectMany(answer => answer.Notes), .. dangers]);
+        [.. answers.SelectMany(answer => answer.Notes.Where(note => !answer.Plan.Contains(note + "."))), .. dangers]);
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)

@@ -61,15 +61,9 @@ internal sealed record ScrubReport(bool DryRun, int Shards, ImmutableArray<CopyR
                 : "The copies that lack vectors are marked. Routes avoid them as long as their shards have a better replica.";
         }
 
-        var hopeless = Copies.Where(copy => !copy.SearchOnly).GroupBy(copy => copy.ShardId)
-            .Where(replicas => replicas.All(copy => copy.Status == CopyStatus.Lacking)).Select(replicas => replicas.Key).ToArray();
-        if (hopeless.Length > 0)
+        foreach (var remedy in FindRemedies())
         {
-            yield return $"In {hopeless.Length} shards every replica lacks something, such as in shard {hopeless[0]}. Gateways are sent to all of them. Do not refill these: write the vectors again.";
-        }
-        else if (Copies.Any(copy => copy.Status is CopyStatus.Lacking or CopyStatus.Stale))
-        {
-            yield return "Refill the worker as docs/vectron-workers.md describes, then run vectron-pd worker confirm ID.";
+            yield return remedy;
         }
 
         if (Clean)
@@ -80,6 +74,34 @@ internal sealed record ScrubReport(bool DryRun, int Shards, ImmutableArray<CopyR
             {
                 yield return $"Worker {worker} is still marked by an earlier scrub. If you have refilled it, run vectron-pd worker confirm {worker}.";
             }
+        }
+    }
+
+    // A refill overwrites a worker's vectors, so it is advised only when every replica was read and a better one exists.
+    private IEnumerable<string> FindRemedies()
+    {
+        var replicas = Copies.Where(copy => !copy.SearchOnly).ToArray();
+        var hopeless = replicas.GroupBy(copy => copy.ShardId)
+            .Where(shard => shard.All(copy => copy.Status == CopyStatus.Lacking)).Select(shard => shard.Key).ToArray();
+        if (hopeless.Length > 0)
+        {
+            yield return $"In {hopeless.Length} shards every replica lacks something, such as in shard {hopeless[0]}. Gateways are sent to all of them. Do not refill these: write the vectors again, or delete them again if they were deleted.";
+        }
+        else if (replicas.Any(copy => copy.Status is CopyStatus.Lacking or CopyStatus.Stale))
+        {
+            if (replicas.Any(copy => copy.Stale > 0))
+            {
+                yield return "Check that the vectors which only some replicas hold were really deleted. If not, write them again first: a refill removes them.";
+            }
+
+            yield return replicas.Any(copy => copy.Failure is not null)
+                ? "Scrub again when every replica answers, before you refill any worker."
+                : "Refill the worker as docs/vectron-workers.md describes, then run vectron-pd worker confirm ID.";
+        }
+
+        if (Copies.Any(copy => copy is { SearchOnly: true, Status: CopyStatus.Lacking }))
+        {
+            yield return "A search-only worker gets only the writes since it joined. Write the vectors again, then run vectron-pd worker confirm ID.";
         }
     }
 }

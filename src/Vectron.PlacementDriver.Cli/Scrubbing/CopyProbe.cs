@@ -23,12 +23,17 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
     /// <summary>How many vectors were looked for.</summary>
     public int Sampled { get; set; }
 
+    /// <summary>Whether any search of the copy has returned an id.</summary>
+    public bool HasFoundAny { get; private set; }
+
     /// <summary>Searches the copy: linearizably, unless it is search-only.</summary>
     /// <returns>The ids, nearest first; none after a <see cref="Failure"/>.</returns>
     public async Task<IReadOnlyList<string>> SearchAsync(IEnumerable<float> query, int k, CancellationToken cancellationToken)
     {
         var request = new SearchRequest { ShardId = shard.ShardId, ShardEpoch = shard.Epoch, Vector = { query }, K = k, Linearizable = !copy.SearchOnly };
-        return (await TryAsync("Search", (client, options) => client.SearchAsync(request, options), cancellationToken))?.Ids ?? [];
+        var ids = (await TryAsync("Search", (client, options) => client.SearchAsync(request, options), cancellationToken))?.Ids ?? [];
+        HasFoundAny |= ids.Count > 0;
+        return ids;
     }
 
     /// <summary>Reads a vector from a replica, linearizably.</summary>

@@ -10,6 +10,7 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 internal static class Scrubber
 {
     private const int ShardsAtOnce = 8;
+    private const int MarksInOneCall = 200;
 
     /// <summary>Scrubs shards and shows the progress.</summary>
     /// <param name="admin">The driver.</param>
@@ -41,7 +42,7 @@ internal static class Scrubber
             await Parallel.ForAsync(0, shards.Length, parallel, async (i, token) =>
             {
                 CopyProbe[] probes = [.. shards[i].Copies.Select(copy => new CopyProbe(shards[i], copy, workers[copy.GrpcAddress]))];
-                await ShardScrub.RunAsync(probes, shards[i].Dimension, options, time, token);
+                await ShardScrub.RunAsync(probes, shards[i], options, time, token);
                 results[i] = [.. probes.Select(probe => probe.ToResult())];
                 lock (sync)
                 {
@@ -62,16 +63,20 @@ internal static class Scrubber
     // A failure does not hide the findings: they took long to get, and tell the operator what to refill.
     private static async Task<ScrubReport> MarkAsync(PlacementDriverAdmin admin, ScrubReport report, CancellationToken cancellationToken)
     {
-        foreach (var lacking in report.Copies.Where(copy => copy.Status == CopyStatus.Lacking).GroupBy(copy => copy.WorkerId))
+        var byWorker = report.Copies.Where(copy => copy.Status == CopyStatus.Lacking).GroupBy(copy => copy.WorkerId);
+        foreach (var lacking in byWorker.SelectMany(copies => copies.Chunk(MarksInOneCall)))
         {
             try
             {
-                var request = new MarkCopiesRequest { WorkerId = Sheet.Of(lacking.Key), ShardIds = { lacking.Select(copy => copy.ShardId) } };
-                await admin.MarkCopiesAsync(request, null, cancellationToken);
-                report = report with
+                var request = new MarkCopiesRequest
                 {
-                    Copies = [.. report.Copies.Select(copy => copy.WorkerId == lacking.Key && copy.Status == CopyStatus.Lacking ? copy with { Marked = true } : copy)],
+                    WorkerId = Sheet.Of(lacking[0].WorkerId),
+                    ShardIds = { lacking.Select(copy => copy.ShardId) },
+                    VectorIds = { lacking.Select(copy => copy.Examples.MinBy(id => id.Length)) },
                 };
+                await admin.MarkCopiesAsync(request, null, cancellationToken);
+                var marked = lacking.ToHashSet();
+                report = report with { Copies = [.. report.Copies.Select(copy => marked.Contains(copy) ? copy with { Marked = true } : copy)] };
             }
             catch (PlacementDriverException failure)
             {

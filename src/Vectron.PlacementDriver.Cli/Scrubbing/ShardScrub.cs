@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.Worker.V1;
 
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
@@ -19,16 +20,22 @@ internal static class ShardScrub
 
     /// <summary>Checks the copies, and leaves the findings in their probes.</summary>
     public static async Task RunAsync(
-        IReadOnlyList<CopyProbe> probes, int dimension, ScrubOptions options, TimeProvider time, CancellationToken cancellationToken)
+        IReadOnlyList<CopyProbe> probes, ShardCopies shard, ScrubOptions options, TimeProvider time, CancellationToken cancellationToken)
     {
         CopyProbe[] replicas = [.. probes.Where(probe => !probe.Copy.SearchOnly)];
         var existing = new List<Vector>();
-        foreach (var id in await SampleAsync(replicas, dimension, options.Searches, cancellationToken))
+        var sample = await SampleAsync(replicas, shard.Dimension, options.Searches, cancellationToken);
+        foreach (var id in shard.MissingVectorIds.Union(sample, StringComparer.Ordinal))
         {
             if (await CompareAsync(replicas, id, cancellationToken) is { } vector && existing.Count < SearchOnlyVectorsPerSearch * options.Searches)
             {
                 existing.Add(vector);
             }
+        }
+
+        foreach (var replica in replicas.Where(replica => existing.Count > 0 && !replica.Missing.IsProven))
+        {
+            await CheckIndexAsync(replica, existing[0], cancellationToken);
         }
 
         foreach (var copy in probes.Where(probe => probe.Copy.SearchOnly))
@@ -49,6 +56,17 @@ internal static class ShardScrub
         string[] sample = [.. ids];
         Random.Shared.Shuffle(sample);
         return sample;
+    }
+
+    // GetVector reads the store, but gateways search the index, which a refill does not copy.
+    private static async Task CheckIndexAsync(CopyProbe replica, Vector held, CancellationToken cancellationToken)
+    {
+        if (!replica.HasFoundAny
+            && await replica.SearchAsync(held.Vector_, MaxResults, cancellationToken) is []
+            && await replica.GetAsync(held.Id, cancellationToken) is not null)
+        {
+            replica.Fail($"its searches find nothing, although it holds '{held.Id}'");
+        }
     }
 
     private static IEnumerable<float> RandomQuery(int dimension) => Enumerable.Range(0, dimension).Select(_ => (2 * Random.Shared.NextSingle()) - 1);

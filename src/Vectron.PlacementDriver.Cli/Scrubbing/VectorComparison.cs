@@ -4,8 +4,8 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
 /// <summary>Compares what the replicas of a shard hold under one id.</summary>
 /// <remarks>
-/// A replica that missed a write looks the same as the others having missed a delete. So a vector counts as existing only if a majority
-/// holds it, or a replica that the driver has proven complete, or if no replica is proven. Otherwise its holders missed the delete.
+/// A replica that missed a write looks the same as the others having missed a delete. So a vector exists if a majority holds it.
+/// Otherwise the replicas that the driver has proven complete decide by vote. If none is proven, one holder is enough.
 /// </remarks>
 /// <param name="Expected">The vector that every replica should hold; null if none should.</param>
 /// <param name="Lacking">The replicas that lack it.</param>
@@ -18,9 +18,19 @@ internal sealed record VectorComparison(Vector? Expected, IReadOnlyList<CopyProb
         var all = await Task.WhenAll(replicas.Select(async replica => (Replica: replica, Vector: await replica.GetAsync(id, cancellationToken))));
         var answers = all.Where(answer => answer.Replica.Failure is null).ToArray();
         var holders = answers.Where(answer => answer.Vector is not null).ToArray();
-        var exists = holders.Length > replicas.Count / 2
-            || holders.Any(holder => holder.Replica.Copy.Proven)
-            || !answers.Any(answer => answer.Replica.Copy.Proven);
+        var proven = replicas.Count(replica => replica.Copy.Proven);
+        var votesFor = holders.Count(holder => holder.Replica.Copy.Proven);
+        var votesAgainst = answers.Count(answer => answer.Replica.Copy.Proven) - votesFor;
+        var exists = proven == 0
+            || 2 * holders.Length > replicas.Count
+            || 2 * votesFor > proven
+            || (2 * votesFor == proven && 2 * holders.Length == replicas.Count);
+        if (!exists && 2 * votesAgainst < proven)
+        {
+            // The proven replicas that did not answer would decide.
+            return new VectorComparison(null, [], []);
+        }
+
         var expected = !exists
             ? null
             : holders.GroupBy(holder => holder.Vector)

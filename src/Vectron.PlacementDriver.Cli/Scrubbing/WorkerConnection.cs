@@ -9,6 +9,9 @@ internal sealed class WorkerConnection : IDisposable
 {
     private const int Attempts = 3;
 
+    // More than the shards that are scrubbed at once, so that one pause of a worker does not end its check.
+    private const int TimeoutsToGiveUp = 16;
+
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);
 
     private readonly Lock sync = new();
@@ -18,6 +21,7 @@ internal sealed class WorkerConnection : IDisposable
     private readonly TimeProvider time;
     private readonly long started;
     private TimeSpan nextSlot;
+    private int timeoutsInARow;
 
     /// <summary>Connects with the first call.</summary>
     /// <param name="address">host:port.</param>
@@ -51,12 +55,24 @@ internal sealed class WorkerConnection : IDisposable
             throw new RpcException(new Status(StatusCode.InvalidArgument, "the worker's gRPC address cannot be dialed"));
         }
 
+        if (Volatile.Read(ref timeoutsInARow) >= TimeoutsToGiveUp)
+        {
+            throw new RpcException(new Status(StatusCode.DeadlineExceeded, $"the worker's last {TimeoutsToGiveUp} calls timed out"));
+        }
+
         for (var attempt = 1; ; attempt++)
         {
             await Task.Delay(ReserveSlot(), time, cancellationToken);
             try
             {
-                return await call(client, new CallOptions(deadline: (time.GetUtcNow() + options.Timeout).UtcDateTime, cancellationToken: cancellationToken));
+                var answer = await call(client, new CallOptions(deadline: (time.GetUtcNow() + options.Timeout).UtcDateTime, cancellationToken: cancellationToken));
+                Volatile.Write(ref timeoutsInARow, 0);
+                return answer;
+            }
+            catch (RpcException failure) when (failure.StatusCode == StatusCode.DeadlineExceeded)
+            {
+                Interlocked.Increment(ref timeoutsInARow);
+                throw;
             }
             catch (RpcException failure) when (attempt < Attempts && failure.StatusCode is StatusCode.Unavailable or StatusCode.Internal or StatusCode.Unknown)
             {

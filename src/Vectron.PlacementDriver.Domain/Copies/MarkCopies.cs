@@ -13,10 +13,13 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// </summary>
 /// <param name="WorkerId">The worker; may be search-only.</param>
 /// <param name="ShardIds">The shards.</param>
-public sealed record MarkCopies(ulong WorkerId, ImmutableArray<ulong> ShardIds) : Command
+/// <param name="VectorIds">For each shard, a vector that the copy lacks; null for none. Empty and overlong ids are not stored.</param>
+public sealed record MarkCopies(ulong WorkerId, ImmutableArray<ulong> ShardIds, ImmutableArray<string>? VectorIds = null) : Command
 {
     /// <inheritdoc/>
-    public override string? Validate() => ShardIds.IsDefaultOrEmpty ? "shard_ids is required" : null;
+    public override string? Validate() => ShardIds.IsDefaultOrEmpty ? "shard_ids is required"
+        : VectorIds is { } ids && (ids.Length != ShardIds.Length || ids.Contains(null!)) ? "vector_ids must have one entry for each of shard_ids"
+        : null;
 
     /// <inheritdoc/>
     public override int SinceFeatureLevel() => FeatureLevels.MarkedCopies;
@@ -24,8 +27,9 @@ public sealed record MarkCopies(ulong WorkerId, ImmutableArray<ulong> ShardIds) 
     /// <inheritdoc/>
     public override int EstimateBytes()
     {
-        const int Id = 21;
-        return base.EstimateBytes() + (Id * ShardIds.Length);
+        // JSON may escape every character.
+        const int Id = 21, Character = 6;
+        return base.EstimateBytes() + (Id * ShardIds.Length) + (VectorIds?.Sum(id => Character * (id.Length + 1)) ?? 0);
     }
 
     internal override CommandOutcome Apply(PlacementDraft draft)
@@ -36,13 +40,13 @@ public sealed record MarkCopies(ulong WorkerId, ImmutableArray<ulong> ShardIds) 
         }
 
         var marked = new List<ulong>();
-        foreach (var id in ShardIds)
+        foreach (var (i, id) in ShardIds.Index())
         {
             if (draft.FindShard(id) is { Retiring: false } shard
                 && (worker.IsSearchOnly || shard.Replicas.Contains(WorkerId))
                 && !shard.IsMarkedOn(WorkerId))
             {
-                draft.Put(Mark(shard));
+                draft.Put(Mark(shard, VectorIds?[i] is { Length: > 0 and <= MissingVector.MaxIdLength } missing ? missing : null));
                 marked.Add(id);
             }
         }
@@ -56,7 +60,7 @@ public sealed record MarkCopies(ulong WorkerId, ImmutableArray<ulong> ShardIds) 
     }
 
     // A replica that is joining may have received its snapshot from the marked one, whoever leads now.
-    private Shard Mark(Shard shard) => shard.WithMark(WorkerId, isMarked: true) with
+    private Shard Mark(Shard shard, string? missingId) => shard.WithMark(WorkerId, isMarked: true, missingId) with
     {
         Move = shard.Move is { SentVectors: true } move && shard.Replicas.Contains(WorkerId) ? move with { SentVectors = false } : shard.Move,
     };

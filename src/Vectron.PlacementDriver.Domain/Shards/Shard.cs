@@ -116,6 +116,10 @@ public sealed record Shard
     [SinceLevel(FeatureLevels.MarkedCopies)]
     public ImmutableArray<ulong>? MarkedCopies { get; init; }
 
+    /// <summary>At most one missing vector for each of the <see cref="MarkedCopies"/>; null for none.</summary>
+    [SinceLevel(FeatureLevels.MarkedCopies)]
+    public ImmutableArray<Copies.MissingVector>? MissingVectors { get; init; }
+
     /// <summary>When a new replica last turned out to hold fewer vectors than the others, cluster clock; null for never.</summary>
     [SinceLevel(FeatureLevels.CompleteCopies)]
     public long? CopyFailedUnixMs { get; init; }
@@ -217,10 +221,15 @@ public sealed record Shard
     public bool IsMarkedOn(ulong workerId) => MarkedCopies?.Contains(workerId) == true;
 
     /// <summary>The shard with the mark on a worker's copy set or cleared.</summary>
-    internal Shard WithMark(ulong workerId, bool isMarked)
+    internal Shard WithMark(ulong workerId, bool isMarked, string? missingId = null)
     {
         var others = (MarkedCopies ?? []).Remove(workerId);
-        return this with { MarkedCopies = isMarked ? others.Add(workerId).Sort() : others.IsEmpty ? null : others };
+        var missing = (MissingVectors ?? []).RemoveAll(vector => vector.WorkerId == workerId);
+        return this with
+        {
+            MarkedCopies = isMarked ? others.Add(workerId).Sort() : others.IsEmpty ? null : others,
+            MissingVectors = missingId is not null ? missing.Add(new(workerId, missingId)) : missing.IsEmpty ? null : missing,
+        };
     }
 
     /// <summary>The leader that a member named in its last heartbeat; 0 for none.</summary>

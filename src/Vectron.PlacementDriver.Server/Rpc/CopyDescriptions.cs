@@ -56,6 +56,7 @@ internal static class CopyDescriptions
         Collection = shard.Collection,
         Dimension = shard.Dimension,
         Epoch = shard.Epoch,
+        MissingVectorIds = { (shard.MissingVectors ?? []).Select(vector => vector.Id) },
         Copies =
         {
             shard.Replicas.Select(id => snapshot.Workers[id])

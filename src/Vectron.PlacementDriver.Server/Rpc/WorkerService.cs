@@ -62,7 +62,8 @@ internal sealed class WorkerService(ReplicaCalls calls) : Protocol.Admin.V1.Work
     public override async Task<MarkCopiesResponse> MarkCopies(MarkCopiesRequest request, ServerCallContext context)
     {
         var check = new RequestCheck();
-        var command = check.Pass(new Domain.Copies.MarkCopies(check.WorkerId(request.WorkerId), [.. request.ShardIds]));
+        var command = check.Pass(new Domain.Copies.MarkCopies(
+            check.WorkerId(request.WorkerId), [.. request.ShardIds], request.VectorIds.Count == 0 ? null : [.. request.VectorIds]));
         var committed = await calls.CarryOutAsync(command, request, context);
         return new MarkCopiesResponse { Marked = (int)committed.Outcome.Id };
     }

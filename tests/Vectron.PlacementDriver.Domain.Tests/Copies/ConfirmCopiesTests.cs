@@ -24,6 +24,7 @@ public sealed class ConfirmCopiesTests
 
         one.Targets.Should().Equal(1, 2, 3);
         one.Shard.MarkedCopies.Should().BeNull();
+        one.Shard.MissingVectors.Should().BeNull();
         one.Cluster.Do(new DrainWorker(1)).Message.ToString().Should().Contain("might be empty");
     }
 

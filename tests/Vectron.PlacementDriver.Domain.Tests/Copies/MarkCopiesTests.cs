@@ -47,13 +47,15 @@ public sealed class MarkCopiesTests
     {
         var one = new OneShard();
 
-        one.Cluster.Do(new MarkCopies(3, [1, 1, 77])).Should().Be(CommandOutcome.Accepted(1));
+        one.Cluster.Do(new MarkCopies(3, [1, 1, 77], ["a", "b", "c"])).Should().Be(CommandOutcome.Accepted(1));
         one.Cluster.Do(new MarkCopies(3, [1])).Should().Be(CommandOutcome.Accepted(0));
         one.Cluster.Do(new MarkCopies(4, [1])).Should().Be(CommandOutcome.Accepted(0));
         one.Cluster.Do(new MarkCopies(9, [1])).Reason.Should().Be(RejectionReason.NotFound);
         one.Cluster.Do(new MarkCopies(3, [])).Reason.Should().Be(RejectionReason.InvalidArgument);
+        one.Cluster.Do(new MarkCopies(3, [1], [])).Reason.Should().Be(RejectionReason.InvalidArgument);
 
         one.Shard.MarkedCopies!.Value.Should().Equal(3UL);
+        one.Shard.MissingVectors!.Value.Should().Equal(new MissingVector(3, "a"));
     }
 
     [Fact]

@@ -67,7 +67,7 @@ internal sealed class OneShard
     {
         foreach (var id in workers)
         {
-            Cluster.Do(new MarkCopies(id, [1])).Should().Be(CommandOutcome.Accepted(1));
+            Cluster.Do(new MarkCopies(id, [1], [$"v{id}"])).Should().Be(CommandOutcome.Accepted(1));
         }
     }
 

@@ -79,7 +79,7 @@ internal static class SampleCommands
             [new ImportedWorker(3, "10.0.0.3:9190", "10.0.0.3:9191", SearchOnly: true, Healthy: false)],
             [new ImportedReranker(4, "10.0.1.1:9190")],
             [new ImportedCollection("docs", 128, Distance.Dot, 3, [new ImportedShard(5, new KeyRange(6, 18_446_744_073_709_551_615), 7, [8, 9], 9)])]),
-        ["MarkCopies"] = new MarkCopies(3, [8, 9]),
+        ["MarkCopies"] = new MarkCopies(3, [8, 9], ["a", ""]),
         ["ConfirmCopies"] = new ConfirmCopies(3, 1_000, [new CheckedShard(8, 2), new CheckedShard(9, 18_446_744_073_709_551_615)]),
         ["MoveReplica"] = new MoveReplica(9, 1, 2),
         ["CancelMove"] = new CancelMove(9),

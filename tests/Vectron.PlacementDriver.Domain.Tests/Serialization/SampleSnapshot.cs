@@ -44,7 +44,7 @@ internal static class SampleSnapshot
         cluster.Do(new UpdateSettings([new SettingValue("reserve_spare_worker", 1)]));
         cluster.Do(new CreateCollection("kept", 4, Distance.Dot) { Options = new(1, 1, CollectionPlacement.Anywhere, DeleteProtected: true, Forced: false) });
         cluster.Lead();
-        cluster.Do(new MarkCopies(3, [1]));
+        cluster.Do(new MarkCopies(3, [1], ["a"]));
         cluster.Do(new SetWorkerMaintenance(2, cluster.UnixMs + 1));
         cluster.Do(new SetWorkerMaintenance(2, 0));
         cluster.Register(4);
