@@ -10,7 +10,17 @@ internal static class CommandLineSurface
 
     private static IEnumerable<(string, string)> Describe(Command command, string path)
     {
-        yield return (path, command.Subcommands.Count > 0 ? "command with commands" : "command");
+        // A command that runs by itself may gain subcommands.
+        if (command.Action is not null || command.Subcommands.Count == 0)
+        {
+            yield return (path, "command");
+        }
+
+        if (command.Subcommands.Count > 0)
+        {
+            yield return (path, "command with commands");
+        }
+
         foreach (var alias in command.Aliases)
         {
             yield return ($"{path} ({alias})", "alias");
