@@ -66,24 +66,6 @@ public sealed class LayoutTests(Browser browser, StillScenes scenes) : IClassFix
     }
 
     [SkippableFact]
-    public async Task Chart_OfMessagesThatComeTogether_ShowsNoLeap()
-    {
-        Browser.Require();
-        await using var scene = await PageScene.OpenAsync(browser);
-        await scene.Page.AddInitScriptAsync(
-            "window.EventSource = class extends EventSource { constructor(url) { super(url); window.feed = this; } }");
-        await scene.GoAsync("overview");
-
-        var most = await scene.Page.EvaluateAsync<double>(
-            "async () => { const { store } = await import('./store.js');" +
-            " for (let i = 0; i < 3; i++) feed.onmessage({ data: JSON.stringify({ ...store, revision: store.revision + 12, whole: false," +
-            " workers: [], collections: [], shards: [], journal: [], samples: [] }) });" +
-            " return Math.max(...store.samples.map(sample => sample.rate)); }");
-
-        most.Should().BeLessThan(100);
-    }
-
-    [SkippableFact]
     public async Task Overview_OfFewNodes_LeavesNoEmptyColumn()
     {
         Browser.Require();
@@ -95,6 +77,23 @@ public sealed class LayoutTests(Browser browser, StillScenes scenes) : IClassFix
             "nodes => nodes.getBoundingClientRect().right - nodes.lastElementChild.getBoundingClientRect().right");
 
         free.Should().BeLessThan(1);
+    }
+
+    [SkippableTheory]
+    [InlineData(320)]
+    [InlineData(390)]
+    public async Task Tabs_OnAPhone_AreAllOnTheScreen(int width)
+    {
+        Browser.Require();
+        var scene = await scenes.OfAsync(width, height: 844);
+        await scene.GoAsync("overview");
+        var tabs = scene.Page.Locator(".tabs a");
+
+        await Assertions.Expect(tabs).ToHaveCountAsync(PageTests.Views.Count);
+        foreach (var tab in await tabs.AllAsync())
+        {
+            await Assertions.Expect(tab).ToBeInViewportAsync(new() { Ratio = 0.99f });
+        }
     }
 
     // Whether text that is to be seen reaches beyond the element that shows it.

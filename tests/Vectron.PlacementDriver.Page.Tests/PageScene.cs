@@ -42,10 +42,17 @@ internal sealed class PageScene : IAsyncDisposable
     public ConcurrentQueue<Uri> Requested { get; } = [];
 
     public static async Task<PageScene> OpenAsync(
-        Browser browser, int workers = 6, int collections = 2, int width = 1400, int height = 1000, ColorScheme scheme = ColorScheme.Light)
+        Browser browser,
+        int workers = 6,
+        int collections = 2,
+        int width = 1400,
+        int height = 1000,
+        ColorScheme scheme = ColorScheme.Light,
+        TimeProvider? time = null)
     {
-        var replica = new InMemoryReplica(TimeProvider.System);
-        var server = await RunningServer.StartAsync(replica, TimeProvider.System);
+        time ??= TimeProvider.System;
+        var replica = new InMemoryReplica(time);
+        var server = await RunningServer.StartAsync(replica, time);
         await Eventually.TrueAsync(() => replica.Current.Peers.Count == 1);
         // Nobody falls silent because a test takes its time.
         replica.Restore(replica.Current with { Settings = replica.Current.Settings with { UnhealthyAfterMs = 3_600_000 } });

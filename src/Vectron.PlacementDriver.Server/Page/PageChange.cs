@@ -60,6 +60,9 @@ internal sealed record PageChange
     /// <summary>What happened, oldest first.</summary>
     public required IReadOnlyList<JournalEntry> Journal { get; init; }
 
+    /// <summary>New points of the charts, oldest first.</summary>
+    public IReadOnlyList<ChartSample> Samples { get; init; } = [];
+
     /// <summary>Describes the changes from one state to another.</summary>
     /// <param name="before">The state that was sent last; null for none.</param>
     /// <param name="after">The state to send.</param>

@@ -14,7 +14,13 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// since the last one, so nothing is buffered for it.
 /// </summary>
 internal sealed class PageFeed(
-    IReplica replica, Journal journal, MemberWatch members, UntoldWorkers untold, TimeProvider time, IHostApplicationLifetime lifetime)
+    IReplica replica,
+    Journal journal,
+    ChartHistory charts,
+    MemberWatch members,
+    UntoldWorkers untold,
+    TimeProvider time,
+    IHostApplicationLifetime lifetime)
 {
     /// <summary>Maximum number of browsers served at a time.</summary>
     public const int MaxReaders = 64;
@@ -60,6 +66,7 @@ internal sealed class PageFeed(
         await using var output = Compress(context);
         PlacementSnapshot? told = null;
         var seen = 0L;
+        var charted = 0L;
         while (true)
         {
             // Not part of the measured time: waiting for other nodes costs this one nothing.
@@ -68,7 +75,10 @@ internal sealed class PageFeed(
             var state = replica.Current;
             var news = journal.After(seen);
             seen = news.Count > 0 ? news[^1].Sequence : seen;
-            await WriteAsync(output, PageChange.Between(told, state, Node(), nodes, news, untold.Of(state)), cancellationToken);
+            var samples = charts.After(charted);
+            charted = samples.Count > 0 ? samples[^1].Sequence : charted;
+            var change = PageChange.Between(told, state, Node(), nodes, news, untold.Of(state)) with { Samples = samples };
+            await WriteAsync(output, change, cancellationToken);
             told = state;
             var spent = time.GetElapsedTime(began);
             await Task.Delay(Period > spent * RestFactor ? Period : spent * RestFactor, time, cancellationToken);

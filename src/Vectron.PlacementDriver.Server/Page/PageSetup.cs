@@ -11,10 +11,12 @@ internal static class PageSetup
     public static IServiceCollection AddPage(this IServiceCollection services) => services
         .AddSingleton<PageAssets>()
         .AddSingleton<Journal>()
+        .AddSingleton<ChartHistory>()
         .AddSingleton<MemberWatch>()
         .AddSingleton<UntoldWorkers>()
         .AddSingleton<PageFeed>()
         .AddSingleton<PageAnswers>()
+        .AddHostedService(provider => provider.GetRequiredService<ChartHistory>())
         .AddHostedService<JournalKeeper>();
 
     /// <summary>Maps the page, its feed and the requests that it makes.</summary>

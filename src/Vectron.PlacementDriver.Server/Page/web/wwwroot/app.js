@@ -11,6 +11,8 @@ import { Activity } from "./activity.js";
 import { Drawer } from "./drawer.js";
 import { ThemeButton } from "./theme.js";
 
+const QUIET_SECONDS = 8;
+
 const VIEWS = {
   overview: ["Overview", Overview],
   shards: ["Shards", ShardMap],
@@ -54,8 +56,6 @@ function App() {
 function Header() {
   const { problems } = store.told ? model() : { problems: [] };
   const worst = problems.some(problem => problem.severity === "critical") ? "critical" : problems.length ? "warning" : "good";
-  const silent = store.told ? Math.round((Date.now() - store.toldAt) / 1000) : 0;
-  const live = store.connected && silent < 8;
   return html`
     <header>
       <a class="brand" href="#/overview"><img src="icon.svg" alt="" width="28" height="28" /><span>Vectron <b>placement driver</b></span></a>
@@ -63,13 +63,21 @@ function Header() {
         <span class="dot" aria-hidden="true"></span>
         ${!store.told ? "Connecting" : worst === "good" ? "Healthy" : count(problems.length, "problem")}
       </p>
-      <p class="live" data-live=${live}>
-        ${!store.told ? "no answer yet" : live
-          ? html`live from node ${store.node.id}<span class="wide">${`, ${store.node.role}, revision ${store.revision.toLocaleString("en")}`}</span>`
-          : `connection lost ${silent} s ago: showing revision ${store.revision.toLocaleString("en")}`}
-      </p>
+      <${Connection} />
       <${ThemeButton} />
     </header>`;
+}
+
+// A busy node may send nothing for a while. The connection counts as lost only when the browser reports that.
+function Connection() {
+  const line = (state, text) => html`<p class="live" data-state=${state}>${text}</p>`;
+  if (!store.told) return line("lost", "no answer yet");
+  const since = time => Math.round((Date.now() - time) / 1000);
+  const revision = `revision ${store.revision.toLocaleString("en")}`;
+  if (!store.connected) return line("lost", `connection lost ${since(store.lostAt)} s ago: showing ${revision}`);
+  const quiet = since(store.toldAt);
+  if (quiet >= QUIET_SECONDS) return line("quiet", `no update from node ${store.node.id} for ${quiet} s: showing ${revision}`);
+  return line("live", html`live from node ${store.node.id}<span class="wide">${`, ${store.node.role}, ${revision}`}</span>`);
 }
 
 const place = document.getElementById("app");

@@ -1,4 +1,4 @@
-import { html, useEffect, useRef, uPlot } from "./vendor.js";
+import { html, useLayoutEffect, useRef, uPlot } from "./vendor.js";
 
 const HEIGHT = 150;
 const SECONDS_SHOWN = 180;
@@ -19,7 +19,8 @@ export function LiveChart({ title, unit, samples, pick }) {
   const chart = useRef(null);
   const latest = samples.length ? pick(samples.at(-1)) : 0;
   const shown = new Intl.NumberFormat("en", { maximumFractionDigits: 1 }).format(latest);
-  useEffect(() => {
+  // Preact cleans up a plain effect only after the next paint. By then the observer would have fired for the removed element.
+  useLayoutEffect(() => {
     const axis = { stroke: () => color("--muted"), grid: { stroke: () => color("--line"), width: 1 }, ticks: { show: false }, font: "11px system-ui" };
     chart.current = new uPlot({
       width: place.current.clientWidth || 300, height: HEIGHT,
@@ -32,7 +33,7 @@ export function LiveChart({ title, unit, samples, pick }) {
     size.observe(place.current);
     return () => { size.disconnect(); chart.current.destroy(); };
   }, []);
-  useEffect(() => { chart.current?.setData([samples.map(sample => sample.at), samples.map(pick)]); });
+  useLayoutEffect(() => { chart.current.setData([samples.map(sample => sample.at), samples.map(pick)]); });
   return html`
     <figure class="card chart">
       <figcaption>${title}<b>${shown} <small>${unit}</small></b></figcaption>

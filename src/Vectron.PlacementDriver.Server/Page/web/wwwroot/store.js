@@ -1,13 +1,12 @@
 // The cluster as this page knows it. The feed first tells everything, then what changed; see PageChange in the server.
 export const store = {
-  connected: false, told: false, toldAt: 0, revision: 0, clock: 0, cluster: 0, uid: "", featureLevel: 1,
+  connected: false, told: false, toldAt: 0, lostAt: 0, revision: 0, clock: 0, cluster: 0, uid: "", featureLevel: 1,
   frozen: "", paused: [], untold: [], node: null, members: [], workers: new Map(), collections: new Map(), shards: new Map(), journal: [],
   samples: [], version: 0,
 };
 
 const MOST_JOURNAL = 500;
-const MOST_SAMPLES = 600;
-const LEAST_SECONDS = 0.5;
+const MOST_SAMPLES = 180;
 const listeners = new Set();
 let scheduled = false;
 
@@ -39,6 +38,7 @@ export function connect(url = "api/feed") {
     opened.onmessage = message => { apply(JSON.parse(message.data)); changed(); };
     opened.onerror = () => {
       if (opened !== source) return;
+      if (store.connected) store.lostAt = Date.now();
       store.connected = false;
       changed();
       // The browser tries again by itself, unless the answer was no stream at all.
@@ -58,8 +58,7 @@ function apply(change) {
     store.collections.clear();
     store.shards.clear();
     store.journal = [];
-    // After a pause the charts go on, unless it is another cluster or an older state.
-    if (change.uid !== store.uid || (change.revision ?? 0) < store.revision) store.samples = [];
+    store.samples = [];
   }
   put(store.workers, change.workers, worker => worker.id);
   put(store.collections, change.collections, collection => collection.name);
@@ -74,21 +73,10 @@ function apply(change) {
     told: true, connected: true, toldAt: Date.now(), revision: change.revision ?? 0, clock: change.clock ?? 0,
     cluster: change.cluster ?? 0, uid: change.uid ?? "", featureLevel: change.featureLevel ?? 1, frozen: change.frozen ?? "", paused: change.paused ?? [], untold: change.untold ?? [], node: change.node, members: change.members ?? [],
   });
-  sample();
+  const samples = (change.samples ?? []).map(({ at, rate = 0, queries = 0 }) => ({ at: at / 1000, rate, queries }));
+  store.samples = [...store.samples, ...samples].slice(-MOST_SAMPLES);
 }
 
 function put(map, values, key) {
   values?.forEach(value => map.set(key(value), value));
-}
-
-function sample() {
-  const last = store.samples.at(-1);
-  const at = store.toldAt / 1000;
-  // Messages that were held up on the way come together, and are no thousands of changes a second.
-  if (last && at - last.at < LEAST_SECONDS) return;
-  let queries = 0;
-  for (const worker of store.workers.values()) queries += worker.qps ?? 0;
-  const rate = last ? Math.max(0, (store.revision - last.revision) / (at - last.at)) : 0;
-  store.samples.push({ at, revision: store.revision, rate, queries });
-  if (store.samples.length > MOST_SAMPLES) store.samples.shift();
 }

@@ -1,0 +1,73 @@
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Replication;
+
+namespace Vectron.PlacementDriver.Server.Page;
+
+/// <summary>Samples the state once a second and keeps the last three minutes, so that the charts are filled when the page opens.</summary>
+internal sealed class ChartHistory(IReplica replica, TimeProvider time) : IHostedService, IDisposable
+{
+    private const int Kept = 180;
+    private const double Thousandths = 1000;
+
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
+
+    private readonly Lock sync = new();
+    private readonly Queue<ChartSample> samples = new();
+    private ITimer? timer;
+    private PlacementSnapshot sampled = PlacementSnapshot.Empty;
+    private long sampledAt;
+    private double queries;
+    private long sequence;
+
+    /// <summary>The samples after a sequence number, oldest first.</summary>
+    public IReadOnlyList<ChartSample> After(long seen)
+    {
+        lock (sync)
+        {
+            return [.. samples.Where(sample => sample.Sequence > seen)];
+        }
+    }
+
+    /// <inheritdoc/>
+    public Task StartAsync(CancellationToken cancellationToken)
+    {
+        sampledAt = time.GetTimestamp();
+        timer = time.CreateTimer(_ => Sample(), state: null, Period, Period);
+        return Task.CompletedTask;
+    }
+
+    /// <inheritdoc/>
+    public Task StopAsync(CancellationToken cancellationToken) => timer?.DisposeAsync().AsTask() ?? Task.CompletedTask;
+
+    /// <inheritdoc/>
+    public void Dispose() => timer?.Dispose();
+
+    private void Sample()
+    {
+        lock (sync)
+        {
+            // Delayed ticks can arrive together. A rate over such a short time would show a false peak.
+            var elapsed = time.GetElapsedTime(sampledAt);
+            if (elapsed < Period / 2)
+            {
+                return;
+            }
+
+            var state = replica.Current;
+            if (!ReferenceEquals(state.Workers, sampled.Workers))
+            {
+                queries = state.Workers.Values.Sum(worker => worker.Load.MilliQueriesPerSecond / Thousandths);
+            }
+
+            // The first state that a node loads holds the cluster's whole past, not the changes of one second.
+            var changes = sampled.Revision == 0 ? 0 : Math.Max(0, state.Revision - sampled.Revision);
+            samples.Enqueue(new ChartSample(++sequence, time.GetUtcNow().ToUnixTimeMilliseconds(), changes / elapsed.TotalSeconds, queries));
+            if (samples.Count > Kept)
+            {
+                samples.Dequeue();
+            }
+
+            (sampled, sampledAt) = (state, time.GetTimestamp());
+        }
+    }
+}

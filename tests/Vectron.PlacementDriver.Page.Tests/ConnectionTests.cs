@@ -1,0 +1,32 @@
+using Microsoft.Extensions.Time.Testing;
+using Microsoft.Playwright;
+
+namespace Vectron.PlacementDriver.Page.Tests;
+
+/// <summary>What the top line says about the connection to the node.</summary>
+[Collection(Browser.Collection)]
+public sealed class ConnectionTests(Browser browser)
+{
+    [SkippableFact]
+    public async Task Node_ThatSendsNothing_IsNotReportedLostUntilItCloses()
+    {
+        Browser.Require();
+
+        // The node sends its first message, and no more while its clock stands still.
+        var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
+        await using var scene = await PageScene.OpenAsync(browser, time: time);
+        var line = scene.Page.Locator(".live");
+        await scene.Page.Clock.SetFixedTimeAsync("2026-01-02T03:00:00Z");
+        await scene.GoAsync("nodes");
+
+        await scene.Page.Clock.SetFixedTimeAsync("2026-01-02T03:00:30Z");
+        await Assertions.Expect(line).ToContainTextAsync("no update from node 1 for 30 s: showing revision");
+
+        time.Advance(TimeSpan.FromSeconds(1));
+        await Assertions.Expect(line).ToContainTextAsync("live from node 1");
+
+        await scene.Page.Clock.SetFixedTimeAsync("2026-01-02T03:01:00Z");
+        await scene.Server.StopAsync();
+        await Assertions.Expect(line).ToContainTextAsync("connection lost 0 s ago");
+    }
+}
