@@ -91,6 +91,37 @@ public sealed class DataDirectoryTests
         stranger.Output.Should().Contain("77");
     }
 
+    // A restore keeps the -cluster-id, the node ids and the addresses. The old node has the longer log.
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task Start_NodeOfAnEarlierClusterWithTheSameNumber_CannotJoin()
+    {
+        await using var cluster = await ProcessCluster.StartAsync(3, "-unhealthy-after", "1h");
+        var (first, old) = (cluster.Nodes[0], cluster.Nodes[2]);
+        await cluster.EnrollWorkerAsync();
+        await ProcessCluster.WriteUntilAsync(old, 50);
+        await Task.WhenAll(cluster.Nodes.Select(node => node.KillAsync()));
+        var saved = cluster.DataDirectoryOf(old) + "-saved";
+        Directory.Move(cluster.DataDirectoryOf(old), saved);
+        Directory.Delete(cluster.DataDirectoryOf(first), recursive: true);
+        Directory.Delete(cluster.DataDirectoryOf(cluster.Nodes[1]), recursive: true);
+        cluster.StartAll();
+        await cluster.WaitUntilReadyAsync();
+        var uid = await Eventually.ResultAsync(async () => (await first.Operator.GetClusterStatusAsync(new())).ClusterUid, found => found.Length > 0);
+        await old.KillAsync();
+        Directory.Delete(cluster.DataDirectoryOf(old), recursive: true);
+        Directory.Move(saved, cluster.DataDirectoryOf(old));
+        var logged = old.Output.Length;
+
+        old.Start();
+
+        await Eventually.TrueAsync(() => Task.FromResult(old.Output[logged..].Contains(uid, StringComparison.Ordinal)), () => old.Output);
+        await first.WaitUntilReadyAsync();
+        (await first.Client.ListWorkersAsync(new())).Workers.Should().BeEmpty();
+        var read = async () => await old.Client.ListWorkersAsync(new(), deadline: DateTime.UtcNow.AddSeconds(2));
+        await read.Should().ThrowAsync<Grpc.Core.RpcException>();
+    }
+
     [Fact]
     [Trait("Category", "Long")]
     public async Task Start_NodeWasWiped_IsNeverCountedAndBothSidesSayWhatHappened()

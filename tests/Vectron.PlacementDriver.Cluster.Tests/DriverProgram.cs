@@ -8,12 +8,16 @@ internal static class DriverProgram
     private static readonly string Path = System.IO.Path.Combine(AppContext.BaseDirectory, "vectron-placementdriver.dll");
 
     /// <summary>Runs it with these arguments, <see cref="Eventually.Limit"/> at most.</summary>
-    public static async Task<(int Code, string Output, string Error)> RunAsync(params string[] args)
+    public static Task<(int Code, string Output, string Error)> RunAsync(params string[] args) => RunWithTempAsync(System.IO.Path.GetTempPath(), args);
+
+    /// <summary>Runs it with another directory for temporary files.</summary>
+    public static async Task<(int Code, string Output, string Error)> RunWithTempAsync(string temp, params string[] args)
     {
         using var process = Process.Start(new ProcessStartInfo("dotnet", [Path, .. args])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+            Environment = { ["TMPDIR"] = temp },
         })!;
         var output = process.StandardOutput.ReadToEndAsync();
         var error = process.StandardError.ReadToEndAsync();

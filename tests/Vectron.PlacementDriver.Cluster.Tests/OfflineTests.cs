@@ -25,6 +25,20 @@ public sealed class OfflineTests
         Fingerprint(directory).Should().BeEquivalentTo(before, "looking changes nothing");
     }
 
+    [Fact]
+    public async Task Inspect_WithoutATemporaryDirectory_SaysHowToGiveOne()
+    {
+        await using var cluster = await ProcessCluster.StartAsync(1);
+        await cluster.Nodes[0].KillAsync();
+        var directory = cluster.DataDirectoryOf(cluster.Nodes[0]);
+        var missing = Path.Combine(directory, "missing");
+
+        var (code, _, error) = await DriverProgram.RunWithTempAsync(missing, "inspect", directory);
+
+        code.Should().NotBe(0);
+        error.Should().Contain(missing).And.Contain("set TMPDIR");
+    }
+
     // Operators keep a copy of a directory before they empty it, under any name.
     [Fact]
     public async Task Inspect_OfADirectoryWithAnotherName_ShowsItsState()

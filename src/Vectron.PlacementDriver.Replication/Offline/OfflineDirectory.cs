@@ -26,7 +26,7 @@ public static class OfflineDirectory
     {
         var directory = FindNodeDirectory(path);
         var identity = DataDirectory.ReadIdentity(directory);
-        var scratch = Directory.CreateTempSubdirectory("vectron-pd-offline-").FullName;
+        var scratch = CreateScratch();
 
         // A saved directory may have any name, but a node only opens the one that is named after it.
         var copy = DataDirectory.PathIn(scratch, identity.NodeId);
@@ -46,6 +46,19 @@ public static class OfflineDirectory
         finally
         {
             Directory.Delete(scratch, recursive: true);
+        }
+    }
+
+    private static string CreateScratch()
+    {
+        try
+        {
+            return Directory.CreateTempSubdirectory("vectron-pd-offline-").FullName;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new DataDirectoryException(
+                $"the data directory is read from a copy, which cannot be made in {Path.GetTempPath()}: set TMPDIR to a writable directory with room for it", e);
         }
     }
 

@@ -1,0 +1,86 @@
+using System.Diagnostics;
+using System.Text.RegularExpressions;
+
+namespace Vectron.PlacementDriver.Cli.Tests;
+
+/// <summary>The commands of <c>docs/getting-started.md</c> work in their order. They run in namespaces of their own, on the page's ports.</summary>
+public sealed partial class GettingStartedTests : IDisposable
+{
+    // "dotnet run" starts the programs that were built with the tests.
+    private const string Prelude = """
+        PATH=$PATH:/usr/sbin:/sbin
+        ip link set lo up
+        shopt -s expand_aliases
+        dotnet() {
+          case "$*" in
+            *PlacementDriver.Server*) program=vectron-placementdriver ;;
+            *PlacementDriver.Simulator*) program=vectron-simulator ;;
+            *PlacementDriver.Cli*) program=vectron-pd ;;
+          esac
+          while [ $# -gt 0 ] && [ "$1" != -- ]; do shift; done
+          "$HOST" "$PROGRAMS/$program.dll" "${@:2}"
+        }
+        await() { until "$@" >/dev/null 2>&1; do sleep 0.2; done; }
+        has_workers() { dotnet PlacementDriver.Cli -- status | grep '5, 5 healthy'; }
+        """;
+
+    private readonly DirectoryInfo directory = Directory.CreateTempSubdirectory("getting-started-");
+
+    public void Dispose() => directory.Delete(recursive: true);
+
+    [SkippableFact]
+    [Trait("Category", "Long")]
+    public async Task Commands_InTheirOrder_AllSucceed()
+    {
+        Skip.If((await RunAsync("curl --version")).ExitCode != 0, "this needs curl, ip, and the right to create namespaces");
+        var page = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "getting-started.md"));
+        string[] blocks = [.. Block().Matches(page).Select(match => CommandsOf(match.Groups[1].Value))];
+        blocks.Should().HaveCount(6);
+
+        var one = await RunAsync($"""
+            {blocks[0]} >node.log &
+            await curl -f localhost:8001/readyz
+            {blocks[1]}
+            {blocks[2]} &
+            simulator=$!
+            await has_workers
+            {blocks[3]}
+            wait $simulator
+            """);
+        one.ExitCode.Should().Be(0, one.ToString());
+        one.Output.Should().Contain(".simulated:").And.Contain("passed: every shard has a leader");
+
+        var three = await RunAsync($"""
+            {blocks[4]}
+            for id in 1 2 3; do node $id >node$id.log & done
+            for id in 1 2 3; do await curl -f localhost:800$id/readyz; done
+            {blocks[5]}
+            """);
+        three.ExitCode.Should().Be(0, three.ToString());
+        three.Output.Should().Contain("passed: every shard has a leader");
+    }
+
+    [GeneratedRegex("```\n(.*?)\n```", RegexOptions.Singleline)]
+    private static partial Regex Block();
+
+    // A block that begins with a prompt goes on with the command's output.
+    private static string CommandsOf(string block) =>
+        (block.StartsWith("$ ", StringComparison.Ordinal) ? block[2..block.IndexOf('\n', StringComparison.Ordinal)] : block)
+        .Replace("--duration 2m", "--duration 45s", StringComparison.Ordinal);
+
+    // The nodes end with the script, because it is the first process of its namespace.
+    private async Task<CliRun> RunAsync(string script)
+    {
+        using var shell = Process.Start(new ProcessStartInfo(
+            "timeout", ["-s", "KILL", "5m", "unshare", "--map-root-user", "--net", "--pid", "--kill-child", "--mount-proc", "bash", "-ec", $"{Prelude}\n{script}"])
+        {
+            WorkingDirectory = directory.FullName,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            Environment = { ["HOST"] = CliProcess.Host, ["PROGRAMS"] = AppContext.BaseDirectory },
+        })!;
+        var (output, errors) = (shell.StandardOutput.ReadToEndAsync(), shell.StandardError.ReadToEndAsync());
+        await shell.WaitForExitAsync();
+        return new CliRun(shell.ExitCode, await output, await errors);
+    }
+}
