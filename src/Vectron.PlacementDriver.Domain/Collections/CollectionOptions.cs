@@ -10,9 +10,11 @@ namespace Vectron.PlacementDriver.Domain.Collections;
 /// <param name="Forced">Whether to accept an even factor, and fewer suitable workers than the factor.</param>
 public sealed record CollectionOptions(int Shards, int ReplicationFactor, CollectionPlacement Placement, bool DeleteProtected, bool Forced)
 {
+    private const string ShardsSetting = "shards_per_collection";
+
     /// <summary>Returns an error message for the first invalid value; null when all are valid.</summary>
     internal string? Validate() =>
-        (Shards == 0 ? null : SettingsRule.Validate([new SettingValue("shards_per_collection", Shards)]))
+        (Shards == 0 ? null : SettingsRule.Validate([new SettingValue(ShardsSetting, Shards)])?.Replace(ShardsSetting, "shards", StringComparison.Ordinal))
         ?? (ReplicationFactor == 0 ? null : CollectionRule.FindFactorFault(ReplicationFactor, Forced))
         ?? Placement.Validate();
 }

@@ -18,6 +18,7 @@ internal static partial class EnglishMessages
         (MessageCode.ReplacedWorkerBack, "the worker that was to be replaced came back"),
         (MessageCode.RequestedByOperator, "an operator asked for it"),
         (MessageCode.CancelledByOperator, "an operator cancelled it"),
+        (MessageCode.DeciderMoveEndedLately, "a move of shard {1} to worker {0} was given up lately: the shard is not put there for {2} min"),
         (MessageCode.ShardNotFound, "shard {0} not found"),
         (MessageCode.ShardNotIntact, "shard {0} has {1} live replicas of {2} and should have {3}: it moves only once it is repaired"),
         (MessageCode.NoMoveToCancel, "shard {0} has no move in progress"),

@@ -105,5 +105,5 @@ internal enum MessageCode
     ConfirmedWorkerNotServing, ConfirmedShardChanged, ConfirmedShardUnchecked, ConfirmedShardStopped, BasicWorkerInShard,
     WorkersBasic, DeciderReportsMembers, DeciderMayUseSpare, CollectionProtected, CollectionUnprotected, CollectionIsProtected,
     TooFewWorkersForCollection, RequestedByOperator, CancelledByOperator, ShardNotFound, ShardNotIntact, NoMoveToCancel,
-    RemovalAlreadyServed, MoveAlreadyRolledBack, CancelWouldLoseCopy,
+    RemovalAlreadyServed, MoveAlreadyRolledBack, CancelWouldLoseCopy, DeciderMoveEndedLately,
 }

@@ -21,16 +21,25 @@ internal sealed class LogCleaner(ReplicatedStateMachine machine, ILogger logger)
     private void Run(List<string> released, long snapshotIndex)
     {
         released.ForEach(segments.Enqueue);
+        Try(() => machine.DeleteSnapshotsBelow(snapshotIndex));
+        Try(DeleteSegments);
+    }
+
+    // The oldest first, and none after a failure: what is left must have no gap.
+    private void DeleteSegments()
+    {
+        while (segments.TryPeek(out var oldest))
+        {
+            File.Delete(oldest);
+            _ = segments.Dequeue();
+        }
+    }
+
+    private void Try(Action delete)
+    {
         try
         {
-            machine.DeleteSnapshotsBelow(snapshotIndex);
-
-            // The oldest first, and none after a failure: what is left must have no gap.
-            while (segments.TryPeek(out var oldest))
-            {
-                File.Delete(oldest);
-                _ = segments.Dequeue();
-            }
+            delete();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -22,7 +22,7 @@ internal sealed partial class BackupFolder(string path, ulong nodeId)
 
     /// <summary>When this node took its newest backup of a cluster; null when there is none.</summary>
     public DateTimeOffset? FindNewest(ClusterIdentity cluster) =>
-        Directory.Exists(path) ? List(cluster).Select(backup => (DateTimeOffset?)backup.Time).FirstOrDefault() : null;
+        Directory.Exists(path) ? List(cluster).Max(backup => (DateTimeOffset?)backup.Time) : null;
 
     /// <summary>Writes a backup and checks it. It gets its name only after it has passed the check.</summary>
     /// <returns>Its path.</returns>
@@ -58,13 +58,18 @@ internal sealed partial class BackupFolder(string path, ulong nodeId)
         }
     }
 
-    /// <summary>Deletes this node's oldest backups of a cluster.</summary>
-    /// <param name="cluster">The cluster.</param>
+    /// <summary>
+    /// Deletes this node's oldest backups of a cluster. Those with a higher index than the new one stay and do not count: the cluster was
+    /// reset to older data, and they may be the only record of what it lost.
+    /// </summary>
+    /// <param name="state">The state that was just saved.</param>
     /// <param name="saved">The backup that was just saved, which always stays.</param>
     /// <param name="keep">How many backups stay, that one included.</param>
-    public void Trim(ClusterIdentity cluster, string saved, int keep)
+    public void Trim(PlacementSnapshot state, string saved, int keep)
     {
-        foreach (var backup in List(cluster).Where(backup => backup.Path != saved && IsOf(backup.Path, cluster)).Skip(keep - 1))
+        var cluster = state.Identity!;
+        var older = List(cluster).Where(backup => backup.Path != saved && backup.Index <= state.AppliedIndex);
+        foreach (var backup in older.Where(backup => IsOf(backup.Path, cluster)).Skip(keep - 1))
         {
             File.Delete(backup.Path);
         }

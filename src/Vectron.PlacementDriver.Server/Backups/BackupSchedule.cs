@@ -114,7 +114,7 @@ internal sealed partial class BackupSchedule : BackgroundService
         newest = now;
         CountAgeFrom(now);
         Log.Saved(logger, file, state.Revision);
-        backups.Trim(state.Identity!, file, options.BackupKeep);
+        backups.Trim(state, file, options.BackupKeep);
     }
 
     private void CountAgeFrom(DateTimeOffset moment) => Volatile.Write(ref ageFromUnixMs, moment.ToUnixTimeMilliseconds());

@@ -61,6 +61,15 @@ public sealed class ManualMoveTests
     }
 
     [Fact]
+    public void Move_RightAfterItsCancel_IsRefusedWithoutBlamingTheTarget()
+    {
+        var (cluster, _, source, target) = Start();
+        cluster.Do(new CancelMove(1));
+
+        cluster.Do(new MoveReplica(1, source, target)).Message.ToString().Should().Contain("was given up lately: the shard is not put there for 10 min");
+    }
+
+    [Fact]
     public void Cancel_OnceTheRemovalWasServed_IsRefused()
     {
         OneMove.Removing().Do(new CancelMove(1)).Message.ToString().Should().Contain("was already told to remove worker 1");

@@ -107,6 +107,18 @@ public sealed class BackupScheduleTests : IDisposable
     }
 
     [Fact]
+    public async Task Run_AfterTheClusterWasResetToOlderData_KeepsBothHistories()
+    {
+        await RunAsync(replica, times: 8);
+        var lost = Files;
+        var reset = NewCluster('a');
+
+        await RunAsync(reset, times: 4);
+
+        Files.Should().Contain(lost).And.HaveCount(6);
+    }
+
+    [Fact]
     public async Task Run_ThatCannotWrite_DeletesNothingAndTriesAgain()
     {
         await RunAsync(replica, times: 3);

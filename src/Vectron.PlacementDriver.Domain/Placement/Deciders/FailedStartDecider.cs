@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
@@ -40,9 +41,17 @@ internal sealed class FailedStartDecider : IDecider
     public CodedMessage Explain(in PlacementQuestion question) =>
         Judge(question) == Verdict.Yes
             ? MessageCode.DeciderStartsWell.With(question.Worker.Id)
+            : IsBlameless(question)
+            ? MessageCode.DeciderMoveEndedLately.With(question.Worker.Id, question.Shard!.Id, MoveLimits.SparedAfterFailureMs / 60_000)
             : MessageCode.DeciderStartFailed.With(
                 question.Worker.Id,
                 question.Shard!.Id,
                 MoveLimits.SparedAfterFailureMs / 60_000,
                 MoveLimits.NotBalancedAfterFailureMs / 60_000);
+
+    // A cancelled move keeps the shard away too, so that it is not planned again at once, but it records no failure.
+    private static bool IsBlameless(in PlacementQuestion question) =>
+        question.Context.State.FeatureLevel >= FeatureLevels.ManualMoves
+        && (question.Worker.StartFailedUnixMs == 0
+            || question.Context.State.ClockUnixMs - question.Worker.StartFailedUnixMs >= MoveLimits.NotBalancedAfterFailureMs);
 }
