@@ -1,15 +1,16 @@
 namespace Vectron.PlacementDriver.Replication;
 
 /// <summary>
-/// The time that a leader stamps on entries: its wall clock or, if the replicated state is already later, a time that continues
-/// from there. The cluster's clock never goes back, and it does not stand still when a wall clock that was ahead is set back.
+/// The clock that a leader uses for the timestamps of log entries. It is normally the wall clock. If the replicated
+/// state has a later time, this clock continues from that time instead. So it never goes back, and it keeps running
+/// when the wall clock is set back.
 /// </summary>
 /// <remarks>
-/// While it is ahead of the wall clock it runs a tenth slower, until the wall clock has caught up. Periods then last longer,
-/// and none ends early. Any thread may ask.
+/// While this clock is ahead of the wall clock, it runs 10% slower until the wall clock catches up. Timeouts then take
+/// longer, and none expires early. This class is thread-safe.
 /// </remarks>
 /// <param name="time">The wall clock and the monotonic clock.</param>
-/// <param name="stateUnixMs">The replicated clock, as far as this node has applied it, Unix milliseconds.</param>
+/// <param name="stateUnixMs">Returns the time of this node's applied state, in Unix milliseconds.</param>
 public sealed class ClusterClock(TimeProvider time, Func<long> stateUnixMs)
 {
     private const int SlowerBy = 10;
@@ -18,7 +19,9 @@ public sealed class ClusterClock(TimeProvider time, Func<long> stateUnixMs)
     private long lastTicks = DateTimeOffset.UnixEpoch.Ticks;
     private long lastTimestamp = time.GetTimestamp();
 
-    /// <summary>Unix milliseconds; never less than an earlier answer or the state's clock.</summary>
+    /// <summary>
+    /// The current time in Unix milliseconds. It is never less than a previous value or the state's time.
+    /// </summary>
     public long NowUnixMs
     {
         get

@@ -16,7 +16,9 @@ public sealed class DataDirectoryException : IOException
     {
     }
 
-    /// <summary>The message without <see cref="Advice"/>, for bytes that came from elsewhere than this node's directory.</summary>
+    /// <summary>
+    /// The message without <see cref="Advice"/>. Use it when the damaged data did not come from this node's directory.
+    /// </summary>
     internal string Problem => Message.Replace($". {Advice}", "", StringComparison.Ordinal);
 
     /// <summary>Creates an exception for damage that cannot be repaired, and adds <see cref="Advice"/>.</summary>

@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.Replication.Heartbeats;
 namespace Vectron.PlacementDriver.Replication;
 
 /// <summary>
-/// This node's copy of the replicated state: proposes commands, serves reads. One implementation is a Raft member, the other
-/// keeps everything in memory for tests of the layers above.
+/// Proposes commands and serves reads on this node's copy of the replicated state. The real implementation is a Raft
+/// member. Tests of the higher layers use an in-memory one.
 /// </summary>
 public interface IReplica
 {
@@ -25,15 +25,15 @@ public interface IReplica
     /// </summary>
     long NowUnixMs { get; }
 
-    /// <summary>What this node, as the leader, has heard from workers and not written to the log yet.</summary>
+    /// <summary>The worker heartbeats that this leader has received but not yet written to the log.</summary>
     BeatLedger Beats { get; }
 
     /// <summary>
     /// Commits a command through a majority, applies it on this node, and returns its outcome. A follower forwards the
-    /// command to the leader. A short election is waited out.
+    /// command to the leader. During an election, the call waits briefly for a new leader.
     /// </summary>
     /// <param name="command">The command.</param>
-    /// <param name="key">The key under which the command is carried out only once; null for none.</param>
+    /// <param name="key">The idempotency key, which prevents the command from running twice; may be null.</param>
     /// <param name="deadline">
     /// When the caller stops waiting, UTC; <see cref="DateTime.MaxValue"/> for never. Callers still waiting for a leader get
     /// the reason shortly before this deadline.
@@ -54,27 +54,30 @@ public interface IReplica
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="ReplicaException">No leader, or it cannot reach a majority.</exception>
     /// <exception cref="OperationCanceledException">
-    /// <paramref name="cancellationToken"/> was cancelled. This may be noticed late, but a read ends by itself within half a minute.
+    /// <paramref name="cancellationToken"/> was cancelled. Cancellation may take effect late, but a read always ends
+    /// within 30 seconds.
     /// </exception>
     ValueTask<PlacementSnapshot> ReadAsync(DateTime deadline, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Asks every member for its status; the reports are ordered by node id. Takes a second at most: a member that is
-    /// silent is reported as such.
+    /// Asks every member for its status and returns the reports sorted by node id. A member that does not answer within
+    /// a second is reported as silent.
     /// </summary>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
     Task<ImmutableArray<MemberReport>> DescribeMembersAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// Reports every state from now on, in order: first the current one, then each new one with what its log entry changed. A state
-    /// without changes replaces everything reported before. Each state is reported before <see cref="Current"/> and reads show it.
+    /// Calls the observer with the current state, and then with each new state and its changes, in order. If the
+    /// changes are null, the state replaces all earlier ones. The observer gets each state before <see cref="Current"/>
+    /// and reads return it.
     /// </summary>
     /// <param name="observer">Called synchronously while an entry is applied: must be quick and must not throw.</param>
     void Observe(Action<PlacementSnapshot, StateChanges?> observer);
 
     /// <summary>
-    /// Reports every command that this node is asked to commit as the leader, from whichever node it came, before it is committed.
-    /// Also reports every heartbeat that this node answers without a commit. Some are reported twice, some are never committed.
+    /// Calls the observer with every command that this node receives as the leader, before the command is committed.
+    /// That includes forwarded commands and heartbeats that need no commit. A command may be reported twice, and may
+    /// never be committed.
     /// </summary>
     /// <param name="observer">Called from several threads: must be quick and must not throw.</param>
     void ObserveProposals(Action<Command> observer);

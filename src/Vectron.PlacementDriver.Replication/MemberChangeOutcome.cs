@@ -3,18 +3,18 @@ namespace Vectron.PlacementDriver.Replication;
 /// <summary>The outcome of a request to change the cluster's members.</summary>
 public enum MemberChangeOutcome
 {
-    /// <summary>Done, or already so before.</summary>
+    /// <summary>The change was made, or was not needed.</summary>
     Done,
 
-    /// <summary>This node does not lead, or stopped leading midway: repeat it on the leader.</summary>
+    /// <summary>This node is not the leader, or lost leadership during the change. Retry on the leader.</summary>
     NotLeader,
 
     /// <summary>The cluster knows no such node.</summary>
     UnknownNode,
 
-    /// <summary>The cluster's state or the node that answers does not allow it.</summary>
+    /// <summary>The change is not allowed, because of the state of the cluster or of the affected node.</summary>
     Refused,
 
-    /// <summary>A node cannot be reached or brought up to date: repeat it once it can.</summary>
+    /// <summary>A node cannot be reached or brought up to date. Retry when it is reachable.</summary>
     Unreachable,
 }

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Replication;
 
 /// <summary>The result of a request to change the cluster's members.</summary>
-/// <param name="Outcome">For programs.</param>
-/// <param name="Message">For people: what happened, and what to do.</param>
+/// <param name="Outcome">The machine-readable result.</param>
+/// <param name="Message">Tells the operator what happened and what to do next.</param>
 public sealed record MemberChangeResult(MemberChangeOutcome Outcome, string Message);

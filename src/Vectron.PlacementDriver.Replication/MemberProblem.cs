@@ -1,17 +1,17 @@
 namespace Vectron.PlacementDriver.Replication;
 
-/// <summary>Why a member does not answer as a member.</summary>
+/// <summary>Why a member's status is unavailable.</summary>
 public enum MemberProblem
 {
-    /// <summary>It answers.</summary>
+    /// <summary>The member answered.</summary>
     None,
 
-    /// <summary>It cannot be reached, or does not answer in time.</summary>
+    /// <summary>The member cannot be reached, or did not answer in time.</summary>
     Silent,
 
-    /// <summary>It runs with a different data directory from the one that was admitted.</summary>
+    /// <summary>The member runs with a different data directory from the one that was admitted.</summary>
     OtherDirectory,
 
-    /// <summary>Its certificate was not accepted.</summary>
+    /// <summary>The member's certificate was not accepted.</summary>
     Certificate,
 }

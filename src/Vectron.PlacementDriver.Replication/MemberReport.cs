@@ -2,16 +2,16 @@ using System.Collections.Immutable;
 
 namespace Vectron.PlacementDriver.Replication;
 
-/// <summary>What one member reports about itself, or why it does not answer.</summary>
+/// <summary>A member's status, or the reason why it did not answer.</summary>
 /// <param name="NodeId">The member.</param>
 /// <param name="RaftAddress">Where other nodes reach it.</param>
 /// <param name="Incarnation">The random id of its data directory, 32 lower-case hex digits.</param>
 public sealed record MemberReport(ulong NodeId, string RaftAddress, string Incarnation)
 {
-    /// <summary>Why nothing else is known; empty when it answered.</summary>
+    /// <summary>Why the member did not answer; empty if it did.</summary>
     public string Problem { get; init; } = "";
 
-    /// <summary>What kind of problem that is.</summary>
+    /// <summary>The category of <see cref="Problem"/>.</summary>
     public MemberProblem ProblemKind { get; init; }
 
     /// <summary>The version of its program.</summary>
@@ -39,11 +39,11 @@ public sealed record MemberReport(ulong NodeId, string RaftAddress, string Incar
     public long DiskTotalBytes { get; init; }
 
     /// <summary>
-    /// When its certificate expires, or an authority above it if that is earlier, Unix milliseconds; 0 without one.
+    /// When the first certificate in its chain expires, in Unix milliseconds; 0 without a certificate.
     /// </summary>
     public long CertificateEndUnixMs { get; init; }
 
-    /// <summary>Says how slow its disk has recently been; empty when it is fast enough.</summary>
+    /// <summary>Describes recent slow writes to its disk; empty if the disk is fast enough.</summary>
     public string SlowDisk { get; init; } = "";
 
     /// <summary>Recent problems that an operator has to fix, one sentence each.</summary>

@@ -5,8 +5,8 @@ using System.Text.Json.Serialization;
 namespace Vectron.PlacementDriver.Replication;
 
 /// <summary>
-/// Where a node listens for its peers: a host name or IP literal, lower case and never resolved, and a port. One form
-/// everywhere, because a member's identity must not change with the way its name is written or looked up.
+/// The host and port on which a node listens for its peers. The host is a name or an IP literal. It is converted to
+/// lower case and never resolved, so that a member's identity does not depend on spelling or DNS.
 /// </summary>
 [JsonConverter(typeof(TextConverter))]
 public readonly record struct PeerAddress
@@ -24,7 +24,7 @@ public readonly record struct PeerAddress
     public int Port { get; }
 
     /// <summary>Reads <c>host:port</c> or <c>[ipv6]:port</c>.</summary>
-    /// <returns>False when the host is missing or unfit for a URI, or the port is not between 1 and 65535.</returns>
+    /// <returns>False if the host is missing or invalid, or the port is not between 1 and 65535.</returns>
     public static bool TryParse(string? text, out PeerAddress address)
     {
         address = default;

@@ -3,8 +3,9 @@ using System.Runtime.InteropServices;
 namespace Vectron.PlacementDriver.Replication;
 
 /// <summary>
-/// Keeps other users of the machine from reading what this process writes. The log and the snapshots hold the whole state of
-/// the cluster, and libraries write some of the files, so the mode is set for the process and not file by file.
+/// Prevents other users from reading the files that this process writes. The log and the snapshots contain the
+/// cluster's whole state. Libraries create some of these files, so this sets the process's umask instead of each file's
+/// mode.
 /// </summary>
 public static partial class PrivateFiles
 {
@@ -12,8 +13,8 @@ public static partial class PrivateFiles
     private const uint OwnerOnly = 0x3f;
 
     /// <summary>
-    /// From now on, new directories get mode 0700 and new files 0600. Existing ones keep their mode. On Windows the
-    /// parent directory decides.
+    /// Gives new directories mode 0700 and new files mode 0600. Existing ones keep their mode. On Windows, files
+    /// inherit the permissions of their parent directory.
     /// </summary>
     public static void CreateFromNowOn()
     {

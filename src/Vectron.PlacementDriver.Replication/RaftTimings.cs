@@ -5,31 +5,35 @@ namespace Vectron.PlacementDriver.Replication;
 /// </summary>
 public sealed record RaftTimings
 {
-    /// <summary>The shortest time without a leader after which a follower stands for election.</summary>
+    /// <summary>The minimum time that a follower waits for the leader before it starts an election.</summary>
     public TimeSpan ElectionTimeoutMin { get; init; } = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The longest such time; each node picks a random one between the two.</summary>
+    /// <summary>The maximum election timeout. Each node picks a random value between the minimum and this.</summary>
     public TimeSpan ElectionTimeoutMax { get; init; } = TimeSpan.FromMilliseconds(1000);
 
     /// <summary>Time between two heartbeats of the leader; below half of the shortest election timeout.</summary>
     public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>How long a node that receives a snapshot may take for each chunk, and to install the whole.</summary>
+    /// <summary>
+    /// How long a node may take to receive each chunk of a snapshot, and to install the complete snapshot.
+    /// </summary>
     public TimeSpan Snapshot { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>Deadline of a Resign, and of a Hello in addition to <see cref="Connect"/>.</summary>
+    /// <summary>The deadline of a Resign call. A Hello call gets this plus <see cref="Connect"/>.</summary>
     public TimeSpan Hello { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>Deadline of a request for the hashes of a peer's state: a large state takes seconds to hash.</summary>
     public TimeSpan CompareState { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>How long an operator's call keeps asking a node that does not answer: it may still be starting.</summary>
+    /// <summary>
+    /// How long a membership change retries a node that does not answer, in case it is still starting.
+    /// </summary>
     public TimeSpan HelloRetryTime { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>Pause between two Hellos to a node that did not answer.</summary>
     public TimeSpan HelloPause { get; init; } = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>How often a node that waits for others says so in its log.</summary>
+    /// <summary>How often a node logs that it is waiting for other nodes.</summary>
     public TimeSpan WaitingNotice { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>Pause between two HTTP/2 pings on a peer connection, and the time a ping may take.</summary>
@@ -42,12 +46,15 @@ public sealed record RaftTimings
     public TimeSpan Vote => ElectionTimeoutMin;
 
     /// <summary>
-    /// Deadline of an append. A leader with only one follower left resigns when a single append is late, so an append gets
-    /// as long as the most patient follower waits for its leader: one slow flush must not cause a change of leader.
+    /// The deadline of an append. It equals the maximum election timeout, because a leader with only one follower left
+    /// resigns when a single append is late. One slow flush must not cause a leader change.
     /// </summary>
     public TimeSpan Append => ElectionTimeoutMax;
 
-    /// <summary>How long a round waits for a small snapshot to arrive; meanwhile it holds a read lock of the log.</summary>
+    /// <summary>
+    /// How long a replication round waits for a small snapshot to arrive. The round holds the log's read lock while it
+    /// waits.
+    /// </summary>
     public TimeSpan SnapshotWait => ElectionTimeoutMin * 0.3;
 
     /// <summary>

@@ -3,15 +3,15 @@ namespace Vectron.PlacementDriver.Replication;
 /// <summary>A node's role in the cluster.</summary>
 public enum ReplicaRole
 {
-    /// <summary>Not part of the cluster yet, or no longer.</summary>
+    /// <summary>The node has not joined the cluster yet, or has left it.</summary>
     Stopped,
 
-    /// <summary>Follows a leader, or waits to hear of one.</summary>
+    /// <summary>The node follows a leader, or is waiting for one.</summary>
     Follower,
 
-    /// <summary>Stands for election.</summary>
+    /// <summary>The node is trying to get elected.</summary>
     Candidate,
 
-    /// <summary>Leads, with its leadership confirmed by a commit of its own term.</summary>
+    /// <summary>The node is the leader and has committed an entry of its own term.</summary>
     Leader,
 }

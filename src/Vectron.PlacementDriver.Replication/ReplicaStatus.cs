@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Replication;
 /// <param name="LastIndex">The last entry in its log.</param>
 /// <param name="CommitIndex">The last entry that it knows to be committed.</param>
 /// <param name="AppliedIndex">The last entry that its state reflects, configuration and empty entries included.</param>
-/// <param name="WaitingFor">Why it is not serving yet or any more, as a message for people; empty when it serves.</param>
+/// <param name="WaitingFor">Why it is not serving, as a message for operators; empty if it is serving.</param>
 public sealed record ReplicaStatus(
     ulong NodeId,
     ReplicaRole Role,

@@ -14,8 +14,8 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication;
 
 /// <summary>
-/// A member of the Raft cluster: the replica that the program serves from. Open it before the listeners, start it once they
-/// are up, and stop it while they still are, so that leadership can be transferred.
+/// Assembles this node's Raft member and its write and read paths for the server. Open it before the listeners start,
+/// and start it once they are up. Stop it before they shut down, so that it can transfer leadership.
 /// </summary>
 public sealed class ReplicationHost : IReplica, IAsyncDisposable
 {
@@ -47,7 +47,7 @@ public sealed class ReplicationHost : IReplica, IAsyncDisposable
         this.placement = placement;
         this.time = time;
 
-        // A successor needs one election. When the whole cluster is stopping, there is no successor to wait for.
+        // Allow time for one election, but no more: when the whole cluster is stopping, there is no successor.
         transferTimeout = options.Timings.ElectionTimeoutMax * 2;
         longestElection = transferTimeout > ProposalBatcher.LeaderWait ? transferTimeout : ProposalBatcher.LeaderWait;
         leaders = new LeaderWatch(time);
@@ -88,8 +88,8 @@ public sealed class ReplicationHost : IReplica, IAsyncDisposable
     public string Incarnation => node.Local.Identity.Incarnation.ToString("N");
 
     /// <summary>
-    /// Completes with the reason when the log or the state machine is broken; never otherwise. The process must then end,
-    /// and whatever it still reports does not count.
+    /// Completes with the error if the log or the state machine fails. The process must then exit, because nothing that
+    /// this host reports can be trusted.
     /// </summary>
     public Task<Exception> Broken => node.Broken;
 
@@ -125,7 +125,7 @@ public sealed class ReplicationHost : IReplica, IAsyncDisposable
         return new ReplicationHost(options, placement, digests, node, loggers, time);
     }
 
-    /// <summary>Takes part in the cluster; the listener for peers must be up.</summary>
+    /// <summary>Joins the cluster. The listener for peers must be up.</summary>
     /// <exception cref="DataDirectoryException">The log is damaged.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
@@ -188,10 +188,10 @@ public sealed class ReplicationHost : IReplica, IAsyncDisposable
     public void ObserveProposals(Action<Command> observer) => heartbeats.Observer += observer;
 
     /// <summary>Transfers leadership from this node to another and waits until that one leads.</summary>
-    /// <returns>False when this node does not lead, or no other node has every entry.</returns>
+    /// <returns>False when this node is not the leader, or no other node has every entry.</returns>
     public Task<bool> TransferLeadershipAsync(CancellationToken cancellationToken) => node.LeadershipTransfer.TransferAsync(cancellationToken);
 
-    /// <summary>The node that could take over from this leader now; 0 when there is none, or this node does not lead.</summary>
+    /// <summary>The node that could take over from this leader now; 0 when there is none, or this node is not the leader.</summary>
     public Task<ulong> FindSuccessorAsync(CancellationToken cancellationToken) => node.LeadershipTransfer.FindSuccessorIdAsync(cancellationToken);
 
     /// <inheritdoc/>
@@ -211,7 +211,8 @@ public sealed class ReplicationHost : IReplica, IAsyncDisposable
 
     private int FeatureLevel() => placement.Current.FeatureLevel;
 
-    // An election is worth waiting for. Report at once what waiting does not change: a starting worker has 5 s for all nodes.
+    // Fail fast if waiting cannot help, because a starting worker has only 5 s to try all nodes. Wait only for an
+    // election that is in progress.
     private void ThrowIfUnavailable()
     {
         if (status.WhyBlocked is { Length: > 0 } reason)

@@ -3,15 +3,15 @@ using System.Diagnostics.Metrics;
 namespace Vectron.PlacementDriver.Replication;
 
 /// <summary>
-/// Replication's counters and timings, under the meter <see cref="MeterName"/>. They belong to the process.
-/// <see cref="Diagnostics.ReplicaGauges"/> observes the current values of one node.
+/// The process-wide replication counters and histograms, under the meter <see cref="MeterName"/>. The gauges of a node
+/// are in <see cref="Diagnostics.ReplicaGauges"/>.
 /// </summary>
 public static class ReplicationMetrics
 {
     /// <summary>The meter's name.</summary>
     public const string MeterName = "Vectron.PlacementDriver.Replication";
 
-    // From an append in memory to a snapshot of the largest state.
+    // The buckets range from an in-memory append to a snapshot of the largest state.
     private static readonly InstrumentAdvice<double> Seconds = new()
     {
         HistogramBucketBoundaries =
@@ -118,7 +118,8 @@ public static class ReplicationMetrics
         "vectron.pd.quarantines", "{quarantine}", "1 once this node's state or history was found to differ: it has stopped serving.");
 
     /// <summary>
-    /// Makes every counter visible at zero, so that a rate over its first increment is not lost. Call it once the exporter listens.
+    /// Publishes every counter with the value zero, so that rate queries see its first increment. Call this after the
+    /// exporter has started.
     /// </summary>
     public static void Announce()
     {

@@ -4,7 +4,9 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Replication;
 
-/// <summary>What a node must know to take part in a cluster. The code that reads the program's settings checks them.</summary>
+/// <summary>
+/// The settings that a node needs to join a cluster. The server validates them when it reads its settings.
+/// </summary>
 public sealed record ReplicationOptions
 {
     internal const int DefaultLogPageSize = 1 << 20;
@@ -15,7 +17,10 @@ public sealed record ReplicationOptions
     /// <summary>The cluster's number, chosen by the operator; at least 1.</summary>
     public required ulong ClusterNumber { get; init; }
 
-    /// <summary>One, three or five nodes, this one among them. Used by the first start only; later the log knows the members.</summary>
+    /// <summary>
+    /// One, three or five nodes, including this one. Only the first start uses them. After that, the members come from
+    /// the log.
+    /// </summary>
     public required ImmutableArray<InitialMember> InitialMembers { get; init; }
 
     /// <summary>The folder that holds <c>node-&lt;id&gt;</c>.</summary>
@@ -34,11 +39,12 @@ public sealed record ReplicationOptions
     public RaftTimings Timings { get; init; } = new();
 
     /// <summary>
-    /// Log entries between two snapshots, at least 1. Must be well above what arrives during a snapshot transfer.
+    /// The number of log entries between snapshots, at least 1. It must be well above the number that arrives during a
+    /// snapshot transfer.
     /// </summary>
     public long SnapshotInterval { get; init; } = 20_000;
 
-    /// <summary>Writes that may wait at once on this node; at least 1.</summary>
+    /// <summary>The maximum number of queued writes on this node; at least 1.</summary>
     public int MaxQueue { get; init; } = 10_000;
 
     /// <summary>
@@ -61,19 +67,21 @@ public sealed record ReplicationOptions
     /// <summary>The largest snapshot in bytes that this node accepts from a peer.</summary>
     internal long LargestSnapshot { get; init; } = 4L << 30;
 
-    /// <summary>Called before each synchronous write to the log, so that a test can slow the disk down; null for nothing.</summary>
+    /// <summary>
+    /// Lets a test slow down the disk. If set, it is called before each synchronous write to the log.
+    /// </summary>
     internal Action? BeforeLogWrite { get; init; }
 
     /// <summary>Opens a connection to a peer, so that a test can replace the network; null for TCP.</summary>
     internal Func<DnsEndPoint, CancellationToken, ValueTask<Stream>>? Dial { get; init; }
 
-    /// <summary>This node's own entry among the initial members.</summary>
+    /// <summary>This node's address, taken from the initial members.</summary>
     /// <exception cref="InvalidOperationException">The node is not among them.</exception>
     internal PeerAddress Address => InitialMembers.FirstOrDefault(member => member.NodeId == NodeId)?.Address
         ?? throw new InvalidOperationException($"node {NodeId} is not among its initial members");
 
     /// <summary>Refuses unsupported cluster sizes and contradictory initial members.</summary>
-    /// <exception cref="ArgumentException">Says why.</exception>
+    /// <exception cref="ArgumentException">The initial members are invalid; the message says why.</exception>
     internal void RequireSupportedSize()
     {
         var ids = InitialMembers.Select(member => member.NodeId).ToHashSet();

@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication;
 
-/// <summary>Adds a replica to a program.</summary>
+/// <summary>Registers replication with dependency injection and routing.</summary>
 public static class ReplicationSetup
 {
     /// <summary>
@@ -16,7 +16,7 @@ public static class ReplicationSetup
     /// </summary>
     /// <param name="services">The program's services.</param>
     /// <param name="options">The options, already checked.</param>
-    /// <param name="complete">Completes the options with what other services know; null for nothing.</param>
+    /// <param name="complete">Adds options that depend on other services; may be null.</param>
     public static IServiceCollection AddReplication(
         this IServiceCollection services,
         ReplicationOptions options,
@@ -24,7 +24,7 @@ public static class ReplicationSetup
     {
         services.AddGrpc().AddServiceOptions<PeerServer>(service =>
         {
-            // Peers are members of the cluster, and limit the size of a batch when they create it.
+            // Peers are trusted cluster members, and the sender already limits the size of a batch.
             service.MaxReceiveMessageSize = null;
             service.MaxSendMessageSize = null;
         });

@@ -3,14 +3,14 @@ using System.Diagnostics;
 namespace Vectron.PlacementDriver.Replication;
 
 /// <summary>
-/// Traces of writes and reads on their way through replication. Costs nothing while nobody listens to
+/// Tracing for writes and reads in the replication layer. It costs nothing unless there is a listener for
 /// <see cref="SourceName"/>.
 /// </summary>
 /// <remarks>
-/// A batch belongs to the trace of its first traced write and links to those of the others (OpenTelemetry specification,
-/// "Links between spans"). Calls between nodes carry the context as W3C <c>traceparent</c>, which the HTTP client writes by
-/// itself. Appends run in Raft's own loops, so <see cref="Diagnostics.TracedEntries"/> brings the context to them. Many
-/// appends share one call, so each request carries its own context.
+/// A batch belongs to the trace of its first traced write and links to the other writes' traces (OpenTelemetry
+/// specification, "Links between spans"). For calls between nodes, the HTTP client adds the W3C <c>traceparent</c>
+/// header. Appends run in Raft's own loops, so they get their context from <see cref="Diagnostics.TracedEntries"/>.
+/// They share one streaming call, so each request carries the context in a field.
 /// </remarks>
 public static class ReplicationTracing
 {
@@ -20,7 +20,7 @@ public static class ReplicationTracing
     internal static readonly ActivitySource Source = new(SourceName);
 
     /// <summary>
-    /// Starts the span for appending a leader's entries here; null when, according to the leader, none of them is traced.
+    /// Starts the follower's span for an append, or returns null if the leader sent no trace context.
     /// </summary>
     internal static Activity? StartTaking(string traceparent, int entries) =>
         traceparent.Length > 0 && ActivityContext.TryParse(traceparent, traceState: null, isRemote: true, out var sender)

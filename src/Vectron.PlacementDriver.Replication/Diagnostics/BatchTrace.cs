@@ -3,7 +3,9 @@ using Vectron.PlacementDriver.Replication.Proposals;
 
 namespace Vectron.PlacementDriver.Replication.Diagnostics;
 
-/// <summary>The span of a batch: a child of its first traced proposal, linked to the others.</summary>
+/// <summary>
+/// Creates the tracing span of a batch. It is a child of the first traced proposal and links to the others.
+/// </summary>
 internal static class BatchTrace
 {
     private const int MaxLinks = 64;

@@ -6,7 +6,9 @@ using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication.Diagnostics;
 
-/// <summary>The gauges of one node, read whenever metrics are collected: queue, peers, snapshot, disk.</summary>
+/// <summary>
+/// The node's gauges for the proposal queue, peers, snapshot and disk. They are read when metrics are collected.
+/// </summary>
 internal sealed class ReplicaGauges : IDisposable
 {
     private readonly Meter meter = new(ReplicationMetrics.MeterName);

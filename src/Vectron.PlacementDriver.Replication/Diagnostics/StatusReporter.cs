@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Replication.Storage;
 
 namespace Vectron.PlacementDriver.Replication.Diagnostics;
 
-/// <summary>Describes this node's role, and what it waits for, to people and health checks.</summary>
+/// <summary>Reports this node's role and why it is not serving, for operators and health checks.</summary>
 internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, ulong nodeId)
 {
     /// <summary>This node's current status.</summary>
@@ -31,7 +31,7 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, ulong
             ? "this node is not a member of the cluster: add it (vectron-pd members add) or stop it"
         : "";
 
-    /// <summary>Why this node cannot serve before other nodes answer it or readmit it; empty when it takes part.</summary>
+    /// <summary>Why this node is still waiting to join the cluster; empty once it has been admitted.</summary>
     public string WhyNotStarted => node.Local.IsAdmitted ? "" : node.FirstStart.Problem;
 
     private string WhereItIsLookedFor => node.Local.FormerAddress is { } former
@@ -39,12 +39,12 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, ulong
             + "again, or remove it and add it at the new one (vectron-pd members)"
         : "";
 
-    /// <summary>The reason given to a caller that waited in vain.</summary>
+    /// <summary>The reason to give a caller whose request timed out.</summary>
     public string WhyUnavailable => WaitingFor is { Length: > 0 } reason
         ? reason
         : "the leader cannot be reached, or it cannot reach a majority of the nodes; try again, or another node";
 
-    /// <summary>Its role in the cluster.</summary>
+    /// <summary>This node's role in the cluster.</summary>
     public ReplicaRole Role =>
         node.Broken.IsCompleted || WhyBlocked.Length > 0 || !node.Local.IsAdmitted ? ReplicaRole.Stopped
         : node.IsLeader ? ReplicaRole.Leader

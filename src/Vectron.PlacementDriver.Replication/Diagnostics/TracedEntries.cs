@@ -3,12 +3,12 @@ using System.Diagnostics;
 namespace Vectron.PlacementDriver.Replication.Diagnostics;
 
 /// <summary>
-/// Remembers which of the newest log entries belong to a trace, so that the spans for sending them to peers can join it. Almost
-/// always empty; a lookup then costs one read.
+/// Remembers which recent log entries belong to a trace, so that their replication spans can join that trace. It is
+/// almost always empty, and a lookup then costs one memory read.
 /// </summary>
 internal sealed class TracedEntries
 {
-    /// <summary>Few entries are in flight at once. An entry that is forgotten only loses its spans.</summary>
+    /// <summary>Only a few entries are in flight at once. If an entry is evicted, only its spans are lost.</summary>
     private const int Kept = 64;
 
     private readonly Lock sync = new();
@@ -28,8 +28,8 @@ internal sealed class TracedEntries
     }
 
     /// <summary>
-    /// Starts the span for an append of the entries after <paramref name="prevIndex"/>; null when none of them is traced.
-    /// Dispose of it in the method that called this, or it stays the current span of a loop that goes on.
+    /// Starts the span for appending the entries after <paramref name="prevIndex"/>, or returns null if none is traced.
+    /// Dispose of the span in the calling method. Otherwise it remains the current span of the sender's loop.
     /// </summary>
     public Activity? StartAppend(long prevIndex, int count, ulong peer)
     {

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Replication.FirstLog;
 
-/// <summary>How the log waits for the disk, and what has to be on it before entries are replaced.</summary>
+/// <summary>Flushes the log, and keeps the replacement of entries safe against power failures.</summary>
 internal sealed partial class DurableLog
 {
     // The wait fails as soon as a flush or the state machine has failed.
@@ -13,7 +13,7 @@ internal sealed partial class DurableLog
                 await WaitForApplyAsync(CancellationToken.None);
             }
         }
-#pragma warning disable CA1031 // Whatever it is, the node must end with it.
+#pragma warning disable CA1031 // Any failure must stop the node.
         catch (Exception e)
 #pragma warning restore CA1031
         {
@@ -36,8 +36,8 @@ internal sealed partial class DurableLog
         }
     }
 
-    // The library writes the new entries to disk first, and only then where the log ends. After a power failure in between, the
-    // rest of the replaced entries would follow the new ones.
+    // DotNext writes the new entries first and the new end of the log afterwards. After a power failure in between,
+    // leftover old entries would follow the new ones.
     private async ValueTask PrepareReplacementAsync(long startIndex, CancellationToken cancellationToken)
     {
         if (startIndex <= LastEntryIndex)
@@ -47,8 +47,8 @@ internal sealed partial class DurableLog
         }
     }
 
-    // Ends a replacement, also one that was abandoned or that a power failure interrupted. Until then a restart cuts off what was
-    // appended, so nothing may be acknowledged.
+    // Finishes a replacement, including one that was abandoned or interrupted by a power failure. Until it is finished,
+    // a restart discards the appended entries, so they must not be acknowledged.
     private async ValueTask SettleAsync(CancellationToken cancellationToken)
     {
         if (seal.Current.IsReplacing)

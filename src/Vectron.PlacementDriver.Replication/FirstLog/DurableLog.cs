@@ -15,12 +15,13 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.FirstLog;
 
 /// <summary>
-/// The log of the first release, which clusters below <see cref="FeatureLevels.SegmentLog"/> keep, so that a node can go back to that
-/// release. It is the library's, with six guarantees that it does not give. A follower's append returns only when the
-/// whole log is on disk, so everything acknowledged is durable. Terms never decrease within the log, so an entry of an ended
-/// leadership cannot follow entries of a later one. No entry is applied before every entry has been checked against its hash.
-/// The <see cref="LogSeal"/> records what was acknowledged. Replaced entries do not come back after a power failure. And any
-/// number of callers may wait for the disk at once; in the library's log, a second one crashes the process.
+/// The log format of the first release. Clusters below <see cref="FeatureLevels.SegmentLog"/> keep using it, so that a
+/// node can be rolled back. It is DotNext's log with six extra guarantees. (1) A follower's append returns only after
+/// the whole log is on disk, so acknowledged entries are durable. (2) Terms never decrease within the log, so a former
+/// leader's entry cannot follow a later leader's. (3) No entry is applied until all entries have been verified against
+/// their hashes. (4) The <see cref="LogSeal"/> records what was acknowledged. (5) Replaced entries do not reappear
+/// after a power failure. (6) Any number of callers may wait for a flush. In DotNext's log, a second waiter crashes the
+/// process.
 /// </summary>
 internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEntry>, INodeLog
 {
@@ -66,8 +67,8 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
     /// <param name="disk">Measures the flushes.</param>
     /// <param name="pageSize">The size of the log's pages.</param>
     /// <param name="logger">Where to log.</param>
-    /// <param name="beforeFlush">Awaited before each flush of a follower's append; null for nothing.</param>
-    /// <param name="isReading">Whether the log is only read, so that nothing is applied.</param>
+    /// <param name="beforeFlush">Awaited before each flush of a follower's append; may be null.</param>
+    /// <param name="isReading">Opens the log for reading only, without applying entries.</param>
     /// <exception cref="DataDirectoryException">A file is damaged; the message names it.</exception>
     public static DurableLog Open(
         DataDirectory directory, ReplicatedStateMachine machine, DiskWatch disk, int pageSize, ILogger logger,
@@ -95,8 +96,8 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         Location = path,
         ChunkSize = pageSize,
 
-        // New data is written with O_SYNC, to the log and its index in parallel. Mapped pages would be synchronized as a whole
-        // and one after the other, which takes several times as long.
+        // Write new data with O_SYNC, to the log and its index in parallel. Memory-mapped pages would be synced whole
+        // and one at a time, which takes several times as long.
         MemoryManagement = MemoryManagementStrategy.PrivateMemory,
         HashAlgorithm = IntegrityHashAlgorithm.XxHash3,
     };
@@ -137,7 +138,8 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
     /// <exception cref="DataDirectoryException">An entry is damaged or missing.</exception>
     public override async Task InitializeAsync(CancellationToken cancellationToken)
     {
-        // The base class verifies the entries before its first await, so a failure shows at once and the state machine stays closed.
+        // The base class verifies the entries before its first await. So a failure is visible here, before the state
+        // machine is opened.
         var initialized = base.InitializeAsync(cancellationToken);
         if (!initialized.IsFaulted)
         {
@@ -156,12 +158,12 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         }
         catch (Exception e) when (e is not (OperationCanceledException or DataDirectoryException))
         {
-            // With damaged metadata, the library fails in other ways than with a hash mismatch.
+            // Damaged metadata makes DotNext throw other exceptions than a hash mismatch.
             throw LogFailure.Explain(location, e);
         }
     }
 
-    // The library's log does not wait for readers before it releases its pages, so wait for them here.
+    // DotNext's log does not wait for readers before it releases its pages, so wait for them here.
     protected override async ValueTask DisposeAsyncCore()
     {
         await copying.CloseAsync();

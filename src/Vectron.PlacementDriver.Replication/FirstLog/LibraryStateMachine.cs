@@ -5,12 +5,12 @@ using Vectron.PlacementDriver.Replication.Storage;
 namespace Vectron.PlacementDriver.Replication.FirstLog;
 
 /// <summary>
-/// Passes what the library's log has committed to the state machine. The log begins to apply entries in its constructor, so they wait
-/// here until all of them have been checked.
+/// Passes committed entries from DotNext's log to the state machine. That log starts applying entries in its
+/// constructor, so this class holds them back until all entries have been verified.
 /// </summary>
 /// <param name="machine">The state machine, already restored.</param>
-/// <param name="seal">Notes what is committed.</param>
-/// <param name="isReading">Whether the log is only read, so that nothing is applied.</param>
+/// <param name="seal">Records the commit index.</param>
+/// <param name="isReading">Ignores all entries, because the log is open for reading only.</param>
 internal sealed class LibraryStateMachine(ReplicatedStateMachine machine, LogSeal seal, bool isReading = false) : IStateMachine
 {
     private readonly TaskCompletionSource opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -49,7 +49,7 @@ internal sealed class LibraryStateMachine(ReplicatedStateMachine machine, LogSea
         return machine.AppliedIndex;
     }
 
-    // The snapshot tells the next start that the log can be converted.
+    // At the next start, the snapshot's feature level shows that the log can be converted.
     private void RequestSnapshotOfNewLevel()
     {
         if (isLevelTooLow && machine.FeatureLevel >= FeatureLevels.SegmentLog)

@@ -9,9 +9,10 @@ namespace Vectron.PlacementDriver.Replication.FirstLog;
 internal static class LogCheck
 {
     /// <summary>
-    /// Repairs the checkpoint where the seal knows more, and throws when a file cannot be repaired. A last index that is too
-    /// high is found when the entries are verified, unless entries were being replaced: then the seal says where the log ends. A
-    /// commit index above the seal's is lowered, which is harmless: Raft learns it again.
+    /// Repairs the checkpoint if it is behind the seal, and throws if a file cannot be repaired. A last index that is
+    /// too high is detected later, when the entries are verified. If entries were being replaced, the seal determines
+    /// where the log ends. A commit index above the seal's is lowered. That is harmless, because the leader sends it
+    /// again.
     /// </summary>
     /// <exception cref="DataDirectoryException">A file is damaged; the message names it.</exception>
     public static void Run(string logPath, LogSealRecord seal, ILogger logger)
@@ -31,8 +32,8 @@ internal static class LogCheck
             throw DataDirectoryException.Damaged($"{path} is damaged: it has version {version}, not {LogFiles.CheckpointVersion}");
         }
 
-        // No entry that is being replaced can be committed. If the log has committed more, the first release went on with it, which
-        // does not know this mark.
+        // Entries that are being replaced cannot be committed. If the commit index is higher anyway, the node has since
+        // run the first release, which ignores the IsReplacing flag.
         if (seal.IsReplacing && commit <= seal.LastIndex)
         {
             StorageLog.ReplacementInterrupted(logger, path, seal.LastIndex);

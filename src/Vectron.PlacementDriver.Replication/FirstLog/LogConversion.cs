@@ -7,17 +7,17 @@ using Vectron.PlacementDriver.Replication.Wal;
 namespace Vectron.PlacementDriver.Replication.FirstLog;
 
 /// <summary>
-/// Copies the log of the first release into segments: all entries after the newest snapshot, the term and the vote. The copy gets
-/// its final name when it is complete, so an interrupted conversion begins anew.
+/// Converts the first release's log to segments. It copies the term, the vote and all entries after the newest
+/// snapshot. The copy is renamed only when it is complete, so an interrupted conversion simply starts over.
 /// </summary>
 internal static class LogConversion
 {
-    // Each frame waits for the disk.
+    // Frames are large because each one costs a synchronous write.
     private const int BytesPerFrame = 1 << 20;
 
     private const int EntriesAtOnce = 1024;
 
-    /// <summary>Whether the disk has room for both logs. If not, the node goes on with the first one.</summary>
+    /// <summary>Whether the disk has room for both logs. If not, the node keeps using the old log.</summary>
     public static bool HasRoom(DataDirectory directory, ILogger logger)
     {
         var most = new DirectoryInfo(directory.FirstLogPath).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length);
@@ -30,8 +30,8 @@ internal static class LogConversion
         return false;
     }
 
-    /// <summary>Converts the log of a directory. The first log stays where it is.</summary>
-    /// <exception cref="DataDirectoryException">The first log is damaged.</exception>
+    /// <summary>Converts the log of a data directory. The old log is left in place.</summary>
+    /// <exception cref="DataDirectoryException">The old log is damaged.</exception>
     public static void Run(DataDirectory directory, ReplicatedStateMachine machine, DiskWatch disk, int pageSize, ILogger logger) =>
         Task.Run(() => RunAsync(directory, machine, disk, pageSize, logger)).GetAwaiter().GetResult();
 
@@ -58,7 +58,7 @@ internal static class LogConversion
         }
 
         DurableFile.SynchronizeDirectory(unfinished);
-        DurableFile.DeleteDirectory(directory.LogPath); // A log that was never begun.
+        DurableFile.DeleteDirectory(directory.LogPath); // Remove an unused log folder, if there is one.
         Directory.Move(unfinished, directory.LogPath);
         DurableFile.SynchronizeDirectory(directory.Path);
     }

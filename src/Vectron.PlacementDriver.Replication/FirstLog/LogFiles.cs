@@ -5,16 +5,16 @@ using Vectron.PlacementDriver.Replication.Wal;
 
 namespace Vectron.PlacementDriver.Replication.FirstLog;
 
-/// <summary>The files that the write-ahead log would silently recreate if they were missing.</summary>
+/// <summary>Checks and creates the files that DotNext's log would silently recreate if they were missing.</summary>
 internal static class LogFiles
 {
-    /// <summary>How far the log reaches: version, commit index, last index.</summary>
+    /// <summary>The file that holds a format version, the commit index and the last index.</summary>
     public const string Checkpoint = "checkpoint";
 
-    /// <summary>Vote flag, member id, term.</summary>
+    /// <summary>The file that holds a vote flag, the id of the member voted for, and the term.</summary>
     public const string NodeState = "state";
 
-    /// <summary>The version of the checkpoint that the library writes.</summary>
+    /// <summary>The checkpoint version that DotNext writes.</summary>
     public const uint CheckpointVersion = 1;
 
     private const string Metadata = "metadata";
@@ -35,8 +35,8 @@ internal static class LogFiles
     /// </summary>
     /// <param name="logPath">The log's folder.</param>
     /// <param name="isMarked">
-    /// Whether these files are known to have been complete. Until then, a crash may have truncated them, and they hold no data
-    /// yet.
+    /// Whether the directory's marker shows that these files were written completely. Without it, a crash may have
+    /// truncated them, but they hold no data yet.
     /// </param>
     public static void Prepare(string logPath, bool isMarked)
     {

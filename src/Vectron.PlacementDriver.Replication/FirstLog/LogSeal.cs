@@ -5,16 +5,16 @@ using Vectron.PlacementDriver.Replication.Storage;
 namespace Vectron.PlacementDriver.Replication.FirstLog;
 
 /// <summary>
-/// A second record, with a checksum, of how far the log reaches and how this node voted. The library's own checkpoint and state
-/// file have neither a checksum nor a copy. A flipped bit there could make a node forget acknowledged entries, apply
-/// uncommitted ones or vote twice, while it looks healthy.
+/// A checksummed second record of the log's last index, commit index and vote. DotNext's checkpoint and state file have
+/// neither a checksum nor a copy. A flipped bit in them could make a healthy-looking node forget acknowledged entries,
+/// apply uncommitted ones or vote twice.
 /// </summary>
 /// <remarks>
-/// Records are written to two places in turn, so at least one record is always intact. Growth is written without waiting for
-/// the disk, so the seal may be behind the log after a power failure: it is a lower bound, and if the log's files say less, they
-/// are damaged. While a leader's entries replace others, the seal is exact. It says so on disk, in both places, before the first
-/// entry is replaced and until the new ones are on disk. After a power failure in between, the log ends where the seal says.
-/// Otherwise replaced entries could come back behind the new ones.
+/// Records alternate between two slots, so at least one is always intact. Normal updates are not flushed, so the seal
+/// may be behind the log after a power failure. It is a lower bound: if the log's files are behind the seal, they are
+/// damaged. The exception is a replacement of entries by a new leader. Before it starts, the exact end of the log is
+/// flushed to both slots, and it stays there until the new entries are on disk. After a power failure in between, the
+/// log is cut off at that index, so that old entries cannot reappear after the new ones.
 /// </remarks>
 internal sealed class LogSeal : IDisposable
 {
@@ -48,7 +48,7 @@ internal sealed class LogSeal : IDisposable
         }
     }
 
-    /// <summary>How often entries were replaced since the file was opened.</summary>
+    /// <summary>The number of replacements since the file was opened.</summary>
     public int Replacements
     {
         get
@@ -86,12 +86,13 @@ internal sealed class LogSeal : IDisposable
         }
     }
 
-    /// <summary>Records up to which index entries are on disk, and up to which they are committed.</summary>
+    /// <summary>Records the last index on disk and the commit index.</summary>
     /// <param name="lastIndex">The last index on disk.</param>
     /// <param name="commitIndex">The last committed index.</param>
     /// <param name="term">The newest term.</param>
     /// <param name="since">
-    /// <see cref="Replacements"/> when <paramref name="lastIndex"/> was read. If it has grown, the entries there may be others.
+    /// The value of <see cref="Replacements"/> when <paramref name="lastIndex"/> was read. If it has changed since,
+    /// those entries may have been replaced.
     /// </param>
     public void Reach(long lastIndex, long commitIndex, long term, int since)
     {

@@ -4,19 +4,20 @@ using DotNext.Net.Cluster;
 
 namespace Vectron.PlacementDriver.Replication.FirstLog;
 
-/// <summary>What the log is known to contain, and how this node voted.</summary>
+/// <summary>One record of the seal: the log's known indexes and term, and this node's vote.</summary>
 /// <param name="Sequence">Grows with each record.</param>
 /// <param name="LastIndex">Entries up to here are on disk.</param>
 /// <param name="CommitIndex">Entries up to here are committed.</param>
 /// <param name="Term">The newest term that the log has seen.</param>
 /// <param name="Vote">The candidate that got this node's vote in <paramref name="Term"/>; empty while none is known.</param>
 /// <param name="IsReplacing">
-/// Whether entries after <paramref name="LastIndex"/> are being replaced: what the files hold there may be old, new or a mixture.
+/// Whether the entries after <paramref name="LastIndex"/> are being replaced. If so, the files may contain old entries,
+/// new ones or both after that index.
 /// </param>
 internal sealed record LogSealRecord(
     long Sequence, long LastIndex, long CommitIndex, long Term, ReadOnlyMemory<byte> Vote, bool IsReplacing = false)
 {
-    /// <summary>Bytes of a record on disk.</summary>
+    /// <summary>The size of a record on disk, in bytes.</summary>
     public const int Size = ChecksumOffset + SHA256.HashSizeInBytes;
 
     private const ulong Kind = 0x3130_4C41_4553_4456; // "VDSEAL01", which includes the version.

@@ -6,16 +6,18 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Replication.Heartbeats;
 
 /// <summary>
-/// Holds, on the leader, the workers' heartbeats that needed no log entry, until one command records many of them at once. Any
-/// thread may use it. The ledger is lost with the leader, so the next leader listens before it judges any worker.
+/// Buffers the worker heartbeats that needed no log entry, until the leader records many of them with one command. The
+/// buffer is lost when leadership changes, so a new leader waits for heartbeats before it declares a worker silent.
+/// This class is thread-safe.
 /// </summary>
 public sealed class BeatLedger
 {
-    /// <summary>The most workers in one command. This bounds how long applying it delays other commands.</summary>
+    /// <summary>The maximum number of workers in one command. It limits how long the command delays others.</summary>
     private const int MaxAtOnce = 4_096;
 
     /// <summary>
-    /// The approximate bytes of loads in one command. It has to reach each follower in one piece, well within an election timeout.
+    /// The approximate limit on load data in one command. The command must reach each follower in one piece, well
+    /// within an election timeout.
     /// </summary>
     private const int MaxBytesAtOnce = 3 << 20;
 
@@ -29,19 +31,19 @@ public sealed class BeatLedger
     private readonly ConcurrentDictionary<ulong, long> loadsWritten = new();
 
     /// <summary>
-    /// How far a worker's last heartbeat in the state may lag behind while the worker keeps sending heartbeats: a third of the
-    /// silence that makes it unhealthy, and 10 s at most.
+    /// How far a worker's stored heartbeat time may lag behind its real one: a third of the unhealthy timeout, but at
+    /// most 10 s.
     /// </summary>
     public static long IntervalMs(PlacementSnapshot state) =>
         Math.Min(state.Settings.UnhealthyAfterMs / IntervalsUntilUnhealthy, LongestIntervalMs);
 
-    /// <summary>Whether a command has room for no more workers, so that others may be due too.</summary>
+    /// <summary>Whether the command is full, in which case more workers may be due.</summary>
     public static bool IsFull(RecordSteadyBeats beats) =>
         beats.WorkerIds.Length >= MaxAtOnce || beats.Loads.Sum(load => (long)load.EstimateBytes()) >= MaxBytesAtOnce;
 
     /// <summary>
-    /// Judges a proposal against a state; see <see cref="SteadyHeartbeat.Evaluate"/>. A proposal with an idempotency key has to go
-    /// through the log, which remembers the key.
+    /// Checks whether a proposal is a steady heartbeat; see <see cref="SteadyHeartbeat.Evaluate"/>. A proposal with an
+    /// idempotency key always goes through the log, because the key must be stored.
     /// </summary>
     /// <returns>The worker after its heartbeat; null when the proposal has to go through the log.</returns>
     public Worker? Evaluate(PlacementSnapshot state, Command command, IdempotencyKey? key, long unixMs) =>
@@ -51,7 +53,7 @@ public sealed class BeatLedger
 
     /// <summary>Records a worker's heartbeat. Call this before answering the worker.</summary>
     /// <param name="worker">The result of <see cref="Evaluate"/>.</param>
-    /// <returns>The heartbeat before it; null when this leader had received none.</returns>
+    /// <returns>The time of the worker's previous heartbeat, or null if this leader has received none.</returns>
     public long? Take(Worker worker)
     {
         var before = heard.GetValueOrDefault(worker.Id);
@@ -60,14 +62,16 @@ public sealed class BeatLedger
     }
 
     /// <summary>
-    /// Drops workers from a finding if they were heard from after the heartbeat that it is based on. That later heartbeat is written
-    /// first. One that cannot be written, because the worker has registered again or is known to be silent, does not count.
+    /// Filters out the workers that only look silent because their latest heartbeat is still in this buffer. That
+    /// heartbeat must be written first. A buffered heartbeat is ignored if it can no longer be written, because the
+    /// worker has registered again or is already marked as silent.
     /// </summary>
     public ImmutableArray<SilentWorker> StillSilent(PlacementSnapshot state, ImmutableArray<SilentWorker> found) => found.RemoveAll(
         silent => heard.TryGetValue(silent.WorkerId, out var worker) && state.FindWorker(silent.WorkerId) is { } written && IsNews(written, worker));
 
     /// <summary>
-    /// Finds what to write now, starting with the workers whose time in the state is the oldest; null when there is nothing.
+    /// Builds a command for the heartbeats that are due, starting with the workers whose stored time is oldest. Returns
+    /// null if none is due.
     /// </summary>
     /// <param name="state">The current state.</param>
     /// <param name="unixMs">The current time of the cluster clock.</param>
@@ -96,8 +100,8 @@ public sealed class BeatLedger
     }
 
     /// <summary>
-    /// Finds what to write before these proposals are applied: a worker that registers again is judged by how far its replicas
-    /// had come.
+    /// Builds a command for the heartbeats that must be written before these proposals. When a worker registers again,
+    /// the state machine needs the last reported progress of its replicas.
     /// </summary>
     /// <returns>Null when there is nothing to write.</returns>
     public RecordSteadyBeats? FindNeededBy(PlacementSnapshot state, ImmutableArray<Proposal> proposals, long unixMs)
@@ -122,7 +126,7 @@ public sealed class BeatLedger
         written.IsServing
         && heard.RegisteredUnixMs == written.RegisteredUnixMs && heard.LastHeartbeatUnixMs > written.LastHeartbeatUnixMs;
 
-    // Takes workers in this order until there is no more room.
+    // Adds workers in the given order until the command is full.
     private RecordSteadyBeats Write(
         IEnumerable<(Worker Written, Worker Heard)> workers, long unixMs, long room,
         Func<(Worker Written, Worker Heard), bool> writesAll)

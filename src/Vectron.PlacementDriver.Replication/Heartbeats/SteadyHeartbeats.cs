@@ -7,19 +7,20 @@ using Vectron.PlacementDriver.Replication.Reads;
 
 namespace Vectron.PlacementDriver.Replication.Heartbeats;
 
-/// <summary>Appends proposals as one entry of this node's own leadership; see <see cref="LeaderCommit"/>.</summary>
+/// <summary>Appends proposals as one entry in this leader's term; see <see cref="LeaderCommit"/>.</summary>
 internal delegate Task<(SendResult Result, PendingBatch.Stamp? Applied)> AppendProposals(
     ImmutableArray<Proposal> proposals, CancellationToken cancellationToken);
 
 /// <summary>
-/// Handles the workers' heartbeats on the leader. It answers steady heartbeats like reads. Those of its own callers are
-/// answered one by one, without the queue and the log. Those in a follower's batch are answered together.
+/// Handles worker heartbeats on the leader. A steady heartbeat changes nothing important, so it is answered like a
+/// read, without the queue or the log. Direct calls are answered one by one, and the heartbeats in a follower's batch
+/// are answered together.
 /// </summary>
 /// <remarks>
-/// A heartbeat is judged by a state that contains everything acknowledged before it arrived: leadership is proven after its
-/// arrival, and the state has reached the commit index of that proof. The answer shows this state or, on a follower, a later
-/// one. Heartbeats share these proofs. A worker does not wait for its answer, so a few milliseconds pass between two proofs
-/// while few heartbeats arrive.
+/// A heartbeat must be evaluated against a state that contains every write acknowledged before it arrived. So the
+/// leader first proves its leadership and applies the log up to that commit index. The answer is based on that state
+/// or, on a follower, a later one. Heartbeats share these proofs. They are not urgent, so under light load the leader
+/// waits a few milliseconds between proofs to collect more of them.
 /// </remarks>
 internal sealed class SteadyHeartbeats
 {
@@ -44,10 +45,12 @@ internal sealed class SteadyHeartbeats
             ProveStateAsync, callers => callers < Crowd ? PauseForMore : TimeSpan.Zero, time, crowd: Crowd);
     }
 
-    /// <summary>Called with every command that this node is asked to answer or to commit as the leader.</summary>
+    /// <summary>Called with every command that this node receives as the leader.</summary>
     public Action<Command>? Observer { get; set; }
 
-    /// <summary>Answers a command from one of this node's own callers if it is a steady heartbeat and this node leads.</summary>
+    /// <summary>
+    /// Answers a command that was sent directly to this node, if it is a steady heartbeat and this node is the leader.
+    /// </summary>
     /// <param name="command">The command.</param>
     /// <param name="key">Its idempotency key.</param>
     /// <returns>Null when the command has to go through the log, or to another leader.</returns>
@@ -106,7 +109,10 @@ internal sealed class SteadyHeartbeats
         return await AppendAsync(proposals, append, cancellationToken);
     }
 
-    /// <summary>Appends proposals. If workers register again among them, their latest heartbeats are written first.</summary>
+    /// <summary>
+    /// Appends proposals. If a proposal registers a known worker again, that worker's latest heartbeat is written
+    /// first.
+    /// </summary>
     public async Task<(SendResult Result, PendingBatch.Stamp? Applied)> AppendAsync(
         ImmutableArray<Proposal> proposals, AppendProposals append, CancellationToken cancellationToken)
     {
@@ -128,15 +134,15 @@ internal sealed class SteadyHeartbeats
         return (result, applied is null ? null : applied with { Outcomes = applied.Outcomes.RemoveAt(0) });
     }
 
-    // Records a heartbeat that is answered from a state. A worker that was silent for too long until now may be judged in an entry that
-    // is not applied yet. So its heartbeat has to go through the log, where it comes before or after that entry.
+    // Records a steady heartbeat. Returns false if the worker was silent for too long before it, because a pending
+    // entry may already mark the worker as unhealthy. The heartbeat must then go through the log, which orders the two.
     private bool TryTake(Worker worker, PlacementSnapshot proven)
     {
         var before = Math.Max(ledger.Take(worker) ?? 0, proven.FindWorker(worker.Id)!.LastHeartbeatUnixMs);
         return clock.NowUnixMs - before < proven.Settings.UnhealthyAfterMs;
     }
 
-    // Returns the state as of some moment after the call; null when this node does not lead.
+    // Returns a state that is at least as new as this call, or null if this node is not the leader.
     private async Task<PlacementSnapshot?> ProveStateAsync()
     {
         if (await node.ProveLeadershipAsync(witness: default, node.Lifetime) is not { } index)
@@ -148,7 +154,8 @@ internal sealed class SteadyHeartbeats
         return state();
     }
 
-    // Returns each worker as its steady heartbeat leaves it, and null for other proposals; null when no heartbeat is steady.
+    // Returns the updated worker for each steady heartbeat, and null for each other proposal. The array itself is null
+    // if no heartbeat is steady.
     private Worker?[]? EvaluateAll(PlacementSnapshot current, ImmutableArray<Proposal> proposals)
     {
         Worker?[]? steady = null;

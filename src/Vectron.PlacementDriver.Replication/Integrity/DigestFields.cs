@@ -4,8 +4,8 @@ using Vectron.PlacementDriver.Protocol.Peer.V1;
 namespace Vectron.PlacementDriver.Replication.Integrity;
 
 /// <summary>
-/// Reads and writes the hashes in <c>CompareState</c> messages. Nodes of the first release take every hash in the original
-/// fields for version 1, so later versions have fields of their own, which those nodes ignore.
+/// Reads and writes the hashes in <c>CompareState</c> messages. Nodes of the first release assume that every hash in
+/// the original fields has version 1. Later versions therefore use separate fields, which those nodes ignore.
 /// </summary>
 internal static class DigestFields
 {
@@ -16,7 +16,7 @@ internal static class DigestFields
     public static void Add(CompareStateResponse response, long index, StateHash hash) =>
         (hash.Version == StateHash.WholeSnapshot ? response.Digests : response.VersionedDigests).Add(Digest(index, hash));
 
-    /// <summary>Asks a node to check its state against what a majority found.</summary>
+    /// <summary>Builds the request that makes a node check its state against the majority's hash.</summary>
     public static CompareStateRequest ToVerdict(long index, StateHash hash) => hash.Version == StateHash.WholeSnapshot
         ? new CompareStateRequest { Verdict = Digest(index, hash) }
         : new CompareStateRequest { VersionedVerdict = Digest(index, hash) };

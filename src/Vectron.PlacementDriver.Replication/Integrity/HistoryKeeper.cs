@@ -8,8 +8,9 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Integrity;
 
 /// <summary>
-/// Protects a history that only this node may still have. After a conflict with the leader's log, the node stays out of the cluster,
-/// also after a restart. Before a snapshot that may be of another history replaces the log, a copy is kept.
+/// Protects committed entries that may exist only on this node. After a conflict with the leader's log, the node stays
+/// out of the cluster, even after a restart. It also keeps a copy of the log before installing a snapshot that may come
+/// from a different history.
 /// </summary>
 internal sealed class HistoryKeeper
 {
@@ -23,7 +24,7 @@ internal sealed class HistoryKeeper
     private readonly AppendGate gate;
     private readonly ILogger logger;
 
-    /// <summary>Begins to watch a gate.</summary>
+    /// <summary>Subscribes to the gate's events.</summary>
     public HistoryKeeper(
         DataDirectory directory, SnapshotStore snapshots, RaftEngine engine, ElectionControl elections, AppendGate gate, ILogger logger)
     {
@@ -33,7 +34,7 @@ internal sealed class HistoryKeeper
         gate.Replacing += KeepAside;
     }
 
-    /// <summary>Why this node must not serve; empty while it may.</summary>
+    /// <summary>Why this node must not serve; empty if there is no conflict.</summary>
     public string Reason => gate.Conflict?.Describe() ?? "";
 
     /// <summary>Reads the conflict that an earlier run has recorded; null when there is none.</summary>

@@ -9,15 +9,15 @@ using Vectron.PlacementDriver.Replication.Storage;
 namespace Vectron.PlacementDriver.Replication.Integrity;
 
 /// <summary>
-/// This node's side of the state comparison. It reports its hashes. Once a majority's hash differs from its own, it stops
-/// serving and leading, and records in its data directory that no later start may use it.
+/// Handles this node's side of the state comparison by reporting its hashes. If its hash differs from the majority's,
+/// the node gives up leadership, stops serving, and marks its data directory as unusable.
 /// </summary>
 internal sealed class Quarantine(
     RaftNode node, ReplicatedPlacement placement, StateDigests digests, ulong nodeId, ILogger logger)
 {
     private string reason = string.Empty;
 
-    /// <summary>Why this node must not serve; empty while it may.</summary>
+    /// <summary>Why this node must not serve; empty if it is not quarantined.</summary>
     public string Reason => Volatile.Read(ref reason);
 
     /// <summary>Answers the leader's comparison request.</summary>

@@ -10,9 +10,9 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Integrity;
 
 /// <summary>
-/// The leader's side of the state comparison. It collects the nodes' hashes, and when a majority agrees on one it tells the
-/// nodes that have another. While there are no writes, the current state is hashed too, so that nothing stays uncompared for
-/// long. Without a majority no node is condemned, and the difference is only reported.
+/// Handles the leader's side of the state comparison. It collects the nodes' hashes and notifies any node whose hash
+/// differs from the majority's. When there are no writes, it also requests a hash of the current state, so that the
+/// latest entries get compared too. If no majority agrees, it only logs the difference.
 /// </summary>
 internal sealed class StateComparison(
     RaftNode node, ReplicatedPlacement placement, StateDigests digests, Quarantine quarantine, ulong nodeId, TimeSpan interval,
@@ -22,7 +22,7 @@ internal sealed class StateComparison(
     private (long Index, int Nodes) lastCompared;
     private long lastUndecided;
 
-    /// <summary>Compares at regular intervals until the node stops, whenever this node leads.</summary>
+    /// <summary>Runs until the node stops, and compares states at regular intervals while it is the leader.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(interval, time);

@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.Domain.Serialization;
 namespace Vectron.PlacementDriver.Replication.Integrity;
 
 /// <summary>
-/// Hashes of this node's state after certain log entries, the same ones on every node: those with which the cluster's own
-/// clock enters a new period. This costs each applied entry only a comparison of two numbers; the hashes are computed in the
+/// Hashes this node's state after each log entry that moves the cluster clock into a new period. These are the same
+/// entries on every node. Applying an entry costs only one extra comparison, because the hashes are computed in the
 /// background from the immutable state, one at a time.
 /// </summary>
 internal sealed class StateDigests
@@ -42,8 +42,8 @@ internal sealed class StateDigests
     }
 
     /// <summary>
-    /// Completes when the hash of a state is known. If another state is being hashed, this one is skipped and the
-    /// task completes with that one.
+    /// Hashes a state in the background. If another state is being hashed, this one is skipped, and the running task is
+    /// returned instead.
     /// </summary>
     public Task HashAsync(PlacementSnapshot snapshot)
     {

@@ -7,23 +7,25 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Members;
 
 /// <summary>
-/// Finds out who the members are, on a node without a member list. The list may be fixed only when every initial member is
-/// either empty too or already counts this node with its current incarnation. Otherwise, this node may have lost its directory,
-/// and its vote could undo what it acknowledged before. Until then, or until the leader's log brings the list, it does not take
-/// part.
+/// Builds the member list on a node that has none. Every initial member must either be empty too, or already know this
+/// node by its current incarnation. Otherwise this node may have lost its data directory, and its vote could undo
+/// writes that it acknowledged earlier. The node stays out of Raft until it has built the list or received it from the
+/// leader.
 /// </summary>
 internal sealed class FirstStart(
     ReplicationOptions options, LocalPeer local, MemberList members, PeerHello hello, TimeProvider time, ILogger logger)
 {
     private volatile string problem = "";
 
-    /// <summary>Why this node does not take part yet, in words for the operator.</summary>
+    /// <summary>What this node is waiting for before it can join, as a message for the operator.</summary>
     public string WaitingFor => problem is { Length: > 0 } found ? found : "the other initial members to answer";
 
-    /// <summary>What the initial members' answers lack; empty until they were asked once.</summary>
+    /// <summary>The problems found in the initial members' answers; empty before the first round.</summary>
     public string Problem => problem;
 
-    /// <summary>Logs a warning when the node already has a member list and the initial members differ from it: they are ignored.</summary>
+    /// <summary>
+    /// Logs a warning if the configured initial members are ignored because the stored member list differs from them.
+    /// </summary>
     public void WarnOfIgnoredMembers()
     {
         var known = string.Join(',', members.Current.Sorted.Select(member => new InitialMember(member.NodeId, member.Address)));
@@ -33,7 +35,9 @@ internal sealed class FirstStart(
         }
     }
 
-    /// <summary>Asks the initial members in rounds until the list is known, from their answers or from the leader.</summary>
+    /// <summary>
+    /// Polls the initial members until this node has a member list, either from their answers or from the leader.
+    /// </summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         var notice = long.MinValue;
@@ -63,7 +67,9 @@ internal sealed class FirstStart(
         }
     }
 
-    /// <summary>Judges an initial member by its answer: null when it may be counted, otherwise the reason why not.</summary>
+    /// <summary>
+    /// Checks an initial member's answer. Returns why the member cannot be accepted, or null if it can.
+    /// </summary>
     internal static string? FindProblem(InitialMember member, HelloResponse answer, LocalPeer local)
     {
         var other = answer.Receiver;
@@ -96,8 +102,8 @@ internal sealed class FirstStart(
 
         if (known == self.Incarnation.ToString("N"))
         {
-            // Each member that counts this node also decides on the others. Otherwise, two different lists, both of the first
-            // version, could each find a majority of their own.
+            // A member that knows this node must also agree on the other members. Otherwise two different initial lists
+            // could each form a majority.
             return local.InitialIds.SetEquals(answer.KnownIncarnations.Keys) ? null
                 : $"{name} belongs to a cluster of nodes {Ids(answer)}, but this node's -initial-members names {string.Join(", ", local.InitialIds)}";
         }

@@ -5,12 +5,12 @@ using Vectron.PlacementDriver.Replication.Storage;
 namespace Vectron.PlacementDriver.Replication.Members;
 
 /// <summary>
-/// Finds out which of the member lists in a node's log are certainly committed, although the node has not applied them, or was killed
-/// before it knew: all but the last. A leader writes a new list only after it has applied the one before.
+/// Finds committed member lists that are in the log but not applied yet, for example after the node was killed. Every
+/// list except the last is committed, because a leader writes a new list only after applying the previous one.
 /// </summary>
 /// <remarks>
-/// Two lists in a row differ by one member, so a majority of the one overlaps a majority of the other. That is not so for lists that are
-/// further apart: a node that stood for election with the list before the last but one could lead beside another leader.
+/// Consecutive lists differ by one member, so their majorities overlap. Lists that are further apart give no such
+/// guarantee. A node that is two lists behind could be elected alongside another leader.
 /// </remarks>
 internal static class ListsInLog
 {
@@ -24,7 +24,10 @@ internal static class ListsInLog
         }
     }
 
-    /// <summary>Returns the indexes of the lists in a range of entries. A snapshot may have replaced the first of them by now.</summary>
+    /// <summary>
+    /// Returns the indexes of the member lists in a range of entries. A snapshot may have replaced the start of the
+    /// range.
+    /// </summary>
     private sealed class IndexReader(long first) : ILogEntryConsumer<IRaftLogEntry, long[]>
     {
         public bool LogEntryMetadataOnly => true;
@@ -41,6 +44,6 @@ internal static class ListsInLog
             where TEntry : IRaftLogEntry
             where TList : IReadOnlyList<TEntry> => snapshotIndex is null
             ? members.SaveConfigurationAsync(entries[0], index, cancellationToken)
-            : new ValueTask<bool>(false); // It was applied meanwhile.
+            : new ValueTask<bool>(false); // The list has been applied in the meantime.
     }
 }

@@ -9,8 +9,9 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Members;
 
 /// <summary>
-/// Adds, removes and readmits members for operators, on the leader, and refuses changes that would cost the quorum. It checks
-/// everything that it can before it changes anything. <see cref="MembershipChanges"/> carries out the change.
+/// Validates an operator's request to add, remove or readmit a member, and refuses changes that would lose the quorum.
+/// It runs on the leader and makes all checks before changing anything. <see cref="MembershipChanges"/> carries out the
+/// change.
 /// </summary>
 public sealed class MemberAdministration
 {
@@ -116,8 +117,9 @@ public sealed class MemberAdministration
     }
 
     /// <summary>
-    /// Readmits a node that lost its data directory: removes the old incarnation, then adds the new one. Until the new one is in,
-    /// no further node may fail. May be repeated, even after <paramref name="cancellationToken"/> interrupted it.
+    /// Readmits a node that lost its data directory by removing the old incarnation and adding the new one. No other
+    /// node may fail until that is done. It is safe to retry, even after <paramref name="cancellationToken"/>
+    /// interrupted it.
     /// </summary>
     /// <param name="nodeId">The node.</param>
     /// <param name="incarnation">The incarnation of its new directory; the node must be running with it.</param>
@@ -157,7 +159,7 @@ public sealed class MemberAdministration
 
     private static MemberChangeResult Refuse(string reason) => new(MemberChangeOutcome.Refused, reason);
 
-    // Nodes of the first level do not start with five initial members.
+    // Nodes at feature level 1 refuse to start with five initial members.
     private string? FindSizeFault(int count) => count switch
     {
         >= MembershipChanges.LargestSize => $"there are {count} members: a cluster has at most five, and one more while a node is replaced",
@@ -168,7 +170,7 @@ public sealed class MemberAdministration
 
     private MemberChangeResult Describe(MemberChangeOutcome outcome, PeerIdentity member, bool isMember, string success) => outcome switch
     {
-        // Check the list too: a leader that was replaced midway waits for an index that may now hold another leader's entry.
+        // Check the list too. If leadership changed midway, the awaited index may hold another leader's entry.
         MemberChangeOutcome.Done when (Current.Find(member.NodeId)?.Incarnation == member.Incarnation) == isMember =>
             new(outcome, $"{member} {success}"),
         MemberChangeOutcome.Done or MemberChangeOutcome.NotLeader => NotLeader,
@@ -177,7 +179,7 @@ public sealed class MemberAdministration
         _ => Refuse($"{member} cannot be {(isMember ? "added to" : "removed from")} the present members: {Current}"),
     };
 
-    // A node that does not answer may still be starting, so it is asked for a few seconds.
+    // The node may still be starting, so retry for a few seconds.
     private async Task<(NodeIdentity? Found, MemberChangeResult? Obstacle)> AskAsync(
         ulong nodeId, PeerAddress address, CancellationToken cancellationToken)
     {

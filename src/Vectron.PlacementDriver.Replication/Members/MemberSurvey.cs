@@ -74,7 +74,7 @@ internal sealed class MemberSurvey(RaftNode node, StatusReporter status, Replica
         }
     }
 
-    /// <summary>Why a member did not answer.</summary>
+    /// <summary>Explains why a member did not answer.</summary>
     internal static string Describe(RpcException silent) => UnsentCall.IsUnknownHost(silent)
         ? "its host name cannot be resolved"
         : UnsentCall.RefusalIn(silent)

@@ -8,13 +8,14 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Members;
 
 /// <summary>
-/// Changes the member list through the log, one change at a time. Each change waits until Raft uses the list of the previous one.
-/// A change that a crash interrupted is safe and may be repeated: two incarnations of one node never count at the same time.
+/// Changes the member list through the log, one change at a time. Each change waits until Raft uses the previous list.
+/// A change that was interrupted by a crash is safe to retry, because two incarnations of a node are never members at
+/// the same time.
 /// </summary>
 internal sealed class MembershipChanges(
     RaftEngine engine, LocalPeer local, MemberList members, PeerHello hello, ILogger logger) : IDisposable
 {
-    /// <summary>The largest number of members: five, and one more while a node is replaced.</summary>
+    /// <summary>The maximum number of members: five, plus one while a node is being replaced.</summary>
     public const int LargestSize = 6;
 
     // Each round waits briefly while a snapshot is being transferred; an unreachable member fails fast.
@@ -26,8 +27,8 @@ internal sealed class MembershipChanges(
     public bool IsListDue => members.Current.Version == 0 || local.FormerAddress is not null;
 
     /// <summary>
-    /// Writes the member list to the log when no entry contains it yet. This is either the list of the first start, which
-    /// must reach members that do not have it yet, or a list with this leader's new address.
+    /// Writes the member list to the log if no entry contains it yet. That is the case for the initial list, which some
+    /// members may not have, and after this leader's address has changed.
     /// </summary>
     public async Task PublishListAsync(CancellationToken cancellationToken)
     {
@@ -38,7 +39,7 @@ internal sealed class MembershipChanges(
             await changing.WaitAsync(linked.Token);
             try
             {
-                // After this, every list that an earlier leader may have left in the log is applied.
+                // Commit an empty entry, so that any list from an earlier leader is applied first.
                 await ReplicateNothingAsync(linked.Token);
                 if (IsListDue && !await IsReachedAtFormerAddressAsync(linked.Token))
                 {
@@ -62,7 +63,7 @@ internal sealed class MembershipChanges(
     public Task<MemberChangeOutcome> AddAsync(PeerIdentity member, CancellationToken cancellationToken) =>
         ChangeAsync(() => AddCoreAsync(member, cancellationToken), cancellationToken);
 
-    /// <summary>Removes the member of a node.</summary>
+    /// <summary>Removes a node from the member list.</summary>
     public Task<MemberChangeOutcome> RemoveAsync(ulong nodeId, CancellationToken cancellationToken) =>
         ChangeAsync(() => RemoveCoreAsync(nodeId, cancellationToken), cancellationToken);
 
@@ -98,8 +99,9 @@ internal sealed class MembershipChanges(
         await changing.WaitAsync(cancellationToken);
         try
         {
-            // After this, every list that an earlier leader or an interrupted change has left in the log is applied. Also, a restarted
-            // single node has no entry of its own term before its first write, and without one no new member can catch up.
+            // Commit an empty entry, so that any list from an earlier leader or an interrupted change is applied first.
+            // A restarted single node also needs this: a new member cannot catch up until the leader has an entry of
+            // its own term.
             await ReplicateNothingAsync(cancellationToken);
             await engine.MembersFollowedAsync();
             return await change();

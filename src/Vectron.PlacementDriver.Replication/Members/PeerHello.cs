@@ -5,10 +5,10 @@ using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication.Members;
 
-/// <summary>Asks nodes who they are, over a separate connection for each request.</summary>
+/// <summary>Asks other nodes for their identity. Each request uses a new connection.</summary>
 internal sealed class PeerHello(LocalPeer local, RaftTimings timings, TimeProvider time)
 {
-    /// <summary>Why a node cannot take part in a cluster at a feature level; null when it can.</summary>
+    /// <summary>Explains why a node cannot join a cluster at this feature level, or returns null if it can.</summary>
     public static string? FindLevelFault(NodeIdentity node, int featureLevel)
     {
         var supported = Math.Max(FeatureLevels.First, (int)node.MaxFeatureLevel);
@@ -24,7 +24,7 @@ internal sealed class PeerHello(LocalPeer local, RaftTimings timings, TimeProvid
     /// <param name="isEmpty">Whether this node introduces itself as empty.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="RpcException">The node does not answer.</exception>
-    /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> fired.</exception>
+    /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
     public async Task<HelloResponse> AskAsync(ulong nodeId, PeerAddress address, bool isEmpty, CancellationToken cancellationToken)
     {
         using var channel = local.Connect(nodeId, address);

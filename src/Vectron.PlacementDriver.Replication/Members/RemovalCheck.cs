@@ -7,12 +7,13 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Members;
 
 /// <summary>
-/// Finds out whether a node without a leader was removed from the cluster. The library does not tell a removed member, and the
-/// node's own log may end before its removal. But any member with a newer list that lacks this node knows.
+/// Checks whether a node that has no leader was removed from the cluster. DotNext does not notify a removed member, and
+/// the removal may never reach the member's log. So the node asks the other members whether they have a newer list
+/// without it.
 /// </summary>
 internal sealed class RemovalCheck(RaftEngine cluster, LocalPeer local, PeerHello hello, RaftTimings timings, TimeProvider time)
 {
-    /// <summary>Asks now and then until the node stops, because a removed node may be added again.</summary>
+    /// <summary>Checks periodically until the node stops, because a removed node may be added again.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(timings.WaitingNotice, time);
@@ -40,7 +41,7 @@ internal sealed class RemovalCheck(RaftEngine cluster, LocalPeer local, PeerHell
             }
             catch (RpcException) when (!cancellationToken.IsCancellationRequested)
             {
-                // It does not answer; another may.
+                // This member does not answer. Try the next one.
             }
         }
 

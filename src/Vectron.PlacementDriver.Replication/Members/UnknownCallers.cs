@@ -5,9 +5,9 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Members;
 
 /// <summary>
-/// Warns the operator about callers that claim to be a member but are not the one that was admitted: the member with another
-/// data directory, or a node of another cluster that has this node's address by mistake. Each is reported at most once a
-/// minute, because they call again and again.
+/// Logs a warning when a caller uses a member's node id with a different incarnation. The caller is either that member
+/// with a new data directory, or a misconfigured node of another cluster. Such callers keep retrying, so each is
+/// reported at most once a minute.
 /// </summary>
 internal sealed class UnknownCallers(LocalPeer local, TimeProvider time, ILogger logger)
 {
@@ -19,8 +19,8 @@ internal sealed class UnknownCallers(LocalPeer local, TimeProvider time, ILogger
     private readonly HashSet<string> reported = new(StringComparer.Ordinal);
     private long windowBegan = time.GetTimestamp();
 
-    /// <summary>Checks a caller that says Hello.</summary>
-    /// <param name="caller">How the caller introduces itself.</param>
+    /// <summary>Checks the sender of a Hello request.</summary>
+    /// <param name="caller">The identity that the caller claims.</param>
     /// <param name="from">Where the call comes from.</param>
     public void Notice(NodeIdentity? caller, string from)
     {
@@ -33,7 +33,7 @@ internal sealed class UnknownCallers(LocalPeer local, TimeProvider time, ILogger
             return;
         }
 
-        // A member that lost its directory still has the address that the others dial.
+        // A member that lost its directory keeps its address. A different address means a different node.
         if (PeerAddress.TryParse(caller.RaftAddress, out var address) && !address.Equals(known.Address))
         {
             TransportLog.StrangerCalls(logger, from, caller.NodeId, caller.RaftAddress, known.Address, caller.InitialMembers);

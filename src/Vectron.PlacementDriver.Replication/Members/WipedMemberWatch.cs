@@ -5,9 +5,9 @@ using Vectron.PlacementDriver.Replication.Raft;
 namespace Vectron.PlacementDriver.Replication.Members;
 
 /// <summary>
-/// Runs on the leader. Readmits, without an operator, a member that came back with an empty data directory, when nothing can be
-/// lost. Every other member must be serving, so that everything ever acknowledged is on a majority without the old directory.
-/// The new directory must also have been seen for a while, so that a disk that is merely mounted late is not given up.
+/// Runs on the leader and automatically readmits a member that came back with an empty data directory. All other
+/// members must be serving, so that a majority still has every acknowledged write. It also waits for a while first, in
+/// case the old disk is only mounted late.
 /// </summary>
 internal sealed class WipedMemberWatch(
     RaftNode node, MemberSurvey survey, MemberAdministration administration, TimeProvider time, ILogger logger)
@@ -61,7 +61,8 @@ internal sealed class WipedMemberWatch(
         }
     }
 
-    // The only member that is not serving, if it answers under its node id from an empty directory of another incarnation.
+    // Returns the member's new identity if exactly one member is not serving and that member has a new, empty
+    // directory.
     private async Task<PeerIdentity?> FindWipedAsync(CancellationToken cancellationToken)
     {
         var members = node.Local.Members;

@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Replication.Raft;
 
 namespace Vectron.PlacementDriver.Replication.Offline;
 
-/// <summary>The placement state that a log builds up to an index. Later entries are ignored.</summary>
+/// <summary>Builds the placement state from log entries up to an index, and ignores later entries.</summary>
 internal sealed class BoundedPlacement(long lastIndex, Action<long, CommandBatch>? seen) : IReplicatedState
 {
     private readonly ReplicatedPlacement placement = new();

@@ -28,7 +28,7 @@ public static class OfflineDirectory
         var identity = DataDirectory.ReadIdentity(directory);
         var scratch = CreateScratch();
 
-        // A saved directory may have any name, but a node only opens the one that is named after it.
+        // The source directory may have any name, but DataDirectory expects one that is named after the node id.
         var copy = DataDirectory.PathIn(scratch, identity.NodeId);
         try
         {

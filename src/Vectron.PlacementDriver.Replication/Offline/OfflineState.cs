@@ -2,11 +2,13 @@ using Vectron.PlacementDriver.Domain;
 
 namespace Vectron.PlacementDriver.Replication.Offline;
 
-/// <summary>What a data directory holds, and the state at one of its indexes.</summary>
+/// <summary>Describes a data directory and holds its state at the requested index.</summary>
 /// <param name="NodeId">The node that the directory belongs to.</param>
 /// <param name="ClusterNumber">The number given by <c>-cluster-id</c>.</param>
 /// <param name="ClusterUid">The cluster's random id; empty if the node had not learned it yet.</param>
-/// <param name="OldestIndex">The index of its snapshot, before which nothing is kept; 0 when the log is complete.</param>
+/// <param name="OldestIndex">
+/// The index of the snapshot, which is the oldest available state; 0 if the log is complete.
+/// </param>
 /// <param name="CommitIndex">The last entry that the node knew to be committed.</param>
 /// <param name="LastIndex">The last entry in its log. Entries after <paramref name="CommitIndex"/> may or may not be committed.</param>
 /// <param name="State">The state at the requested index.</param>

@@ -2,7 +2,7 @@ using DotNext.Net.Cluster.Consensus.Raft;
 
 namespace Vectron.PlacementDriver.Replication.Raft;
 
-/// <summary>Passes the timings to the library.</summary>
+/// <summary>Adapts our timings to DotNext's configuration interface.</summary>
 internal sealed class ClusterTimings(RaftTimings timings) : IClusterMemberConfiguration
 {
     /// <inheritdoc />

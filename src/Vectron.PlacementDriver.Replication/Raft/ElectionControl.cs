@@ -7,9 +7,9 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
-/// Controls whether and when this node stands for election, apart from its election timer. The library starts an election
-/// only when that timer expires and offers no way to shorten it, so this class changes the timer's length for a moment. That
-/// field, and the time of the leader's last sign, are the only library internals that are touched. The library's version is pinned.
+/// Lets this node start an election early, or keeps it out of elections. DotNext starts an election only when its timer
+/// expires and has no API to shorten it, so this class briefly changes the private timeout field. It also resets the
+/// time of the last leader contact. It touches no other DotNext internals, and DotNext's version is pinned.
 /// </summary>
 internal sealed class ElectionControl(RaftEngine cluster) : IDisposable
 {
@@ -21,12 +21,14 @@ internal sealed class ElectionControl(RaftEngine cluster) : IDisposable
     private bool aside;
 
     /// <summary>
-    /// Stands for election now instead of waiting for the election timeout. The conditions for winning are unchanged: a
-    /// majority of votes, and a log that holds everything that the voters' logs do.
+    /// Starts an election now instead of waiting for the election timeout. To win, the node still needs a majority of
+    /// votes and an up-to-date log.
     /// </summary>
-    /// <param name="term">The term of the leader that hands over; in any other term nothing happens.</param>
+    /// <param name="term">
+    /// The term of the leader that is transferring leadership. In any other term, the call does nothing.
+    /// </param>
     /// <param name="cancellationToken">Cancels the operation.</param>
-    /// <returns>False when this node leads, keeps out of elections, or is in another term.</returns>
+    /// <returns>False if this node is the leader, is excluded from elections, or is in another term.</returns>
     public async Task<bool> StandNowAsync(long term, CancellationToken cancellationToken)
     {
         await turn.WaitAsync(cancellationToken);
@@ -39,8 +41,8 @@ internal sealed class ElectionControl(RaftEngine cluster) : IDisposable
 
             cluster.WasAskedToStandIn(term);
 
-            // Leaving standby starts a timer with the field's current value. The field is restored afterwards, so the votes
-            // that follow have the full time again.
+            // Leaving standby starts a timer with the field's current value. The field is then restored, so that the
+            // election gets the full timeout.
             using (Shorten(AtOnceMs))
             {
                 return await cluster.EnableStandbyModeAsync(cancellationToken)
@@ -67,7 +69,7 @@ internal sealed class ElectionControl(RaftEngine cluster) : IDisposable
         }
     }
 
-    /// <summary>Lets this node stand for election again, unless it has stood aside for good.</summary>
+    /// <summary>Lets this node start elections again, unless it was excluded permanently.</summary>
     public async Task ReturnAsync(CancellationToken cancellationToken)
     {
         await turn.WaitAsync(cancellationToken);
@@ -101,14 +103,14 @@ internal sealed class ElectionControl(RaftEngine cluster) : IDisposable
     }
 
     /// <summary>
-    /// Until disposed, this node votes for any candidate that has all its entries, however recently it heard from a leader:
-    /// it was that leader itself and has resigned. Use this only while the node keeps out of elections.
+    /// Makes this node vote for any up-to-date candidate, even if it recently heard from a leader, until the result is
+    /// disposed. A leader uses this after resigning. Call it only while the node is excluded from elections.
     /// </summary>
     public IDisposable VoteAtOnce() => Shorten(NoWaitMs);
 
     /// <summary>
-    /// Has this node answer a vote request as if it had not heard from a leader for long, if the leader itself asked the candidate to
-    /// stand. With five nodes, the votes of the old leader and the candidate are no majority.
+    /// Resets the time of the last leader contact if the leader itself asked for this election, so that this node can
+    /// vote at once. With five nodes, the old leader and the candidate alone are not a majority.
     /// </summary>
     public void Admit(VoteRequest request)
     {
@@ -121,7 +123,8 @@ internal sealed class ElectionControl(RaftEngine cluster) : IDisposable
     /// <inheritdoc/>
     public void Dispose() => turn.Dispose();
 
-    // The library does nothing if the node's role changes while the call waits for its turn, as it does at the end of an election.
+    // DotNext ignores the call if the node's role changes while the call waits for the lock, for example at the end of
+    // an election. So retry.
     private async Task EnterStandbyAsync(CancellationToken cancellationToken)
     {
         for (var tries = 0; tries < MaxTries && !await cluster.EnableStandbyModeAsync(cancellationToken) && !cluster.Standby; tries++)
@@ -143,7 +146,7 @@ internal sealed class ElectionControl(RaftEngine cluster) : IDisposable
             before = Interlocked.Exchange(ref Timer<PeerMember>.ElectionTimeoutOf(cluster), milliseconds);
         }
 
-        // Two may overlap and end in any order. Only the library's own length is put back.
+        // Two scopes may overlap and end in any order, so restore only DotNext's original timeout.
         public void Dispose()
         {
             if (before > AtOnceMs)

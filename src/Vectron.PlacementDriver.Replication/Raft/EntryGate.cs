@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
-/// Counts the entries in flight, and admits no more while it is closed: those in flight finish, later ones certainly do not
-/// begin. Entries are held back this way during a leadership transfer, and may then be sent to the next leader.
+/// Counts the entries in flight. When the gate is closed, those entries finish, but no new ones start. A leadership
+/// transfer uses it to hold back new entries, which can then safely be sent to the next leader.
 /// </summary>
 internal sealed class EntryGate
 {
@@ -11,7 +11,8 @@ internal sealed class EntryGate
     private TaskCompletionSource? idle;
 
     /// <summary>
-    /// Call this before appending an entry; false means that it must not be appended. Call <see cref="Leave"/> after each true.
+    /// Call this before appending an entry. If it returns false, do not append. If it returns true, call
+    /// <see cref="Leave"/> afterwards.
     /// </summary>
     public bool TryEnter()
     {
@@ -22,7 +23,7 @@ internal sealed class EntryGate
         }
     }
 
-    /// <summary>Call this when an entry was applied or given up.</summary>
+    /// <summary>Call this after an entry was applied or abandoned.</summary>
     public void Leave()
     {
         lock (sync)

@@ -5,7 +5,9 @@ using Vectron.PlacementDriver.Replication.Storage;
 
 namespace Vectron.PlacementDriver.Replication.Raft;
 
-/// <summary>Appends entries of this node's own leadership to the log, and reports what is known about them afterwards.</summary>
+/// <summary>
+/// Appends this leader's entries to the log, and maps each result or exception to a replication outcome.
+/// </summary>
 internal sealed class EntryWriter(IRaftEngine engine)
 {
     /// <summary>Holds entries back during a leadership transfer.</summary>
@@ -40,7 +42,7 @@ internal sealed class EntryWriter(IRaftEngine engine)
         }
     }
 
-    /// <summary>Whether this is how the log fails its waiting callers after a flush or the state machine has failed.</summary>
+    /// <summary>Whether the log throws this exception after a flush or the state machine has failed.</summary>
     public static bool IsBreakdown(Exception e) =>
         e is IntegrityException or PendingTaskInterruptedException or ObjectDisposedException or IOException;
 }

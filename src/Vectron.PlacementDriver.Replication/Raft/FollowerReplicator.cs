@@ -4,17 +4,17 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
-/// Sends this leadership's entries to one member as they are appended to the log. If answers come quickly, only one request
-/// with entries is in flight at a time, and entries that arrive meanwhile share the next one. If answers are slow, one
-/// request leaves every <see cref="Pace"/>. The commit index travels with the next entries, or alone when there are none.
+/// Sends the leader's new entries to one member as they are appended. If the member answers quickly, only one request
+/// with entries is in flight, and new entries are batched into the next one. If it answers slowly, a request is sent
+/// every <see cref="Pace"/>. The commit index is sent with the next entries, or alone if there are none.
 /// </summary>
 internal sealed class FollowerReplicator : IDisposable
 {
     /// <summary>How long an entry waits for the answer to earlier ones before it is sent anyway.</summary>
     public static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(1);
 
-    // Limits what is in flight to a member that answers slowly or not at all: the library's heartbeats queue behind it and
-    // must be answered well within an election timeout.
+    // Limit the requests in flight to a slow or silent member. DotNext's heartbeats queue behind them and must be
+    // answered well within an election timeout.
     private const int MaxUnderWay = 64;
     private const long MaxBytesUnderWay = 256 << 10;
 
@@ -30,7 +30,10 @@ internal sealed class FollowerReplicator : IDisposable
     private int wakes;
     private bool isTimerSet;
 
-    /// <summary>Created with the member. It sends whenever this node leads and the member's log is known to match.</summary>
+    /// <summary>
+    /// Creates the replicator of one member. It sends while this node is the leader and the member's log is known to
+    /// match.
+    /// </summary>
     public FollowerReplicator(AppendSender appends, IRaftEngine engine, TimeProvider time, ILogger logger)
     {
         Appends = appends;
@@ -54,7 +57,10 @@ internal sealed class FollowerReplicator : IDisposable
         }
     }
 
-    /// <summary>Sends the commit index at once unless the member knows that this entry is committed, because it waits for that.</summary>
+    /// <summary>
+    /// Sends the commit index at once, because the member is waiting for this entry. Does nothing if that index was
+    /// already sent.
+    /// </summary>
     public void SendCommit(long index)
     {
         if (index > Math.Max(Appends.CommitSent, Volatile.Read(ref awaitedIndex)))
@@ -103,7 +109,7 @@ internal sealed class FollowerReplicator : IDisposable
         {
             // The node is stopping, or the member was removed.
         }
-#pragma warning disable CA1031 // Nobody awaits this, and the library's rounds send what is missing.
+#pragma warning disable CA1031 // This task is not awaited, and DotNext's rounds send any missing entries.
         catch (Exception failure)
 #pragma warning restore CA1031
         {
@@ -125,7 +131,8 @@ internal sealed class FollowerReplicator : IDisposable
         var early = sent < engine.LastIndex ? UntilEntries() : UntilCommit();
         if (early > TimeSpan.Zero && early < TimeSpan.MaxValue && !Interlocked.Exchange(ref isTimerSet, true))
         {
-            // Timers count whole milliseconds. Set to less, this one would fire at once, again and again until the time is over.
+            // Timers have a resolution of one millisecond. With a shorter delay, this one would fire immediately and
+            // spin.
             _ = pace.Change(Pace, Timeout.InfiniteTimeSpan);
         }
 
@@ -135,8 +142,8 @@ internal sealed class FollowerReplicator : IDisposable
     // Only requests with entries count. Heartbeats and commit updates are answered at once, so entries need not wait for them.
     private TimeSpan UntilEntries() => Appends.EntriesUnderWay == 0 ? TimeSpan.Zero : Pace - time.GetElapsedTime(lastSent);
 
-    // The next entry carries the commit index. If none follows, send the index alone after a moment instead of with the next
-    // heartbeat: watchers on that member should not lag.
+    // The next entry normally carries the commit index. If no entry follows soon, send the index alone. Waiting for the
+    // next heartbeat would delay the watchers on that member.
     private TimeSpan UntilCommit()
     {
         var index = engine.CommitIndex;

@@ -2,7 +2,9 @@ using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication.Raft;
 
-/// <summary>What proposals and reads need from a node: a <see cref="RaftNode"/>, or the simulation's.</summary>
+/// <summary>
+/// The Raft operations that proposals and reads need. <see cref="RaftNode"/> and the simulation implement it.
+/// </summary>
 internal interface IConsensus
 {
     /// <inheritdoc cref="RaftNode.IsLeader"/>
@@ -14,7 +16,7 @@ internal interface IConsensus
     /// <inheritdoc cref="RaftNode.Term"/>
     long Term { get; }
 
-    /// <summary>Calls the leader; null when none is known, or this node leads.</summary>
+    /// <summary>The client for calls to the leader; null if no leader is known or this node is the leader.</summary>
     IPeerCalls? LeaderCalls { get; }
 
     /// <inheritdoc cref="RaftNode.Lifetime"/>

@@ -1,8 +1,6 @@
 namespace Vectron.PlacementDriver.Replication.Raft;
 
-/// <summary>
-/// A member as this project's additions to Raft see it: its term tells who may lead, and its log what is committed.
-/// </summary>
+/// <summary>A voting member, as used by our leadership proof and replication pipeline.</summary>
 internal interface IElector
 {
     /// <summary>The member's node id.</summary>
@@ -11,7 +9,7 @@ internal interface IElector
     /// <summary>False for this node itself.</summary>
     bool IsRemote { get; }
 
-    /// <summary>The member's term at some moment after this call; null when it did not answer.</summary>
+    /// <summary>Asks the member for its current term. Returns null if it does not answer.</summary>
     Task<long?> AskTermAsync();
 
     /// <summary>Sends this node's entries to the member while this node leads; null for this node itself.</summary>

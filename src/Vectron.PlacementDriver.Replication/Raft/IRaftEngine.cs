@@ -5,14 +5,12 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
-/// The part of the library's Raft that this project's additions use. In the simulation, a model with the library's measured
-/// behaviour takes its place.
+/// The parts of DotNext's Raft that our extensions use. The simulation replaces it with a model of DotNext's observed
+/// behaviour.
 /// </summary>
 internal interface IRaftEngine
 {
-    /// <summary>
-    /// Live from the moment an entry of this node's own leadership is committed until that leadership ends; otherwise cancelled.
-    /// </summary>
+    /// <summary>Cancelled unless this node is the leader and has committed an entry of its own term.</summary>
     CancellationToken LeadershipToken { get; }
 
     /// <summary>The term of this node's latest leadership; 0 when it never led.</summary>
@@ -34,24 +32,26 @@ internal interface IRaftEngine
     IReadOnlyCollection<IElector> Electors { get; }
 
     /// <summary>
-    /// Appends an entry on the leader and waits until its index is applied, even if another entry has taken that index by
-    /// then. Throws what the library and <see cref="Storage.INodeLog"/> throw.
+    /// Appends an entry on the leader and waits until its index is applied. By then, the index may hold a different
+    /// entry. Exceptions from DotNext and <see cref="Storage.INodeLog"/> pass through.
     /// </summary>
     ValueTask ReplicateAsync(BinaryLogEntry entry, CancellationToken cancellationToken);
 
     /// <summary>The terms of the entries from <paramref name="first"/> to <paramref name="last"/>.</summary>
     ValueTask<long[]> ReadTermsAsync(long first, long last, CancellationToken cancellationToken);
 
-    /// <summary>Copies entries into a request, about one chunk of them; false when a snapshot has replaced them.</summary>
+    /// <summary>
+    /// Copies about one chunk of entries into a request. Returns false if a snapshot has replaced them.
+    /// </summary>
     ValueTask<bool> ReadEntriesAsync(long first, long last, AppendEntriesRequest request, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Commits the entries up to an index. A majority must have them on disk; this node counts even if they are only in its
-    /// log. They are applied once they are on this node's disk too. Entries that are already committed stay committed.
+    /// Commits the entries up to an index. A majority must have them on disk, except that this node counts before its
+    /// own flush. They are applied only after that flush. The commit index never goes back.
     /// </summary>
     ValueTask CommitAsync(long index, CancellationToken cancellationToken);
 
-    /// <summary>Appends those entries of a request that are not in the log yet. What it acknowledges is on disk.</summary>
+    /// <summary>Appends the request's entries that are not in the log yet. Acknowledged entries are on disk.</summary>
     ValueTask<Result<ReplicationStatus>> TakeEntriesAsync(PeerCaller caller, AppendEntriesRequest request, AppendOverlap overlap);
 
     /// <summary>Installs a snapshot: first the member list, then the state.</summary>

@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
-/// The state that the log drives. <see cref="Apply"/>, <see cref="Capture"/> and <see cref="Restore"/> are called by one
-/// thread at a time, never concurrently.
+/// The state to which committed entries are applied. <see cref="Apply"/>, <see cref="Capture"/> and
+/// <see cref="Restore"/> are never called concurrently.
 /// </summary>
 internal interface IReplicatedState
 {
@@ -10,8 +10,8 @@ internal interface IReplicatedState
     int FeatureLevel { get; }
 
     /// <summary>
-    /// Applies one committed entry. Total and deterministic: the same entries give the same state on every node. An
-    /// exception is a bug, and ends the process.
+    /// Applies one committed entry. It must accept every entry and give the same result on every node. An exception is
+    /// a bug and ends the process.
     /// </summary>
     void Apply(in AppliedEntry entry);
 
@@ -25,7 +25,8 @@ internal interface IReplicatedState
     /// <param name="index">The last entry that the snapshot contains.</param>
     /// <param name="term">That entry's term.</param>
     /// <param name="requireSound">
-    /// Throws if the snapshot is damaged. Call it after reading and before the state changes; null when that is already known.
+    /// Throws if the snapshot is damaged. Call it after reading and before changing the state. Null if the snapshot is
+    /// already verified.
     /// </param>
     /// <exception cref="InvalidDataException">The snapshot cannot be read, for instance because its version is newer.</exception>
     void Restore(Stream snapshot, long index, long term, Action? requireSound = null);

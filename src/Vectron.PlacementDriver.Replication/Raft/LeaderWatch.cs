@@ -1,15 +1,15 @@
 namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
-/// Signals changes of leader, so that callers stop waiting for the old leader's answers, and those waiting for a leader try
-/// again. Also tells how long there has been no leader, so that callers do not wait in vain.
+/// Signals leader changes, so that callers can stop waiting for the old leader and retry with the new one. It also
+/// tracks how long there has been no leader, so that callers can fail fast.
 /// </summary>
 internal sealed class LeaderWatch(TimeProvider? time = null) : IDisposable
 {
     private readonly TimeProvider time = time ?? TimeProvider.System;
     private CancellationTokenSource untilChange = new();
 
-    // A timestamp; a node begins without a leader.
+    // When the leader was lost. A node starts without one.
     private long lostAt = (time ?? TimeProvider.System).GetTimestamp();
     private volatile bool isLed;
 
@@ -29,7 +29,8 @@ internal sealed class LeaderWatch(TimeProvider? time = null) : IDisposable
         }
 
         isLed = hasLeader;
-        // Not disposed: callers may still link to a token that they got, and without a timer there is nothing to free.
+        // The old source is not disposed, because callers may still link to its token. It has no timer, so nothing
+        // leaks.
         var ended = Interlocked.Exchange(ref untilChange, new CancellationTokenSource());
         _ = ended.CancelAsync();
     }
@@ -37,7 +38,9 @@ internal sealed class LeaderWatch(TimeProvider? time = null) : IDisposable
     /// <inheritdoc/>
     public void Dispose() => untilChange.Dispose();
 
-    /// <summary>Waits for a change of leader, but only briefly: the present leader may also become reachable again.</summary>
+    /// <summary>
+    /// Waits for a leader change, but only for a limited time, because the current leader may become reachable again.
+    /// </summary>
     public async Task WaitAsync(TimeSpan most, TimeProvider time, CancellationToken cancellationToken)
     {
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(UntilChange, cancellationToken);

@@ -3,28 +3,31 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
-/// Proves that no other leader was elected before a given moment: after it, a majority that includes this node was still in
-/// this leadership's term. The leader of a later term needs the vote of one of them, and a node enters a term before it
-/// votes in it (Raft, section 5.4.3). So every write acknowledged before the moment is at or below this node's commit index.
-/// The members are asked only for their terms, which takes no append, lock or disk access, so reads do not wait for writes.
+/// Proves that this node is still the leader, by checking that a majority, including itself, is still in its term. A
+/// later leader would need a vote from that majority, and a node enters a term before it votes in it (Raft, section
+/// 5.4.3). So this node's commit index covers every write that was acknowledged before the check began. Asking for a
+/// term needs no append, lock or disk access, so reads do not wait for writes.
 /// </summary>
 /// <remarks>
-/// The library's own read barrier is not used: on a follower it asks the leader without involving a majority, and a forced
-/// replication round may turn out not to be a round at all.
+/// DotNext's read barrier is not safe. On a follower it asks the leader without involving a majority, and forcing a
+/// replication round does not always start one.
 /// </remarks>
 internal sealed class LeadershipProof(IRaftEngine engine, ulong self, TimeProvider time)
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(10);
 
     /// <summary>
-    /// Returns the commit index as of some moment after the call, proven to be the cluster's. A read that waits until this
-    /// index is applied is linearizable. Null when this node does not lead, or stopped leading meanwhile.
+    /// Returns the commit index after proving leadership. A read that waits until this index is applied is
+    /// linearizable. Returns null if this node is not the leader or loses leadership.
     /// </summary>
-    /// <param name="witness">A member whose term is already known for a time after that moment; default for none.</param>
+    /// <param name="witness">
+    /// A member that has reported its term since the reads arrived, and so need not be asked; default for none.
+    /// </param>
     /// <param name="cancellationToken">Cancels the operation.</param>
     public async ValueTask<long?> TakeCommitIndexAsync(TermWitness witness, CancellationToken cancellationToken)
     {
-        // The token is live only after an entry of this node's own term is committed, and with it everything before.
+        // The token stays cancelled until an entry of this node's term is committed, which also commits all earlier
+        // entries.
         var leadership = engine.LeadershipToken;
         if (leadership.IsCancellationRequested)
         {

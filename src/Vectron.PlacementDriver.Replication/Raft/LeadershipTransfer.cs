@@ -7,21 +7,22 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
-/// Transfers leadership to another node (Ongaro, Consensus: Bridging Theory and Practice, section 3.10). The library's own
-/// resignation names no successor and lets this node stand for election again. This class instead waits for a follower that
-/// has every entry, keeps this node out of elections, has the follower stand at once, and votes for it at once.
+/// Transfers leadership to another node (Ongaro, Consensus: Bridging Theory and Practice, section 3.10). When DotNext
+/// resigns, it chooses no successor and may elect the same node again. This class waits for a follower that has every
+/// entry, keeps this node out of elections, asks the follower to start one, and votes for it at once.
 /// </summary>
 internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, ElectionControl candidacy, EntryGate entries, ILogger logger)
 {
-    // By then, the successor and the followers' timers have had several elections.
+    // This leaves time for several elections, started by the successor or by the followers' timers.
     private const int TimeoutsWithoutLeader = 4;
 
     private readonly Lock sync = new();
     private Task<bool>? running;
 
     /// <summary>
-    /// Transfers leadership and waits until another node leads. No entry is appended meanwhile; those in flight finish
-    /// first. False when this node does not lead or is alone, when nobody was elected for long, or when the wait was cancelled.
+    /// Transfers leadership and waits until another node is the leader. Entries in flight finish first, and new ones
+    /// are held back. Returns false if this node is not the leader or is the only member, if no leader is elected in
+    /// time, or on cancellation.
     /// </summary>
     public Task<bool> RunAsync(CancellationToken cancellationToken) =>
         JoinAsync(() => HandOverAsync(cancellationToken), cancellationToken);
@@ -30,7 +31,8 @@ internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, El
     public Task<bool> TransferAsync(CancellationToken cancellationToken) =>
         JoinAsync(() => HandOverAndReturnAsync(cancellationToken), cancellationToken);
 
-    // Two at once would disturb each other: the end of one lets entries in again, and this node into elections.
+    // Run one transfer at a time. Otherwise the first to finish would reopen the entry gate and re-enable elections
+    // during the second.
     private async Task<bool> JoinAsync(Func<Task<bool>> transfer, CancellationToken cancellationToken)
     {
         try
@@ -40,10 +42,10 @@ internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, El
                 var (joined, isOwn) = JoinOrStart(transfer);
                 if (isOwn)
                 {
-                    return await joined; // It ends when the token is cancelled.
+                    return await joined; // Our own transfer already observes the token.
                 }
 
-                // If it fails, perhaps only because its caller has given it up, this caller tries for itself.
+                // If the other transfer fails, for example because its caller cancelled it, start our own.
                 if (await joined.WaitAsync(cancellationToken))
                 {
                     return true;
@@ -87,7 +89,7 @@ internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, El
     {
         try
         {
-            // Hold no entries back until another node can take over.
+            // Do not hold back entries unless another node can take over.
             if (cluster.LeadershipToken.IsCancellationRequested || await FindSuccessorAsync(cancellationToken) is null)
             {
                 return false;
@@ -110,8 +112,8 @@ internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, El
     }
 
     /// <summary>
-    /// The node that could take over now; 0 when this node does not lead, or no follower with every entry answers
-    /// within an election timeout.
+    /// Returns the id of a node that could take over now. Returns 0 if this node is not the leader, or if no up-to-date
+    /// follower answers within an election timeout.
     /// </summary>
     public async Task<ulong> FindSuccessorIdAsync(CancellationToken cancellationToken)
     {
@@ -144,14 +146,15 @@ internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, El
         {
             await AskToStandAsync(successor, term, cancellationToken);
 
-            // If the successor has died, this node may be the only one with every entry, and nobody else can be elected.
+            // Limit the wait. If the successor has died, this node may be the only one with every entry, so no other
+            // can be elected.
             _ = await cluster.WaitForLeaderAsync(longest, cancellationToken);
         }
 
         return true;
     }
 
-    // If the request fails or the successor is not elected, the followers' election timers bring the next leader.
+    // If the request fails or the successor loses, the followers' timers start a normal election.
     private async Task AskToStandAsync(PeerMember successor, long term, CancellationToken cancellationToken)
     {
         try

@@ -3,12 +3,13 @@ using Microsoft.Extensions.Logging;
 namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
-/// The logger of the consensus library. Messages that it repeats at every election and for every failed call are lowered to
-/// debug level: without a majority they make a hundred lines a minute, and this program logs once who leads and who is silent.
+/// Wraps DotNext's logger and lowers its messages about elections and failed calls to debug level. Without a majority,
+/// they would fill a hundred lines a minute. We log leader changes and silent members ourselves, once each.
 /// </summary>
 internal sealed class LibraryLog(ILogger inner) : ILogger
 {
-    // The library's event ids for role changes, an unavailable member, a failed append, and a member that needs a snapshot or is slow.
+    // DotNext's event ids for role changes, an unavailable member, a failed append, and a member that needs a snapshot
+    // or is slow.
     private static readonly int[] Repeated = [74002, 74003, 74004, 74005, 74010, 74015, 74018, 74044];
 
     /// <inheritdoc/>

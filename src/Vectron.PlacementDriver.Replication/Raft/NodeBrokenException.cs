@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
-/// The node's log or state machine is broken or closed, so what the caller waits for will never happen. The process must end.
+/// The node's log or state machine has failed or is closed, so the operation can never complete. The process must exit.
 /// </summary>
 internal sealed class NodeBrokenException(Exception cause) : InvalidOperationException("the node is broken or closed", cause);

@@ -1,23 +1,23 @@
 namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
-/// Sends this leadership's entries to the members while earlier ones are still in flight, and commits what a majority has
-/// (Ongaro, sections 3.5 and 10.2.2). The library's leader sends a member the next entries only after it has answered the
-/// last ones, so between distant nodes a write would wait for one and a half round trips. The library's replication rounds
-/// continue alongside: they serve as heartbeats, and find out what a member has after it was unreachable for a while.
+/// Sends the leader's entries while earlier ones are still in flight, and commits those that a majority has (Ongaro,
+/// sections 3.5 and 10.2.2). DotNext waits for a member's answer before sending it more entries, so between distant
+/// nodes a write would take one and a half round trips. DotNext's replication rounds still run. They serve as
+/// heartbeats, and find where a member's log ends after an outage.
 /// </summary>
 /// <remarks>
-/// Like the library, this node counts itself as soon as an entry is in its log, not only once it is on disk. An entry is
-/// applied, and so acknowledged, once it is on this node's disk too. This node may count itself if the log's term is still
-/// this leadership's after the entry was appended: a node enters a later term before it checks its log to vote in it, so
-/// whoever is elected there has the entry or lacks this node's vote. What a majority has in that sense stays committed
-/// whatever happens next, so it does no harm if the leadership has ended by the time the commit is recorded.
+/// As in DotNext, the leader counts itself as soon as an entry is in its log, before the flush. The entry is applied
+/// and acknowledged only after that flush. The leader counts itself only if the log's term is unchanged after the
+/// append. That is safe because a node enters a later term before it compares logs for a vote, so a later leader either
+/// has the entry or did not get this node's vote. Such an entry stays committed, so it is harmless if leadership ends
+/// before the commit is recorded.
 /// </remarks>
 internal sealed class Pipeline(IRaftEngine engine)
 {
     private const int MaxMembers = 16;
 
-    /// <summary>Whether an entry that is appended now in a leadership's term reaches a majority through this pipeline.</summary>
+    /// <summary>Whether the pipeline can currently send an entry of this term to a majority.</summary>
     public bool ReachesMajority(long term)
     {
         var members = engine.Electors;
@@ -39,7 +39,7 @@ internal sealed class Pipeline(IRaftEngine engine)
         }
     }
 
-    /// <summary>Signals that a member was given the index of a committed entry, and now waits until it has applied that entry.</summary>
+    /// <summary>Sends the commit index to a member that is waiting to apply this entry.</summary>
     public void SendCommit(ulong nodeId, long index)
     {
         foreach (var member in engine.Electors)
@@ -51,7 +51,7 @@ internal sealed class Pipeline(IRaftEngine engine)
         }
     }
 
-    /// <summary>Called when a member has answered: commits what a majority has by now.</summary>
+    /// <summary>Commits the entries that a majority has. Called whenever a member answers.</summary>
     public void Advance()
     {
         var term = engine.LeadershipTerm;
@@ -88,7 +88,7 @@ internal sealed class Pipeline(IRaftEngine engine)
         }
         catch (Exception e) when (e is OperationCanceledException || EntryWriter.IsBreakdown(e))
         {
-            // The node is stopping, or its disk has failed, which the watchdog learns from the log.
+            // The node is stopping or its disk has failed. The log reports disk failures to the watchdog.
         }
     }
 }

@@ -7,14 +7,16 @@ using Vectron.PlacementDriver.Replication.Storage;
 
 namespace Vectron.PlacementDriver.Replication.Raft;
 
-/// <summary>Keeps Raft's members equal to the newest member list that this node has saved.</summary>
+/// <summary>Keeps DotNext's members in sync with the newest saved member list.</summary>
 internal sealed partial class RaftEngine
 {
     private readonly Channel<TaskCompletionSource> changes = Channel.CreateUnbounded<TaskCompletionSource>();
     private Task following = Task.CompletedTask;
     private long removedIn = MemberList.NoVersion;
 
-    /// <summary>Whether this node found out that it is no longer a member, and its list has not changed since.</summary>
+    /// <summary>
+    /// Whether this node has learned that it was removed, and has received no newer member list since.
+    /// </summary>
     public bool WasRemoved => Volatile.Read(ref removedIn) is not MemberList.NoVersion and var version && version == members.Current.Version;
 
     /// <summary>Completes once Raft uses the newest member list that was saved.</summary>
@@ -58,7 +60,8 @@ internal sealed partial class RaftEngine
         return false;
     }
 
-    // A new list shows that the one before is committed. Applying it may take a while, and who acknowledges the new list must count by that one.
+    // A new list proves that the previous one is committed. A node that acknowledges the new list must already use the
+    // previous one for its majorities, so adopt it now instead of waiting for the state machine.
     private async ValueTask<Result<ReplicationStatus>> FollowListsAsync(ValueTask<Result<ReplicationStatus>> taking)
     {
         var result = await taking;
@@ -92,7 +95,7 @@ internal sealed partial class RaftEngine
             {
                 _ = turn.TrySetCanceled();
             }
-#pragma warning disable CA1031 // The waiting caller gets the exception, and the next list is followed all the same.
+#pragma warning disable CA1031 // The waiting caller gets the exception, and the loop must go on with the next list.
             catch (Exception failure)
 #pragma warning restore CA1031
             {

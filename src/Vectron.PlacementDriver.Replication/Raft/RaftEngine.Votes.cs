@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication.Raft;
 
-/// <summary>This node as a candidate and as a voter.</summary>
+/// <summary>Handles this node's part in elections, as a candidate and as a voter.</summary>
 internal sealed partial class RaftEngine
 {
     private long askedToStandIn = -2;
@@ -30,7 +30,7 @@ internal sealed partial class RaftEngine
             Term = term,
             LastIndex = lastIndex,
             LastTerm = lastTerm,
-            AskedToStand = term - Volatile.Read(ref askedToStandIn) is 0 or 1, // The pre-vote names the old term, the vote the new one.
+            AskedToStand = term - Volatile.Read(ref askedToStandIn) is 0 or 1, // A pre-vote carries the old term, a vote the new one.
         };
         if (list.Version > 0)
         {
@@ -45,13 +45,16 @@ internal sealed partial class RaftEngine
     public void VotedForItself(long term) => log.Voted(term, local.Identity.MemberId);
 
     /// <summary>Enters a member's later term without a vote, unless this node has recently heard from a leader.</summary>
-    /// <remarks>The library has no method for this, so it gets a vote request from a candidate whose log is behind every log.</remarks>
+    /// <remarks>
+    /// DotNext has no method for this, so we pass it a vote request that it must refuse because of an impossibly old
+    /// log.
+    /// </remarks>
     public async ValueTask EnterTermAsync(ClusterMemberId member, long term, CancellationToken cancellationToken) =>
         _ = await VoteAsync(member, term, lastLogIndex: -1, lastLogTerm: -1, stateVersion: 0, cancellationToken);
 
     /// <summary>
-    /// Answers a candidate's pre-vote request. The answer is no while this node writes a vote: an election is under way, and on slow
-    /// disks a second candidate would split nearly every one.
+    /// Answers a candidate's pre-vote request. It refuses while this node is writing a vote, because an election is
+    /// already under way. On slow disks, a second candidate would split the vote in nearly every election.
     /// </summary>
     public ValueTask<Result<PreVoteResult>> AnswerPreVoteAsync(PeerCaller caller, VoteRequest request, CancellationToken cancellationToken) =>
         log.IsWritingVote

@@ -11,13 +11,13 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
-/// The library's Raft with this project's transport. It passes the peers' calls to the library's handlers, follows the
-/// member list, and records the term of each leadership when it begins. Only replication may use it: some inherited members
-/// are not safe, above all the read barrier.
+/// DotNext's Raft, connected to our transport. It passes calls from peers to DotNext's handlers, keeps the members in
+/// sync with the member list, and records the term in which this node becomes leader. Use it only inside this project:
+/// some inherited members are unsafe, especially the read barrier.
 /// </summary>
 internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
 {
-    // A new leader's first round repeats at most this many entries of earlier terms that it does not know to be committed.
+    // A new leader's first round resends at most this many uncommitted entries from earlier terms.
     private const int MaxRepeated = 16;
 
     private readonly INodeLog log;
@@ -51,27 +51,29 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
     public event Action? LeadershipChanged;
 
     /// <summary>
-    /// The leader with its present address; null when none is known. <see cref="RaftCluster{TMember}.Leader"/> may still be
-    /// the member object with an earlier address.
+    /// The leader with its current address; null if none is known. <see cref="RaftCluster{TMember}.Leader"/> may still
+    /// return a member object with the old address.
     /// </summary>
     public PeerMember? LeadingMember => Leader is { } leader ? TryGetMember(leader.Id) : null;
 
     /// <summary>Which entries of this node's leadership are traced.</summary>
     public TracedEntries Traced { get; }
 
-    /// <summary>Sends entries ahead of the library's replication rounds, and commits them.</summary>
+    /// <summary>Sends and commits entries without waiting for DotNext's replication rounds.</summary>
     public Pipeline Pipeline { get; }
 
     /// <summary>Whether this node answers its peers.</summary>
     public bool IsServing { get; private set; }
 
     /// <summary>
-    /// The term of this node's latest leadership, recorded when that began. The log's term may already be the next leader's,
-    /// and an entry stamped with it would differ from the next leader's for ever.
+    /// The term in which this node last became leader. Use this for new entries, not the log's term. That may already
+    /// be the next leader's, and two different entries with the same index and term would never be reconciled.
     /// </summary>
     public long LeadershipTerm => Volatile.Read(ref leadershipTerm);
 
-    /// <summary>Where the library would begin the first round of this node's latest leadership, and where that round should begin.</summary>
+    /// <summary>
+    /// The index at which DotNext would start this leader's first replication round, and the index that we use instead.
+    /// </summary>
     public (long LibraryStart, long Start) FirstRound { get; private set; }
 
     /// <summary>Cancelled when the node stops.</summary>
@@ -100,7 +102,8 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
         following = FollowChangesAsync();
         if (Members.Count == 1 && !Members.Single().IsRemote)
         {
-            // The library lets a single node lead again in its old term, in which it may have written entries that were lost.
+            // DotNext would let a single node resume its old term, although entries that it wrote in that term may have
+            // been lost.
             _ = await AuditTrail.IncrementTermAsync(local.Identity.MemberId, cancellationToken);
         }
 
@@ -143,9 +146,7 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
     ValueTask<long[]> IRaftEngine.ReadTermsAsync(long first, long last, CancellationToken cancellationToken) =>
         AuditTrail.ReadAsync(TermsReader.Instance, first, last, cancellationToken);
 
-    /// <summary>
-    /// Appends those entries of a request that are not in the log yet. A caller that cancels does not interrupt it.
-    /// </summary>
+    /// <summary>Appends the request's entries that are not in the log yet. The caller cannot cancel it.</summary>
     public ValueTask<Result<ReplicationStatus>> TakeEntriesAsync(PeerCaller caller, AppendEntriesRequest request, AppendOverlap overlap)
     {
         var taking = AppendEntriesAsync(
@@ -163,13 +164,13 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
         return await InstallSnapshotAsync(IdOf(caller), header.Term, snapshot, header.SnapshotIndex, stateVersion: 0, LifecycleToken);
     }
 
-    /// <summary>Returns how far the log is committed; null when this node does not lead.</summary>
+    /// <summary>Returns the commit index, or null if this node is not the leader.</summary>
     public ValueTask<long?> AnswerSynchronizeAsync(long commitIndex, CancellationToken cancellationToken) => SynchronizeAsync(commitIndex, cancellationToken);
 
-    /// <summary>Steps down to follower; false when this node does not lead.</summary>
+    /// <summary>Steps down to follower; false when this node is not the leader.</summary>
     public ValueTask<bool> GiveUpLeadershipAsync(CancellationToken cancellationToken) => ResignAsync(cancellationToken);
 
-    // Does the same as the library's method, but starts no replication round.
+    // Like DotNext's ReplicateAsync, but uses the pipeline instead of starting a replication round.
     private async ValueTask ReplicateAheadAsync(BinaryLogEntry entry, CancellationToken cancellationToken)
     {
         var leadership = LeadershipToken;

@@ -2,17 +2,17 @@ using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication.Raft;
 
-/// <summary>Who leads, and how far this node's log has come.</summary>
+/// <summary>Exposes the current leader and this node's log indexes.</summary>
 internal sealed partial class RaftNode
 {
     /// <summary>Whether this node leads and has committed an entry of its own term.</summary>
     public bool IsLeader => !LeadershipToken.IsCancellationRequested;
 
-    /// <summary>Cancelled when this node's leadership ends, and from the start when it does not lead.</summary>
+    /// <summary>Cancelled when this node loses leadership. Already cancelled if it is not the leader.</summary>
     public CancellationToken LeadershipToken =>
         Broken.IsCompleted || IsDeposed ? new CancellationToken(canceled: true) : Engine.LeadershipToken;
 
-    /// <summary>The term of this node's latest leadership; 0 when it never led. The only term to stamp proposals with.</summary>
+    /// <summary>The term in which this node last became leader, or 0. Proposals must always use this term.</summary>
     public long LeadershipTerm => Engine.LeadershipTerm;
 
     /// <summary>The member that leads, as far as this node knows; null during an election.</summary>
@@ -36,6 +36,6 @@ internal sealed partial class RaftNode
     /// <summary>The index of the newest snapshot; 0 when there is none.</summary>
     public long SnapshotIndex => Snapshots.Current?.Index ?? 0;
 
-    // The library ends a leadership only once the later term is on disk, which never happens if the disk hangs.
+    // DotNext ends a leadership only after the later term is on disk, which never happens if the disk hangs.
     private bool IsDeposed => log.Term != Engine.LeadershipTerm;
 }

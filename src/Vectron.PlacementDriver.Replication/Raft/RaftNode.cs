@@ -6,17 +6,26 @@ using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication.Raft;
 
-/// <summary>One node of the cluster: its log, its peers, and its part in consensus. Proposals and reads build on it.</summary>
+/// <summary>
+/// A Raft node. It owns the log, the connections to peers and the consensus engine. Proposals and reads are built on
+/// it.
+/// </summary>
 /// <remarks>
-/// <para>Lifecycle: <see cref="Open"/> (locks the directory, restores the state; the listener with <see cref="PeerServer"/> must
-/// be up before the next step) → <see cref="StartAsync"/> → serving → <see cref="LeadershipTransfer"/> once proposals have stopped
-/// → <see cref="StopAsync"/> → <see cref="DisposeAsync"/> (flushes). When <see cref="Broken"/> completes, the process must end with
-/// a non-zero code; ignore whatever this node reports after that.</para>
-/// <para>Writing: read <see cref="LeadershipTerm"/> once, put the proposals' ids into the payload, and call
-/// <see cref="ReplicateAsync"/> with that term. Trust only what the state reports for these ids in an entry of that term.
-/// Keep one to four entries in flight.</para>
-/// <para>Reading: <see cref="ProveLeadershipAsync"/> on the leader, the peers' ReadIndex on a follower, then
-/// <see cref="WaitForApplyAsync"/>.</para>
+/// <para>
+/// To start, call <see cref="Open"/>, start the listener for <see cref="PeerServer"/>, and call
+/// <see cref="StartAsync"/>. To stop, end all proposals, run <see cref="LeadershipTransfer"/>, and call
+/// <see cref="StopAsync"/> and <see cref="DisposeAsync"/>, which flushes. If <see cref="Broken"/> completes, ignore all
+/// further results and exit with a non-zero code.
+/// </para>
+/// <para>
+/// To write, read <see cref="LeadershipTerm"/> once, put the proposal ids into the payload, and call
+/// <see cref="ReplicateAsync"/> with that term. Trust an outcome only if its id and term match. Keep one to four
+/// entries in flight.
+/// </para>
+/// <para>
+/// To read, get a read index from <see cref="ProveLeadershipAsync"/> or, on a follower, from the leader. Then call
+/// <see cref="WaitForApplyAsync"/>.
+/// </para>
 /// </remarks>
 internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
 {
@@ -94,13 +103,13 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     /// <summary>Measures the writes to the log.</summary>
     public DiskWatch Disk => log.Disk;
 
-    /// <summary>Protects this node's history from a leader with another one.</summary>
+    /// <summary>Protects this node's committed entries from a leader whose log conflicts with them.</summary>
     public HistoryKeeper History { get; }
 
-    /// <summary>How this node identifies itself to its peers.</summary>
+    /// <summary>This node's identity, as its peers see it.</summary>
     public LocalPeer Local { get; }
 
-    /// <summary>Raft itself.</summary>
+    /// <summary>The DotNext Raft engine.</summary>
     public RaftEngine Engine { get; }
 
     /// <summary>The service to map on the raft address.</summary>
@@ -109,10 +118,10 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     /// <summary>Handlers for the peers' reads and proposals; set them before <see cref="StartAsync"/>.</summary>
     public PeerHandlers PeerHandlers { get; } = new();
 
-    /// <summary>Asks other nodes who they are.</summary>
+    /// <summary>Asks other nodes for their identity.</summary>
     public PeerHello Hello { get; }
 
-    /// <summary>Finds the members of a new cluster, and knows what this node waits for until then.</summary>
+    /// <summary>Builds the member list of a new cluster.</summary>
     public FirstStart FirstStart { get; }
 
     /// <summary>Changes the member list, on the leader.</summary>
@@ -121,22 +130,22 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     /// <summary>Transfers leadership to another node.</summary>
     public LeadershipTransfer LeadershipTransfer { get; }
 
-    /// <summary>Completes with the reason when the log or the state machine is broken; never otherwise.</summary>
+    /// <summary>Completes with the error if the log or the state machine fails. Otherwise it never completes.</summary>
     public Task<Exception> Broken => watchdog.Broken;
 
     /// <summary>Cancelled when the node stops.</summary>
     public CancellationToken Lifetime => lifetime.Token;
 
     /// <summary>Opens the data directory and restores the state. Nothing is served yet.</summary>
-    /// <param name="options">
-    /// Checked here as far as the directory is concerned; sizes other than one, three and five are refused.
-    /// </param>
-    /// <param name="state">The state that the log drives; must be empty.</param>
+    /// <param name="options">The node's options. The cluster must have one, three or five initial members.</param>
+    /// <param name="state">The state to apply the log to; must be empty.</param>
     /// <param name="loggers">Where to log.</param>
     /// <param name="time">The clock for timeouts.</param>
-    /// <param name="beforeFlush">Awaited before a follower flushes; null for nothing.</param>
+    /// <param name="beforeFlush">Awaited before a follower flushes; may be null.</param>
     /// <exception cref="DataDirectoryException">The directory cannot be used; the message says why.</exception>
-    /// <exception cref="ArgumentException">The initial members are not one, three or five, or lack this node.</exception>
+    /// <exception cref="ArgumentException">
+    /// There are not one, three or five initial members, or this node is not one of them.
+    /// </exception>
     public static RaftNode Open(
         ReplicationOptions options, IReplicatedState state, ILoggerFactory loggers, TimeProvider time,
         Func<CancellationToken, Task>? beforeFlush = null)
@@ -146,8 +155,8 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     }
 
     /// <summary>
-    /// Checks the log, applies the committed entries, and takes part in the cluster. On its first start together with other
-    /// nodes, a node takes part only once it has seen them all; this method returns before that.
+    /// Verifies the log, applies the committed entries and joins the cluster. On the first start of a cluster, the node
+    /// joins only after all initial members have answered. This method does not wait for that.
     /// </summary>
     /// <exception cref="DataDirectoryException">The log is damaged.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
@@ -155,7 +164,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         FirstStart.WarnOfIgnoredMembers();
         if (options.InitialMembers.Length == 1 && members.Current.Version == MemberList.NoVersion)
         {
-            // A single node has nobody to ask and forms the cluster by itself.
+            // A single node forms the cluster by itself.
             _ = await members.SaveInitialAsync(new MemberConfiguration([Local.Identity]), cancellationToken);
         }
 
@@ -175,7 +184,9 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     /// </summary>
     /// <param name="payload">The entry's content; must not be empty.</param>
     /// <param name="term">The <see cref="LeadershipTerm"/> that the caller read before.</param>
-    /// <param name="context">Comes back in <see cref="AppliedEntry.Context"/> on this node, usually with this very entry.</param>
+    /// <param name="context">
+    /// Passed back in <see cref="AppliedEntry.Context"/> when this node applies the entry's index.
+    /// </param>
     /// <param name="cancellationToken">Stops waiting.</param>
     public Task<ReplicationOutcome> ReplicateAsync(
         ReadOnlyMemory<byte> payload, long term, object? context, CancellationToken cancellationToken) => Broken.IsCompleted
@@ -183,9 +194,9 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         : writer.ReplicateAsync(payload, term, context, cancellationToken);
 
     /// <summary>
-    /// Returns the commit index, with proof that this node led when it was taken or later: a read that waits until this
-    /// index is applied is linearizable. Null when this node does not lead. Concurrent callers should share one call that
-    /// begins after the last of them arrived.
+    /// Returns the commit index after proving leadership, or null if this node is not the leader. A read that waits
+    /// until this index is applied is linearizable. Concurrent reads should share one call that starts after they have
+    /// all arrived.
     /// </summary>
     /// <param name="witness">A member whose term is part of the proof; default for none.</param>
     /// <param name="cancellationToken">Cancels the operation.</param>
@@ -193,7 +204,9 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         proof.TakeCommitIndexAsync(witness, cancellationToken);
 
     /// <summary>Completes when the state contains the entry at an index.</summary>
-    /// <exception cref="NodeBrokenException">It never will: the node is broken or stopped.</exception>
+    /// <exception cref="NodeBrokenException">
+    /// The node has failed or stopped, so the entry will never be applied.
+    /// </exception>
     public ValueTask WaitForApplyAsync(long index, CancellationToken cancellationToken) => AppliedIndex >= index && !Broken.IsCompleted
         ? ValueTask.CompletedTask
         : WaitForApplyLaterAsync(index, cancellationToken);
@@ -210,7 +223,9 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         }
     }
 
-    /// <summary>Records durably that this node's state differs from the majority's, and never leads again.</summary>
+    /// <summary>
+    /// Records on disk that this node's state differs from the majority's, and gives up leadership permanently.
+    /// </summary>
     public async Task QuarantineAsync(StateMismatch mismatch, CancellationToken cancellationToken)
     {
         try
@@ -219,12 +234,13 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         }
         finally
         {
-            // Also when the disk refuses the record: the outcomes of this node's state go to the callers of all nodes while it leads.
+            // Step down even if the write failed. As the leader, this node would return wrong outcomes to the callers
+            // of every node.
             await elections.StandAsideAsync(cancellationToken);
         }
     }
 
-    /// <summary>Leaves consensus; the peers' calls are no longer answered.</summary>
+    /// <summary>Stops Raft. Calls from peers are refused from now on.</summary>
     public async Task StopAsync(CancellationToken cancellationToken)
     {
         Engine.LeadershipChanged -= PublishMembersWhenDue;
@@ -261,8 +277,8 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         }
     }
 
-    // A leader that cannot write snapshots will soon be unable to do anything, so another node should lead. A single node,
-    // or one without an up-to-date follower, continues.
+    // A leader that cannot write snapshots will soon run out of disk space, so try to transfer leadership. If there is
+    // no up-to-date follower, this node stays the leader.
     private void LetAnotherLead() => _ = Task.Run(() => StopQuietlyAsync(LeadershipTransfer.TransferAsync(Lifetime)));
 
     private void PublishMembersWhenDue()

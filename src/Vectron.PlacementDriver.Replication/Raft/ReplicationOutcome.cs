@@ -4,17 +4,19 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 internal enum ReplicationOutcome
 {
     /// <summary>
-    /// The entry's index was applied on this node. Usually it is the entry itself; after a change of leader it may be
-    /// another's. Only the state, by the proposal's id and the entry's term, can tell.
+    /// The entry's index was applied on this node. After a leader change, that index may hold a different entry.
+    /// Compare the proposal's id and the entry's term to find out.
     /// </summary>
     IndexApplied,
 
-    /// <summary>This node does not lead in that term. Nothing was appended: the proposal may go to the leader.</summary>
+    /// <summary>
+    /// This node is not the leader in that term. Nothing was appended, so the proposal can be sent to the leader.
+    /// </summary>
     NotLeader,
 
     /// <summary>
-    /// The entry may be in the log and may still be committed, by this leader or the next. Proposing it again may carry it
-    /// out twice, unless its id makes that harmless.
+    /// The entry may be in the log and may still be committed, by this leader or the next. A retry may run the command
+    /// twice, unless the command is idempotent.
     /// </summary>
     Unknown,
 }

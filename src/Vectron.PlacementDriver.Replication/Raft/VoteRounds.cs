@@ -4,9 +4,9 @@ using Grpc.Core;
 namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
-/// Decides how long a candidate waits for pre-votes and votes. The library waits for every member, also for one that hangs. This class
-/// ends the wait once a majority has agreed, and doubles the deadlines after each round that was lost with a late answer. The library
-/// still counts the votes.
+/// Decides how long a candidate waits for pre-votes and votes. DotNext waits for every member, even one that hangs.
+/// This class ends the wait once a majority has agreed, and doubles the deadlines after each round in which an answer
+/// timed out. DotNext still counts the votes.
 /// </summary>
 internal sealed class VoteRounds(RaftTimings timings, Func<int> countMembers)
 {
@@ -20,11 +20,11 @@ internal sealed class VoteRounds(RaftTimings timings, Func<int> countMembers)
     /// <summary>Returns to the shortest deadlines, because a leader was elected.</summary>
     public void Reset() => Volatile.Write(ref doublings, 0);
 
-    /// <summary>Asks one member, and returns its answer; null when a majority has agreed without it.</summary>
+    /// <summary>Asks one member and returns its answer, or null if a majority agreed before it answered.</summary>
     /// <param name="member">The member, which may be this node.</param>
     /// <param name="term">The term in the request.</param>
     /// <param name="isPreVote">Whether the request is a pre-vote.</param>
-    /// <param name="ask">Makes the call with a deadline. The call goes on when nobody waits for it any more.</param>
+    /// <param name="ask">Makes the call with a deadline. The call keeps running after the wait has ended.</param>
     /// <param name="agrees">Whether an answer is a yes.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     public async Task<T?> AskAsync<T>(
@@ -56,7 +56,7 @@ internal sealed class VoteRounds(RaftTimings timings, Func<int> countMembers)
         }
     }
 
-    // The library does not say when a round begins, but it asks each member once in a round.
+    // DotNext does not announce a new round. It asks each member once per round, so a repeated member marks a new one.
     private Round Join(ClusterMemberId member, long term, bool isPreVote)
     {
         lock (sync)

@@ -4,8 +4,8 @@ using Vectron.PlacementDriver.Replication.Storage;
 namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
-/// Detects a broken log or state machine. The library keeps such a node alive, even as the leader, although it does nothing;
-/// the process must end instead.
+/// Detects a failed log or state machine, so that the process can exit. DotNext would keep such a node running, even as
+/// the leader, although it can do no work.
 /// </summary>
 internal sealed class Watchdog(RaftEngine cluster, INodeLog log, TimeProvider time, ulong nodeId, ILogger logger)
 {
@@ -13,14 +13,14 @@ internal sealed class Watchdog(RaftEngine cluster, INodeLog log, TimeProvider ti
 
     private readonly TaskCompletionSource<Exception> broken = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Completes with the reason when the node is broken; never otherwise.</summary>
+    /// <summary>Completes with the error if the node fails. Otherwise it never completes.</summary>
     public Task<Exception> Broken => broken.Task;
 
     /// <summary>Watches until the node stops or breaks.</summary>
     public Task RunAsync(CancellationToken cancellationToken) =>
         Task.WhenAll(WatchLogAsync(cancellationToken), WatchTransitionsAsync(cancellationToken));
 
-    // Reports a failure at once, so that this node does not go on leading.
+    // Report a failure at once, so that this node does not remain the leader.
     private async Task WatchLogAsync(CancellationToken cancellationToken)
     {
         try
@@ -33,7 +33,7 @@ internal sealed class Watchdog(RaftEngine cluster, INodeLog log, TimeProvider ti
         }
     }
 
-    // If a role change could not be written, the only sign is that reading the role throws.
+    // If DotNext fails to persist a role change, the only symptom is that reading the role throws.
     private async Task WatchTransitionsAsync(CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(CheckInterval, time);
@@ -43,7 +43,8 @@ internal sealed class Watchdog(RaftEngine cluster, INodeLog log, TimeProvider ti
             {
                 _ = cluster.LeadershipToken;
 
-                // Check the space here too: a caller takes an append that was refused for lack of space for a bug or a transient error.
+                // Check the free space here too. When an append fails for lack of space, its caller cannot tell that
+                // from a bug or a transient error.
                 log.RequireSpace();
             }
         }

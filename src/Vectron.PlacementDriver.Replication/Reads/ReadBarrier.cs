@@ -7,8 +7,8 @@ using Vectron.PlacementDriver.Replication.Raft;
 namespace Vectron.PlacementDriver.Replication.Reads;
 
 /// <summary>
-/// Delays a read until this node's state reflects every write acknowledged anywhere before it. All waiting reads share the
-/// same rounds and their results, so a single read costs a place in a round, but no timer and no index of its own.
+/// Delays a read until this node's state contains every write that was acknowledged before the read arrived. Concurrent
+/// reads share one read index round, so an individual read needs no timer or index of its own.
 /// </summary>
 internal sealed class ReadBarrier
 {
@@ -38,7 +38,9 @@ internal sealed class ReadBarrier
             FindStateAsync, callers => callers > Crowd ? PauseAfterCrowd : TimeSpan.Zero, time, "here");
     }
 
-    /// <summary>Returns the state to answer from. Like writes, reads wait out a short election.</summary>
+    /// <summary>
+    /// Returns the state to answer the read from. During an election, it waits briefly for a new leader.
+    /// </summary>
     /// <param name="deadline">When the caller stops waiting, UTC.</param>
     /// <param name="cancellationToken">Checked between rounds; a round ends by itself within seconds.</param>
     /// <exception cref="ReplicaException">No leader, or it cannot reach a majority, or this node lags far behind.</exception>
@@ -49,7 +51,7 @@ internal sealed class ReadBarrier
         var began = time.GetTimestamp();
         while (true)
         {
-            // Not cancelled with the caller: with thousands of callers, each would need its own registration.
+            // Do not pass the caller's token. Thousands of callers would each need their own registration.
             if (await rounds.JoinAsync(CancellationToken.None) is { } state)
             {
                 return await state;
@@ -66,7 +68,7 @@ internal sealed class ReadBarrier
         }
     }
 
-    // The wait for the index is not part of the round, so the next round need not wait for entries that are being applied.
+    // Waiting for the index is a separate task, so that the next round can start while entries are being applied.
     private async Task<Task<PlacementSnapshot>?> FindStateAsync()
     {
         var index = node.IsLeader
@@ -107,7 +109,7 @@ internal sealed class ReadBarrier
         }
         catch (Exception e) when (e is RpcException or ObjectDisposedException)
         {
-            // The peer no longer leads or cannot be reached. The next round finds out whom to ask.
+            // The peer is no longer the leader or cannot be reached. The next round looks up the leader again.
             return null;
         }
     }

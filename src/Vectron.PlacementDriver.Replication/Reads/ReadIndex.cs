@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Reads;
 
 /// <summary>
-/// The leader's part of a linearizable read (Ongaro, Consensus: Bridging Theory and Practice, section 6.4): the commit
-/// index, with proof that this node still led after every caller of the round had asked.
+/// Handles the leader's part of a linearizable read (Ongaro, Consensus: Bridging Theory and Practice, section 6.4). It
+/// returns the commit index after proving that this node is still the leader.
 /// </summary>
 internal sealed class ReadIndex
 {
@@ -20,10 +20,10 @@ internal sealed class ReadIndex
     }
 
     /// <summary>
-    /// Returns the index for a follower. The follower's own term may already complete the majority, as it does with three
-    /// members; then nobody else is asked.
+    /// Returns the read index for a follower. With three members, the leader and that follower are already a majority,
+    /// so no other member is asked.
     /// </summary>
-    /// <exception cref="RpcException">FAILED_PRECONDITION: this node does not lead.</exception>
+    /// <exception cref="RpcException">FAILED_PRECONDITION: this node is not the leader.</exception>
     public async Task<long> ForPeerAsync(TermWitness witness, CancellationToken cancellationToken)
     {
         var index = node.IsLeader && witness.Term == node.LeadershipTerm

@@ -3,28 +3,30 @@ using System.Diagnostics;
 namespace Vectron.PlacementDriver.Replication.Reads;
 
 /// <summary>
-/// Lets many callers share one round of work. Its answer is valid only for callers that asked before the round began, so a
-/// caller joins the round that starts next, never one in progress.
+/// Lets many callers share one round of work. A result is valid only for callers that arrived before the round began,
+/// so a caller always joins the next round, never a running one.
 /// </summary>
 /// <remarks>
-/// Callers resume in batches, each batch on one thread, one caller after the other: a pool thread for every caller would
-/// cost as much as answering it. Rounds can have a pause between them, so that a machine busy with answers is not busy with
-/// rounds too. A caller that comes after the pause does not wait for it.
+/// Callers resume in batches, one batch per thread, because scheduling each caller separately would cost as much as
+/// answering it. An optional pause between rounds keeps a busy machine from spending its time on rounds. A caller that
+/// arrives after the pause starts a round at once.
 /// </remarks>
 /// <typeparam name="T">The result of a round.</typeparam>
 /// <param name="round">
-/// Does the work of one round. Rounds never overlap. An exception reaches everyone who joined the round.
+/// Does the work of one round. Rounds never overlap. An exception is passed to every caller of the round.
 /// </param>
-/// <param name="pause">The pause after a round that answered this many callers; null for none.</param>
+/// <param name="pause">
+/// Returns the pause after a round, given the number of callers that it served; null for no pause.
+/// </param>
 /// <param name="time">The clock for the pause.</param>
 /// <param name="askedBy">
-/// Who asks for these reads, as a metrics tag: here or followers; null for rounds that are not counted.
+/// The value of the asked_by metrics tag, "here" or "followers"; null to record no metrics.
 /// </param>
 /// <param name="crowd">The number of waiting callers that ends a pause early.</param>
 internal sealed class RequestCoalescer<T>(
     Func<Task<T>> round, Func<int, TimeSpan>? pause = null, TimeProvider? time = null, string? askedBy = null, int crowd = int.MaxValue)
 {
-    /// <summary>Small, so that a caller with a lot of work to do delays few others.</summary>
+    /// <summary>Kept small, so that a slow caller delays only a few others.</summary>
     private const int CallersPerBatch = 16;
 
     private readonly Lock gate = new();
@@ -35,8 +37,8 @@ internal sealed class RequestCoalescer<T>(
     private int served;
     private bool running;
 
-    /// <summary>The answer of the first round that starts after this call.</summary>
-    /// <param name="cancellationToken">Stops this caller's wait; the round goes on for the others.</param>
+    /// <summary>Returns the result of the first round that starts after this call.</summary>
+    /// <param name="cancellationToken">Cancels only this caller's wait, not the round.</param>
     public Task<T> JoinAsync(CancellationToken cancellationToken)
     {
         Task<T> joined;

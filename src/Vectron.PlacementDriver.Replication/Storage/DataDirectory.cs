@@ -8,7 +8,8 @@ internal sealed class DataDirectory : IDisposable
 {
     private const int Version = 1;
 
-    // With the present log. The first release cannot read that, and says so when the marker has a version that it does not know.
+    // Marks a directory with a segment log. The first release cannot read that log, and the unknown version makes it
+    // report a clear error.
     private const int MarkerVersion = 2;
 
     private const string IdentityKind = "vectron-identity";
@@ -31,8 +32,8 @@ internal sealed class DataDirectory : IDisposable
     public DirectoryIdentity Identity { get; private set; } = null!;
 
     /// <summary>
-    /// If this directory is new: the nodes that have data beside it but do not run here. The volume may then belong to another
-    /// node. Empty otherwise.
+    /// For a new directory, the names of other nodes' directories next to it that are not in use. They suggest that
+    /// this is another node's volume. Otherwise empty.
     /// </summary>
     public string Neighbours { get; private set; } = string.Empty;
 
@@ -42,7 +43,7 @@ internal sealed class DataDirectory : IDisposable
     /// <summary>The log's folder.</summary>
     public string LogPath => System.IO.Path.Combine(Path, "log");
 
-    /// <summary>Where the log of the first release is converted.</summary>
+    /// <summary>The temporary folder into which the first release's log is converted.</summary>
     public string UnfinishedLogPath => LogPath + DurableFile.UnfinishedSuffix;
 
     /// <summary>The folder of a log that is still in the format of the first release.</summary>
@@ -106,8 +107,8 @@ internal sealed class DataDirectory : IDisposable
         : failure;
 
     /// <summary>
-    /// Records that the log's files exist, of which format they are and, if <paramref name="hasMembers"/>, that the member list
-    /// exists too.
+    /// Updates the marker file. It records that the log exists and which format it has. If
+    /// <paramref name="hasMembers"/> is true, it also records that the member list exists.
     /// </summary>
     public void Mark(bool hasMembers)
     {
@@ -157,7 +158,7 @@ internal sealed class DataDirectory : IDisposable
     private void Prepare(ulong clusterNumber, ulong nodeId)
     {
         _ = Directory.CreateDirectory(SnapshotPath);
-        DurableFile.DeleteDirectory(UnfinishedLogPath); // It may have filled the disk.
+        DurableFile.DeleteDirectory(UnfinishedLogPath); // An interrupted conversion may have filled the disk.
         RequireEverythingMarked();
         RefuseQuarantined();
         if (File.Exists(IdentityPath))
@@ -188,7 +189,7 @@ internal sealed class DataDirectory : IDisposable
     public static DirectoryIdentity ReadIdentity(string path) => CheckedFile.Read(
         IdentityPathIn(path), IdentityKind, Version, StorageJson.Default.DirectoryIdentity);
 
-    // Several nodes on one machine may share -data-dir. Those that are running are in the right place.
+    // Several nodes on one machine may share -data-dir, so ignore the directories of running nodes.
     private string FindNeighbours() => string.Join(" and ", Directory
         .EnumerateDirectories(System.IO.Path.GetDirectoryName(Path)!, "node-*")
         .Where(other => other != Path && File.Exists(IdentityPathIn(other)) && !DirectoryLock.IsHeldOn(other))
@@ -222,7 +223,8 @@ internal sealed class DataDirectory : IDisposable
         }
     }
 
-    // Without a marker, this node has not promised anything yet. Files that are only created after the marker show that it was lost.
+    // A node without a marker has not voted or acknowledged anything. If files exist that are only created after the
+    // marker, the marker was lost.
     private void RefuseOrphans()
     {
         if (File.Exists(MembersPath) || LogSegments.HasContent(LogPath) || LogFiles.HasEntries(FirstLogPath) || SnapshotStore.HasSnapshots(SnapshotPath))

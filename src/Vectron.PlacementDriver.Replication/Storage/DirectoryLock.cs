@@ -7,7 +7,8 @@ internal sealed class DirectoryLock : IDisposable
 {
     private const string LockName = "lock";
 
-    // A separate file, because others cannot read the locked one. It also names the machine: in a container, every process has the id 1.
+    // The holder is stored in a separate file, because other processes cannot read the locked one. It includes the
+    // machine name, because the process id is 1 in every container.
     private const string HolderName = "lock.pid";
 
     private const int LinuxWouldBlock = 11;
@@ -62,7 +63,7 @@ internal sealed class DirectoryLock : IDisposable
     /// <inheritdoc />
     public void Dispose() => file.Dispose();
 
-    // A full or read-only disk also causes an IOException. The last holder of the lock must not be blamed for that.
+    // A full or read-only disk also causes an IOException, which must not be reported as a held lock.
     private static bool IsHeld(IOException failure) => (failure.HResult & 0xFFFF) == (
         OperatingSystem.IsWindows() ? WindowsSharingViolation : OperatingSystem.IsMacOS() ? MacWouldBlock : LinuxWouldBlock);
 

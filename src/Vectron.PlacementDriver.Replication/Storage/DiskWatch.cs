@@ -3,7 +3,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Vectron.PlacementDriver.Replication.Storage;
 
-/// <summary>Measures the log's synchronous writes, one at a time, and reports slow ones in the log, in a metric and to operators.</summary>
+/// <summary>
+/// Times the log's synchronous writes, which run one at a time. It reports slow ones in a warning, a metric and the
+/// node's status.
+/// </summary>
 internal sealed class DiskWatch(ReplicationOptions options, TimeProvider time, ILogger logger)
 {
     // A single slow write happens on any busy machine.
@@ -18,13 +21,15 @@ internal sealed class DiskWatch(ReplicationOptions options, TimeProvider time, I
     private long began = NotWriting;
     private long? warnedAt;
 
-    /// <summary>Says that the present write has taken longer than any node waits for it; empty otherwise.</summary>
+    /// <summary>
+    /// A message if the current write has taken far longer than the append deadline; otherwise empty.
+    /// </summary>
     public string Stall => Volatile.Read(ref began) is not NotWriting and var since && time.GetElapsedTime(since) is var waited
         && waited > options.Timings.Append * 2
             ? string.Create(CultureInfo.InvariantCulture, $"the disk has not finished a write to the log for {waited.TotalSeconds:F0} s")
             : "";
 
-    /// <summary>Says that several writes of the last minutes were slow; empty otherwise.</summary>
+    /// <summary>A message if several writes in the last few minutes were slow; otherwise empty.</summary>
     public string Slowness
     {
         get
@@ -75,8 +80,8 @@ internal sealed class DiskWatch(ReplicationOptions options, TimeProvider time, I
         }
     }
 
-    // A write blocks a thread of the pool, and so does each caller that waits for it. With few processors, none would be left to
-    // answer the other nodes.
+    // A write blocks a pool thread, and so does each caller that waits for it. On a machine with few cores, no thread
+    // would be left to answer the other nodes.
     private static void ReserveThreads()
     {
         ThreadPool.GetMinThreads(out var workers, out var ports);

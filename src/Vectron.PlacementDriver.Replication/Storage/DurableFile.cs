@@ -4,12 +4,12 @@ using Microsoft.Win32.SafeHandles;
 namespace Vectron.PlacementDriver.Replication.Storage;
 
 /// <summary>
-/// Writes files that are either complete after a crash or not there at all. On Linux, .NET's own flush to disk hides errors. So
-/// files are written with write-through, and directories are synchronized by calling fsync directly.
+/// Writes files atomically: after a crash, a file is either complete or absent. On Linux, .NET's flush to disk hides
+/// errors. So this class writes files with write-through, and syncs directories by calling fsync directly.
 /// </summary>
 internal static partial class DurableFile
 {
-    /// <summary>The suffix of unfinished files. Once the process has ended, such files are leftovers.</summary>
+    /// <summary>The suffix of files that are still being written. Any that exist at startup are leftovers.</summary>
     public const string UnfinishedSuffix = ".tmp";
 
     private const int BufferSize = 1 << 20;
@@ -41,7 +41,7 @@ internal static partial class DurableFile
         }
         catch
         {
-            File.Delete(unfinished); // It would take room on a disk that may have none left.
+            File.Delete(unfinished); // Free the space, since the disk may be full.
             throw;
         }
     }
@@ -53,7 +53,7 @@ internal static partial class DurableFile
         SynchronizeDirectory(Path.GetDirectoryName(path)!);
     }
 
-    /// <summary>Deletes a directory with all that is in it, if it exists.</summary>
+    /// <summary>Deletes a directory recursively, if it exists.</summary>
     public static void DeleteDirectory(string path)
     {
         if (Directory.Exists(path))
@@ -90,7 +90,9 @@ internal static partial class DurableFile
         }
     }
 
-    /// <summary>Gives a file a second name; false when it is gone, or the file system has no hard links.</summary>
+    /// <summary>
+    /// Creates a hard link. Returns false if the file no longer exists or the file system has no hard links.
+    /// </summary>
     public static bool TryLink(string path, string name) => !OperatingSystem.IsWindows() && Link(path, name) == 0;
 
     /// <summary>Opens a file for reading, even if this process has opened it exclusively.</summary>

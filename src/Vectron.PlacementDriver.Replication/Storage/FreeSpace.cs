@@ -1,12 +1,12 @@
 namespace Vectron.PlacementDriver.Replication.Storage;
 
 /// <summary>
-/// Keeps the log from filling its disk. A node that ends while there is still some room can start again once more is free, and
-/// needs no room for that itself.
+/// Keeps the log from filling its disk. The node exits while some space is left, so it can restart cleanly once the
+/// operator has freed more.
 /// </summary>
 internal sealed class FreeSpace
 {
-    /// <summary>The bytes that must stay free: well above what can be on its way to the disk at one time.</summary>
+    /// <summary>The number of bytes that must stay free. It is well above the size of all writes in flight.</summary>
     public const long Reserve = 16 * 1024 * 1024;
 
     private readonly string directory;

@@ -4,7 +4,7 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 
 /// <summary>Passes bytes on to another stream, counts them and computes their SHA-256.</summary>
 /// <param name="target">The other stream.</param>
-/// <param name="space">The disk that it must not fill up.</param>
+/// <param name="space">Checks that the disk does not fill up.</param>
 internal sealed class HashingStream(Stream target, FreeSpace space) : Stream
 {
     private const int Step = 4 << 20;
@@ -33,14 +33,14 @@ internal sealed class HashingStream(Stream target, FreeSpace space) : Stream
         set => throw new NotSupportedException();
     }
 
-    /// <summary>The hash of all that was written, as lower-case hex.</summary>
+    /// <summary>Returns the hash of everything written, as lower-case hex.</summary>
     public string FinishHash() => Convert.ToHexStringLower(hash.GetHashAndReset());
 
     /// <inheritdoc />
     /// <exception cref="IOException">Also thrown when the log would soon have no room left.</exception>
     public override void Write(ReadOnlySpan<byte> buffer)
     {
-        // What is smaller than a step is always worth its room, because the log shrinks by it.
+        // Check only once per step. A snapshot smaller than one step is always allowed, because it lets the log shrink.
         if ((Written + buffer.Length) / Step > Written / Step && !space.HasRoomFor(Step))
         {
             throw new IOException("the disk has no room for it beside the log");

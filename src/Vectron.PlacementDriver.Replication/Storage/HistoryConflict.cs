@@ -4,7 +4,7 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// <param name="CommitIndex">The last entry that this node knows to be committed.</param>
 /// <param name="CommitTerm">That entry's term.</param>
 /// <param name="LeaderNodeId">The leader.</param>
-/// <param name="LeaderIndex">An entry in the leader's log that does not fit this node's committed entries.</param>
+/// <param name="LeaderIndex">The index of the leader's entry that conflicts with this node's committed entries.</param>
 /// <param name="LeaderTerm">That entry's term.</param>
 internal sealed record HistoryConflict(long CommitIndex, long CommitTerm, ulong LeaderNodeId, long LeaderIndex, long LeaderTerm)
 {

@@ -6,14 +6,15 @@ using Vectron.PlacementDriver.Replication.Diagnostics;
 namespace Vectron.PlacementDriver.Replication.Storage;
 
 /// <summary>
-/// A node's log. The library's Raft uses it as <see cref="IPersistentState"/>. What a follower's append acknowledges is on disk, no
-/// entry is applied before the whole log was checked, and terms never decrease within the log.
+/// A node's Raft log, which DotNext uses as <see cref="IPersistentState"/>. Every implementation guarantees that a
+/// follower's acknowledged entries are on disk, that the whole log is verified before any entry is applied, and that
+/// terms never decrease within the log.
 /// </summary>
 internal interface INodeLog : IPersistentState, IAsyncDisposable
 {
     /// <summary>
-    /// The most entries that are read at once. A request hardly holds more, and the library asks for all that a follower lacks with every
-    /// heartbeat, even while that one is down.
+    /// The maximum number of entries per read. A request rarely holds more. Without this limit, DotNext would read
+    /// everything that a follower lacks on every heartbeat, even while the follower is down.
     /// </summary>
     const int LongestList = 4096;
 
@@ -33,7 +34,9 @@ internal interface INodeLog : IPersistentState, IAsyncDisposable
     /// <exception cref="IOException">The disk is almost full.</exception>
     void RequireSpace();
 
-    /// <summary>Copies about one chunk of entries into a request; false when a snapshot has replaced them.</summary>
+    /// <summary>
+    /// Copies about one chunk of entries into a request. Returns false if a snapshot has replaced them.
+    /// </summary>
     /// <exception cref="OperationCanceledException">Also thrown when the log is about to be closed.</exception>
     ValueTask<bool> CopyAsync(long first, long last, AppendEntriesRequest request, CancellationToken cancellationToken);
 
@@ -50,7 +53,7 @@ internal interface INodeLog : IPersistentState, IAsyncDisposable
     {
     }
 
-    /// <summary>Called once this node has given its vote, which is in the log by then.</summary>
+    /// <summary>Called after this node has voted and the vote is in the log.</summary>
     void Voted(long term, ClusterMemberId candidate)
     {
     }

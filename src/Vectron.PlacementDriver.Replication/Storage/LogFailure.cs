@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// <summary>Explains to an operator why a log cannot be used.</summary>
 internal static class LogFailure
 {
-    /// <summary>Returns what is wrong with the log in a folder whose entries could not be read or applied.</summary>
+    /// <summary>Builds the error for a log whose entries could not be read or applied.</summary>
     public static DataDirectoryException Explain(string folder, Exception failure) =>
         UnreadableStateException.FindHigherLevel(failure) is { } newer
             ? new DataDirectoryException(

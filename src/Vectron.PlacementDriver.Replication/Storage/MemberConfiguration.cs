@@ -6,8 +6,8 @@ using Vectron.PlacementDriver.Replication.Members;
 namespace Vectron.PlacementDriver.Replication.Storage;
 
 /// <summary>
-/// The members of the cluster as of one log entry. The format of the log is JSON, sorted by node id, and leaves the version out:
-/// it is the entry's own index.
+/// The cluster's members as of one log entry. The entry stores them as JSON, sorted by node id. It does not store the
+/// version, because that is the entry's index.
 /// </summary>
 internal sealed class MemberConfiguration : IClusterConfiguration<PeerIdentity>
 {
@@ -25,12 +25,12 @@ internal sealed class MemberConfiguration : IClusterConfiguration<PeerIdentity>
         bytes = CheckedFile.Encode(Kind, FormatVersion, new EntryContent([.. Sorted]), StorageJson.Default.EntryContent);
     }
 
-    /// <summary>No members: this node is not admitted yet.</summary>
+    /// <summary>The empty list of a node that has not been admitted yet.</summary>
     public static MemberConfiguration Empty { get; } = new([]);
 
     /// <summary>
-    /// The index of the log entry that the members came from; 0 for the list of a first start, <see cref="MemberList.NoVersion"/>
-    /// while there is no list.
+    /// The index of the log entry that contains this list. It is 0 for the initial list, and
+    /// <see cref="MemberList.NoVersion"/> if there is no list yet.
     /// </summary>
     public long Version { get; }
 

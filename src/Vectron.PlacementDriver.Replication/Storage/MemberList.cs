@@ -7,9 +7,9 @@ using Vectron.PlacementDriver.Replication.Members;
 namespace Vectron.PlacementDriver.Replication.Storage;
 
 /// <summary>
-/// The cluster's members, in memory and in this node's own file. The list's version is the index of the log entry that it came
-/// from. Only a newer list replaces it, so replaying the log is harmless. The library's own file store is not used, because its
-/// writes hide errors and its members have no incarnation.
+/// Keeps the cluster's member list in memory and in a file. A list's version is the index of its log entry. Only a
+/// newer list replaces the current one, so replaying the log is harmless. We do not use DotNext's file store, because
+/// it hides write errors and has no incarnations.
 /// </summary>
 internal sealed class MemberList : IClusterConfigurationStorage<PeerIdentity>
 {
@@ -39,7 +39,7 @@ internal sealed class MemberList : IClusterConfigurationStorage<PeerIdentity>
     /// <summary>The newest members that this node has saved.</summary>
     public MemberConfiguration Current => current;
 
-    /// <summary>Saves the list of a first start, unless the leader's log has already brought one.</summary>
+    /// <summary>Saves the initial list, unless this node has already received a list from the leader.</summary>
     public ValueTask<bool> SaveInitialAsync(MemberConfiguration members, CancellationToken cancellationToken) =>
         SaveAsync(new MemberConfiguration(members.Sorted, version: 0), cancellationToken);
 

@@ -5,7 +5,10 @@ using Vectron.PlacementDriver.Replication.Wal;
 
 namespace Vectron.PlacementDriver.Replication.Storage;
 
-/// <summary>Opens the log of a data directory, whichever kind it has, and converts it once the cluster no longer needs the first.</summary>
+/// <summary>
+/// Opens a data directory's log in either format. It converts the first release's format once the feature level allows
+/// that.
+/// </summary>
 internal static class NodeLogs
 {
     /// <summary>Opens the log, or creates it. Nothing is applied yet.</summary>
@@ -13,7 +16,7 @@ internal static class NodeLogs
     /// <param name="machine">The state machine, already restored.</param>
     /// <param name="options">The node's options.</param>
     /// <param name="logger">Where to log.</param>
-    /// <param name="beforeFlush">Awaited before a follower's entries are written; null for nothing.</param>
+    /// <param name="beforeFlush">Awaited before a follower's entries are written; may be null.</param>
     /// <param name="time">Measures the writes; null for the system's clock.</param>
     /// <exception cref="DataDirectoryException">The log is damaged.</exception>
     public static INodeLog Open(
@@ -42,7 +45,7 @@ internal static class NodeLogs
         return log;
     }
 
-    // Also what a crash has left of it. The name of the log that replaces it has to be on disk first.
+    // Deletes the old log, including any leftovers from a crash. The new log's directory entry must be on disk first.
     private static void DeleteFirst(DataDirectory directory)
     {
         if (File.Exists(directory.SealPath) || Directory.Exists(directory.FirstLogPath))

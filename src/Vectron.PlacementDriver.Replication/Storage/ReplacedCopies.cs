@@ -4,18 +4,19 @@ using Vectron.PlacementDriver.Replication.Wal;
 namespace Vectron.PlacementDriver.Replication.Storage;
 
 /// <summary>
-/// Copies of a data directory from before a leader's snapshot replaced its content. The offline commands read each like a node's
-/// directory. Snapshots and log segments are hard links, so a copy takes little time and no more room than the node used before.
+/// Keeps copies of the data directory from before a leader's snapshot replaced its content. The offline commands can
+/// read a copy like any data directory. Snapshots and log segments are hard-linked, so a copy is fast and needs no more
+/// space than the node used before.
 /// </summary>
 internal static class ReplacedCopies
 {
     /// <summary>The folder in the data directory that holds the copies.</summary>
     public const string FolderName = "replaced";
 
-    /// <summary>How many copies are kept; the oldest goes first.</summary>
+    /// <summary>The number of copies to keep. The oldest is deleted first.</summary>
     public const int Kept = 2;
 
-    /// <summary>Copies a directory while nothing is appended to its log.</summary>
+    /// <summary>Copies the directory. Nothing may be appended to the log during this call.</summary>
     /// <returns>The copy's folder, which is named after the commit index.</returns>
     public static string Add(DataDirectory directory, SnapshotStore snapshots, long commitIndex)
     {
@@ -26,7 +27,7 @@ internal static class ReplacedCopies
         try
         {
             Fill(unfinished, directory, snapshots);
-            DurableFile.DeleteDirectory(copy); // From an installation that failed.
+            DurableFile.DeleteDirectory(copy); // A failed snapshot installation may have left one.
             Directory.Move(unfinished, copy);
         }
         finally
@@ -44,8 +45,8 @@ internal static class ReplacedCopies
         return copy;
     }
 
-    // Files that say how far the log goes come before the log, and the log before the snapshot. The copy is then complete even if a
-    // snapshot is finished meanwhile.
+    // Copy the files that record the log's end first, then the log, then the snapshot. In this order, the copy is
+    // complete even if a new snapshot finishes meanwhile.
     private static void Fill(string target, DataDirectory directory, SnapshotStore snapshots)
     {
         var space = new FreeSpace(directory.Path);
@@ -55,7 +56,7 @@ internal static class ReplacedCopies
             Copy(file, PlaceOf(file), space);
         }
 
-        // The newest first, because old segments may be deleted meanwhile, and the copy must have no gap.
+        // Link the newest segment first, because old ones may be deleted meanwhile and the copy must have no gap.
         _ = LogSegments.FilesIn(directory.LogPath).Reverse().All(segment => TryLink(segment, PlaceOf(segment), space));
         if (Directory.Exists(directory.FirstLogPath))
         {
@@ -83,7 +84,7 @@ internal static class ReplacedCopies
         }
     }
 
-    // False when the file is gone.
+    // Returns false if the file no longer exists.
     private static bool TryLink(string file, string place, FreeSpace space)
     {
         if (!DurableFile.TryLink(file, place) && File.Exists(file))

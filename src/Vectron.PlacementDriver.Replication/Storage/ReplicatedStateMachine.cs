@@ -11,15 +11,17 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// bytes, it captures the state and writes a snapshot of it in the background.
 /// </summary>
 /// <remarks>
-/// Bytes count too, because under load an entry is a batch of thousands of commands. Once the log is larger than the last
-/// snapshot by <see cref="LogAllowance"/>, a new snapshot replaces it, however few entries it has. A large snapshot is not
-/// rewritten until the log has grown by a quarter of the snapshot's size. So the data directory stays below four snapshots plus
-/// 64 MiB, and writing snapshots costs at most four times as much as writing the log.
 /// <para>
-/// The time spent on applying entries counts as well, because a restart has to spend it again: a few entries may have placed a
-/// million shards. A snapshot is due when this time exceeds both <see cref="ReplayAllowance"/> and the time that writing the
-/// last snapshot took. Once that is ten times as long ago, and at least half a minute, <see cref="RestingReplayAllowance"/> is
-/// enough for a large state, so that a cluster at rest restarts quickly.
+/// Size matters because under load one entry holds thousands of commands. A snapshot is due once the log exceeds the
+/// size of the last snapshot by <see cref="LogAllowance"/>, however few entries it has. A large snapshot is not
+/// rewritten until the log has grown by a quarter of its size. So the data directory stays below four snapshots plus 64
+/// MiB, and writing snapshots costs at most four times as much as writing the log.
+/// </para>
+/// <para>
+/// Apply time matters too, because a restart must replay the entries, and a few of them may place a million shards. A
+/// snapshot is due when the apply time exceeds both <see cref="ReplayAllowance"/> and the duration of the last
+/// snapshot. A large state uses the lower <see cref="RestingReplayAllowance"/> once its snapshot is older than both 30
+/// seconds and ten times that duration. This lets an idle cluster restart quickly.
 /// </para>
 /// </remarks>
 internal sealed class ReplicatedStateMachine : IAsyncDisposable
@@ -83,7 +85,9 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
     /// <summary>The feature level of the state.</summary>
     public int FeatureLevel => state.FeatureLevel;
 
-    /// <summary>Why the newest snapshot could not be written; empty when it could. New entries soon trigger another attempt.</summary>
+    /// <summary>
+    /// Why the last snapshot could not be written; empty if it succeeded. A later entry triggers a retry.
+    /// </summary>
     public string SnapshotProblem => snapshotProblem;
 
     /// <summary>Completes when the snapshot that is being written, if any, is on disk or has failed.</summary>
@@ -92,7 +96,7 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
     /// <summary>Deletes the snapshots below an index, which the log no longer needs.</summary>
     public void DeleteSnapshotsBelow(long index) => snapshots.DeleteBelow(index);
 
-    /// <summary>Has a snapshot written after the next entry, however few there were since the last.</summary>
+    /// <summary>Requests a snapshot after the next entry, regardless of the snapshot interval.</summary>
     public void RequestSnapshot() => isSnapshotRequested = true;
 
     /// <summary>Applies a committed entry, or installs a leader's snapshot.</summary>
@@ -161,8 +165,8 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
             return time.GetElapsedTime(Volatile.Read(ref failedAt)) >= PauseAfterFailure;
         }
 
-        // A node that gets the last snapshot goes on from there with the log. Another one would replace that part of the log, and the
-        // node would have to begin again: for ever, if writes go on and transfers take long.
+        // A node that is receiving the current snapshot needs the log after it. A new snapshot would delete that part
+        // of the log and force the node to start over, possibly forever if transfers are slow.
         if (snapshots.IsBeingSent && bytesSinceCapture < LogAllowance + snapshots.CurrentLength)
         {
             return false;
@@ -202,7 +206,7 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
         {
             var began = time.GetTimestamp();
             snapshots.Save(captured, index, term);
-            lastSave = time.GetElapsedTime(began); // Read once the save has ended.
+            lastSave = time.GetElapsedTime(began); // Other threads read this only after the save has finished.
             ReplicationMetrics.SnapshotTime.Record(lastSave.TotalSeconds);
             ReplicationMetrics.SnapshotsSaved.Add(1);
             snapshotProblem = string.Empty;
@@ -235,14 +239,14 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
 
             SnapshotFile.RestoreTo(state, unfinished);
 
-            // No entry may be applied to this state as long as the log does not go on from there.
+            // The state is now ahead of the log. No entry may be applied until the snapshot is published.
             isStateAhead = true;
             snapshots.Publish(unfinished, index, term);
             isStateAhead = false;
         }
         catch
         {
-            // The leader sends it again and again.
+            // The leader keeps retrying, so leftovers would pile up.
             File.Delete(unfinished);
             throw;
         }

@@ -25,7 +25,7 @@ internal static class SnapshotFile
             && long.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out term);
     }
 
-    /// <summary>Writes a state to a file. The whole content is then durable, but the file's name is not.</summary>
+    /// <summary>Writes a state to a file. The content is durable on return, but the directory entry is not.</summary>
     public static void Write(string path, ICapturedState state, long index, long term, FreeSpace space)
     {
         using var file = DurableFile.Create(path);
@@ -75,7 +75,7 @@ internal static class SnapshotFile
         }
         catch (Exception e) when (e is not DataDirectoryException)
         {
-            // Damage can make the state fail in any way.
+            // A damaged file can cause any exception, so check for damage first.
             RequireSound();
             if (e is InvalidDataException)
             {

@@ -24,7 +24,8 @@ internal sealed class SnapshotStore
             File.Delete(path);
         }
 
-        // A crash may have come between naming the newest one and syncing its name. The log is about to drop what it replaces.
+        // The node may have crashed after renaming the newest snapshot but before syncing the directory. Sync it now,
+        // because the log is about to delete the entries that the snapshot covers.
         DurableFile.SynchronizeDirectory(directory);
         current = All().MaxBy(snapshot => snapshot.Index);
         CurrentLength = current?.Bytes ?? 0;
@@ -48,7 +49,7 @@ internal sealed class SnapshotStore
     /// <summary>Whether files of this size leave the log enough room.</summary>
     public bool HasRoomFor(long bytes) => space.HasRoomFor(bytes);
 
-    /// <summary>Writes a captured state and makes it current, unless a newer one came first.</summary>
+    /// <summary>Writes a captured state and makes it the current snapshot, unless a newer one exists by then.</summary>
     public void Save(ICapturedState state, long index, long term)
     {
         var unfinished = NewUnfinishedPath();
@@ -59,13 +60,15 @@ internal sealed class SnapshotStore
         }
         catch
         {
-            // Saving is retried again and again. The remains of failed attempts would fill a disk that is almost full.
+            // Saving is retried repeatedly, so leftovers from failed attempts could fill the disk.
             File.Delete(unfinished);
             throw;
         }
     }
 
-    /// <summary>Gives a finished, verified file its final name and makes it current, unless a newer one came first.</summary>
+    /// <summary>
+    /// Renames a finished, verified file and makes it the current snapshot, unless a newer one exists.
+    /// </summary>
     public void Publish(string unfinished, long index, long term)
     {
         lock (publishing)
@@ -84,11 +87,14 @@ internal sealed class SnapshotStore
         }
     }
 
-    /// <summary>Opens the snapshot with this index, which stays readable while the stream is open; null when it is not current.</summary>
+    /// <summary>
+    /// Opens the current snapshot, or returns null if it does not have this index. The stream stays readable even if
+    /// the file is deleted.
+    /// </summary>
     public FileStream? OpenCurrent(long index) =>
         current is { } snapshot && snapshot.Index == index ? SnapshotFile.OpenRead(snapshot.Path) : null;
 
-    /// <summary>Whether another node is just getting a snapshot.</summary>
+    /// <summary>Whether a snapshot is being sent to another node.</summary>
     public bool IsBeingSent => Volatile.Read(ref sending) > 0;
 
     /// <summary>Makes <see cref="IsBeingSent"/> true until <see cref="EndSending"/>.</summary>

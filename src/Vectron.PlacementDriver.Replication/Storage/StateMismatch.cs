@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Replication.Storage;
 
-/// <summary>A majority of the nodes found that this one's state differs from theirs.</summary>
+/// <summary>Records that this node's state differs from the majority's.</summary>
 /// <param name="Index">The log entry after which the states were compared.</param>
 /// <param name="Found">The SHA-256 of this node's state, 64 hex digits.</param>
 /// <param name="Expected">The SHA-256 of the majority's state.</param>

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Vectron.PlacementDriver.Replication.Storage;
 
-/// <summary>The JSON serialization of all small data that this project keeps on disk.</summary>
+/// <summary>The JSON serializer context for this project's small files on disk.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
     UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,

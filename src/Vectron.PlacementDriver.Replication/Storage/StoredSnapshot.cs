@@ -4,7 +4,7 @@ using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 
 namespace Vectron.PlacementDriver.Replication.Storage;
 
-/// <summary>A snapshot file as the log hands it to followers: header and state, byte for byte.</summary>
+/// <summary>A snapshot file, which the log sends to followers unchanged, including its header.</summary>
 internal sealed class StoredSnapshot(string path, long index, long term) : ISnapshot
 {
     /// <summary>The file.</summary>

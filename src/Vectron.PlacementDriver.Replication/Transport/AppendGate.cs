@@ -8,8 +8,9 @@ using Vectron.PlacementDriver.Replication.Storage;
 namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
-/// All entries and snapshots from a leader enter this node here: one at a time, appends in the order in which the leader sent
-/// them, and without writing again what this node already has. After a <see cref="Conflict"/>, nothing enters any more.
+/// The single entry point for a leader's entries and snapshots. It handles one request at a time, keeps appends in the
+/// order in which they were sent, and skips entries that this node already has. After a <see cref="Conflict"/>, it
+/// refuses everything.
 /// </summary>
 internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposable
 {
@@ -42,7 +43,7 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
         }
     }
 
-    /// <summary>Handles an append. Everything that it acknowledges is on disk.</summary>
+    /// <summary>Handles an append. Acknowledged entries are on disk.</summary>
     /// <exception cref="RpcException">
     /// ABORTED when a later append of this leader has been seen; INVALID_ARGUMENT when the request is invalid; FAILED_PRECONDITION
     /// after a conflict.
@@ -72,8 +73,8 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
 
             var result = await engine.TakeEntriesAsync(caller, request, overlap);
 
-            // A refused leader goes on after the index in the answer, or else goes back by a single entry in each round. That takes
-            // a second for each entry while another member hangs.
+            // After a mismatch, the leader continues from the index in the answer, so return the commit index.
+            // Otherwise it would go back one entry per round, and a round takes a second while another member hangs.
             var isMismatch = result.Value.Result is HeartbeatResult.Rejected && result.Term <= request.Term
                 && request.PrevIndex <= result.Value.LastIndex;
             return new AppendEntriesResponse

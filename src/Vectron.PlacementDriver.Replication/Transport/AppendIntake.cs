@@ -4,12 +4,12 @@ using Vectron.PlacementDriver.Protocol.Peer.V1;
 namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
-/// Passes a leader's stream of appends to the <see cref="AppendGate"/>. Requests that arrive while another is being written are
-/// joined, written and flushed as one, but each gets its own answer.
+/// Passes a leader's stream of appends to the <see cref="AppendGate"/>. Requests that arrive during a write are merged
+/// and flushed together, but each gets its own answer.
 /// </summary>
 internal static class AppendIntake
 {
-    // The leader sends each request on its own and has only a few in flight.
+    // The leader has only a few requests in flight, so this limit is rarely reached.
     private const int MaxJoined = 64;
     private const int MaxEntries = 1_024;
 
@@ -55,7 +55,8 @@ internal static class AppendIntake
     }
 
     /// <summary>
-    /// Joins two consecutive requests into the first; false when they are not consecutive or would be too large together.
+    /// Merges the next request into the first. Returns false if they are not consecutive or would be too large
+    /// together.
     /// </summary>
     public static bool TryJoin(AppendEntriesRequest request, AppendEntriesRequest next)
     {

@@ -4,10 +4,11 @@ using Vectron.PlacementDriver.Replication.Raft;
 namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
-/// How much of an append this node already has. The library writes the entries that it is given and truncates everything after
-/// them, without looking for a conflict. So a repeated or late append would remove acknowledged entries. Entries with the same
-/// index and term are equal (Raft's log matching), and every later leader has the entries up to the commit index (leader
-/// completeness). Neither kind is written again. <see cref="HistoryCheck"/> makes sure of the second.
+/// Describes the part of an append that this node already has, so that it is not written again. DotNext writes the
+/// entries that it is given and truncates the log after them without checking for a conflict, so a repeated or late
+/// append would remove acknowledged entries. Two kinds of entries are skipped: those with a matching index and term
+/// (log matching), and those up to the commit index, which every later leader has (leader completeness).
+/// <see cref="HistoryCheck"/> verifies that the leader really has them.
 /// </summary>
 /// <param name="Skipped">The number of entries in the request that this node already has.</param>
 /// <param name="PrevIndex">The index before the first entry that is missing here.</param>
@@ -56,7 +57,7 @@ internal readonly record struct AppendOverlap(int Skipped, long PrevIndex, long 
         var prevTerm = index == 0 ? 0 : (await log.ReadTermsAsync(index, index, cancellationToken))[0];
         if (prevTerm != term)
         {
-            return overlap; // The previous entry does not match, so the library refuses the whole request.
+            return overlap; // The previous entry does not match, so DotNext refuses the whole request.
         }
 
         for (var i = 0; i < terms.Length && terms[i] == request.Entries[skipped].Term; i++)

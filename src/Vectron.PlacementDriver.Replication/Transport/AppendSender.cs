@@ -13,11 +13,11 @@ using LogEntry = Vectron.PlacementDriver.Protocol.Peer.V1.LogEntry;
 namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
-/// Sends entries to one member, in requests of about one <see cref="PeerChannel.ChunkSize"/>, each with its own deadline. The
-/// entries' bytes are copied first, because the log may unmap its pages once the call that handed them out ends. Both the
-/// library's rounds and the <see cref="FollowerReplicator"/> send through this class. Requests leave one after the other, and a
-/// round does not resend what the replicator has sent. The peer checks each request's position in the log, so an answer to the
-/// last request covers all earlier ones.
+/// Sends entries to one member, in requests of about one <see cref="PeerChannel.ChunkSize"/>, each with its own
+/// deadline. It copies the entries first, because the log may unmap their pages after the read. Both DotNext's rounds
+/// and the <see cref="FollowerReplicator"/> use this class, so requests are sent in one order and a round does not
+/// resend the replicator's entries. The peer checks each request's position in the log, so its answer to the last
+/// request covers all earlier ones.
 /// </summary>
 internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, TracedEntries traced, Func<long> nextSequence) : IDisposable
 {
@@ -36,8 +36,8 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     public event Action? Answered;
 
     /// <summary>
-    /// When the newest append began that the member answered without knowing of a later term. An answer to a call that began
-    /// after some moment shows that this node still led at that moment.
+    /// The start time of the latest append that the member answered without reporting a later term. It shows that the
+    /// member still accepted this leader at that time.
     /// </summary>
     public long LastConfirmedStart => position.LastConfirmedStart;
 
@@ -117,9 +117,8 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     }
 
     /// <summary>
-    /// Sends about one chunk of the entries in this leadership's log that have not been sent yet or, if there are none, the
-    /// current commit index. Does not wait for the answer. Does nothing when the member's log is not known to match, or when
-    /// the leadership has ended.
+    /// Sends about one chunk of unsent entries, or just the commit index if there are none. It does not wait for the
+    /// answer. It does nothing if the member's log is not known to match, or if this node is no longer the leader.
     /// </summary>
     public async Task FeedAsync(IRaftEngine log, long term, CancellationToken cancellationToken)
     {
@@ -128,16 +127,16 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
             return;
         }
 
-        // Read before taking the turn, to avoid a deadlock: a round keeps the log open while it waits for its turn, and the log
-        // admits no new readers while its cleanup waits for that round.
+        // Read before taking the lock, to avoid a deadlock. A round holds the log's read lock while it waits for our
+        // lock, and the log admits no new readers while its cleanup waits for that round.
         var request = new AppendEntriesRequest { Term = term, PrevIndex = from.Index, PrevTerm = from.Term };
         var isThere = log.LastIndex is var last && last <= from.Index
             || await log.ReadEntriesAsync(from.Index + 1, last, request, cancellationToken);
         await turn.WaitAsync(cancellationToken);
         try
         {
-            // A later leader's entries and commits arrive only after its term does. So if the log still has this term after both were
-            // read, they are those of this leadership's log.
+            // The log's term changes before a later leader's entries or commit index can arrive. So if the term is
+            // unchanged after reading both, they belong to this leader.
             request.CommitIndex = log.CommitIndex;
             if (log.Term != term || position.SentIn(term) != from)
             {
@@ -201,11 +200,11 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         }
         catch (Exception e) when (e is RpcException or OperationCanceledException or ObjectDisposedException)
         {
-            // The member's log is no longer known to match. The library's next round finds out what the member has.
+            // The member's log is no longer known to match. DotNext's next round finds out what the member has.
         }
     }
 
-    // Called only while holding the turn, so requests leave in the order of their sequence numbers.
+    // Call this only while holding the lock, so that requests are sent in the order of their sequence numbers.
     private async Task<Result<ReplicationStatus>> Begin(AppendEntriesRequest request, CancellationToken cancellationToken)
     {
         request.Sequence = nextSequence();
@@ -252,8 +251,9 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         {
             position.Matched(end);
 
-            // Once the library of a member has given this answer for good reason, it always does. The leader's library would then commit
-            // entries of earlier terms because a majority has them, and a later leader may still replace those (Raft, figure 8).
+            // Once DotNext on a member has answered ReplicatedWithLeaderTerm, it keeps doing so, even for entries of
+            // earlier terms. The leader would then commit those by counting replicas, although a later leader may still
+            // replace them (Raft, figure 8).
             outcome = end.Term == end.Leadership ? outcome : HeartbeatResult.Replicated;
         }
         else

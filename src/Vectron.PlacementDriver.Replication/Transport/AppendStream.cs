@@ -4,9 +4,9 @@ using Vectron.PlacementDriver.Protocol.Peer.V1;
 namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
-/// Sends appends to a peer in the order of the calls, without waiting for the answers, which arrive in the same order. The
-/// stream fails as a whole, with every unanswered append, when the connection fails, when the peer refuses an append, or when
-/// an answer takes longer than an append may. Nothing is resent; the owner opens a new stream.
+/// Sends appends to a peer in call order, without waiting for the answers, which arrive in the same order. If the
+/// connection fails, the peer refuses an append or an answer times out, the stream fails together with all unanswered
+/// appends. Nothing is resent. The owner opens a new stream.
 /// </summary>
 internal sealed class AppendStream : IDisposable
 {
@@ -23,7 +23,7 @@ internal sealed class AppendStream : IDisposable
     private RpcException? failure;
     private long lastAnswered;
 
-    /// <summary>Takes over a call that has just been made.</summary>
+    /// <summary>Wraps a call that has just been started.</summary>
     /// <param name="call">The call; disposed of with this stream.</param>
     /// <param name="timeout">
     /// How long an answer may take, counted from its append or from the previous answer, whichever is later.
@@ -96,7 +96,7 @@ internal sealed class AppendStream : IDisposable
         }
         catch (Exception e) when (e is RpcException or IOException or InvalidOperationException or OperationCanceledException)
         {
-            // The task that reads the answers finds out why. Nothing more is written.
+            // Stop writing. The task that reads the answers reports the error.
         }
     }
 

@@ -4,14 +4,14 @@ using Microsoft.Extensions.Logging;
 namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
-/// Accepts a peer's call only if both sides agree on each other's data directory. A node that lost its directory has a new
-/// incarnation: it receives nothing that was sent to the old one, and nothing it sends counts as coming from the old one.
+/// Accepts a peer's call only if both nodes know each other by their current incarnations. A node that lost its data
+/// directory has a new incarnation, so it can neither receive calls for the old one nor make calls in its name.
 /// </summary>
 internal sealed class CallGuard(LocalPeer local, ILogger logger)
 {
     private const string OtherDirectoryKey = "vectron-other-directory";
 
-    // Nodes of the first release say it in these words alone.
+    // Nodes of the first release send no trailer, so their refusal is recognized by this text.
     private const string OtherDirectoryWords = "its data directory is not the one that was admitted";
 
     private string lastRefusal = string.Empty;
@@ -33,9 +33,8 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
     }
 
     /// <summary>
-    /// Checks a call from a leader. If the leader's member list is newer than this node's, this node learns from it. Otherwise,
-    /// the leader must be in this node's list. A node that has not been admitted has no list to check against: the leader
-    /// admits it by naming its incarnation.
+    /// Checks a call from a leader. The leader must be in this node's member list, unless its own list is newer. A node
+    /// that has not been admitted has no list, and accepts any leader that addresses its incarnation.
     /// </summary>
     /// <exception cref="RpcException">FAILED_PRECONDITION or INVALID_ARGUMENT, naming both sides.</exception>
     public PeerCaller RequireLeader(ServerCallContext context)

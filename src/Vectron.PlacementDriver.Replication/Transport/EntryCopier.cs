@@ -4,7 +4,9 @@ using Vectron.PlacementDriver.Protocol.Peer.V1;
 
 namespace Vectron.PlacementDriver.Replication.Transport;
 
-/// <summary>Copies about one chunk of a range of entries into a request; false when a snapshot has replaced them.</summary>
+/// <summary>
+/// Copies about one chunk of entries into a request. The result is false if a snapshot has replaced them.
+/// </summary>
 internal sealed class EntryCopier(AppendEntriesRequest request) : ILogEntryConsumer<IRaftLogEntry, bool>
 {
     /// <inheritdoc />

@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
-/// How far a member's log is known to match this leader's log, and how far it will match once everything sent has arrived. An
-/// answer counts only for the leadership that asked; in a later one, the member's progress is unknown at first.
+/// Tracks a member's match index and the last index that was sent to it. Progress is valid only within one leader term.
+/// In a new term, it starts out unknown.
 /// </summary>
 internal sealed class FollowerProgress
 {
@@ -27,8 +27,8 @@ internal sealed class FollowerProgress
     }
 
     /// <summary>
-    /// The last entry up to which the member is known to have a leadership's log on disk; 0 unless that entry is of the
-    /// leadership's own term, because only such entries are committed by counting replicas (Raft, section 5.4.2).
+    /// Returns the member's match index in a leader term. It is 0 unless the matched entry has that term, because only
+    /// such entries may be committed by counting replicas (Raft, section 5.4.2).
     /// </summary>
     public long MatchIndexIn(long term)
     {
@@ -39,8 +39,8 @@ internal sealed class FollowerProgress
     }
 
     /// <summary>
-    /// The last entry that was sent since the member's log was last found to match the leadership's. Null when it has not been
-    /// found to match, or when an append has failed since; the library's rounds then find out what the member has.
+    /// Returns the last entry that was sent in a leader term. It is null if the member's log is not known to match, for
+    /// example after a failed append. DotNext's rounds then find out where the member's log ends.
     /// </summary>
     public Place? SentIn(long term)
     {
@@ -50,7 +50,7 @@ internal sealed class FollowerProgress
         }
     }
 
-    /// <summary>Records that an append up to this place is on its way.</summary>
+    /// <summary>Records that entries up to this position were sent.</summary>
     public void Sent(Place end)
     {
         lock (sync)
@@ -59,7 +59,7 @@ internal sealed class FollowerProgress
         }
     }
 
-    /// <summary>Records that the member has everything up to this place on disk.</summary>
+    /// <summary>Records that the member has all entries up to this position on disk.</summary>
     public void Matched(Place end)
     {
         lock (sync)
@@ -69,7 +69,7 @@ internal sealed class FollowerProgress
         }
     }
 
-    /// <summary>Records that the member answered an append that began at this time, without knowing of a later leader.</summary>
+    /// <summary>Records that the member answered an append with this start time and reported no later term.</summary>
     public void Confirmed(long start)
     {
         lock (sync)
@@ -78,7 +78,9 @@ internal sealed class FollowerProgress
         }
     }
 
-    /// <summary>Records that an append of a leadership failed or was refused. The member may lack entries that were sent.</summary>
+    /// <summary>
+    /// Records that an append in this leader term failed or was refused. The member may lack entries that were sent.
+    /// </summary>
     public void Lost(long term)
     {
         lock (sync)
@@ -87,13 +89,13 @@ internal sealed class FollowerProgress
         }
     }
 
-    /// <summary>A place in a leadership's log.</summary>
-    /// <param name="Leadership">The leadership's term.</param>
+    /// <summary>A position in a leader's log.</summary>
+    /// <param name="Leadership">The leader's term.</param>
     /// <param name="Index">The entry's index; 0 before the first.</param>
-    /// <param name="Term">The entry's own term, at most the leadership's.</param>
+    /// <param name="Term">The entry's own term, which is never above the leader's.</param>
     public readonly record struct Place(long Leadership, long Index, long Term)
     {
-        /// <summary>Whether this is further on, or of a later leadership.</summary>
+        /// <summary>Whether this position has a later leader term, or the same term and a higher index.</summary>
         public bool IsBeyond(Place other) =>
             Leadership > other.Leadership || (Leadership == other.Leadership && Index > other.Index);
     }

@@ -20,7 +20,8 @@ internal static class HistoryCheck
             return null;
         }
 
-        // Logs that agree on an entry agree on all before it, so only the term of the last committed one is compared.
+        // Logs that agree on an entry also agree on all earlier ones, so compare only the term of the last committed
+        // entry.
         var committed = (int)Math.Min(commit - request.PrevIndex, request.Entries.Count);
         var term = committed == 0 ? request.PrevTerm : request.Entries[committed - 1].Term;
         return await FindAsync(log, request.PrevIndex + committed, term, leader, cancellationToken)
@@ -32,8 +33,8 @@ internal static class HistoryCheck
         header.Term < log.Term ? default : FindAsync(log, header.SnapshotIndex, header.SnapshotTerm, leader, cancellationToken);
 
     /// <summary>
-    /// Whether a snapshot beyond the commit index certainly contains this node's entries up to its index. It does if the log has its
-    /// last entry, or ends with an earlier entry of the same term.
+    /// Whether a snapshot beyond the commit index is known to continue this node's history. That is true if the log
+    /// contains the snapshot's last entry, or ends with an earlier entry of the same term.
     /// </summary>
     public static async ValueTask<bool> ContinuesAsync(IRaftEngine log, SnapshotHeader header, CancellationToken cancellationToken) =>
         log.LastIndex == 0 || await TermAtAsync(log, Math.Min(log.LastIndex, header.SnapshotIndex), cancellationToken) == header.SnapshotTerm;
@@ -49,7 +50,8 @@ internal static class HistoryCheck
             : null;
     }
 
-    // A node that has forgotten its vote can help to elect a second leader in a term. Only the content then tells the entries apart.
+    // A node that lost its vote record can help elect a second leader in the same term. The two leaders' entries then
+    // differ only in content.
     private static async ValueTask<HistoryConflict?> CompareContentAsync(
         IRaftEngine log, AppendEntriesRequest request, int count, ulong leader, CancellationToken cancellationToken)
     {

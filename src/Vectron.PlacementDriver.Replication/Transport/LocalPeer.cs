@@ -21,7 +21,9 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
     /// <summary>The cluster's random id; empty until this node has learned it.</summary>
     public string ClusterUid => directory.LearnedClusterUid ?? string.Empty;
 
-    /// <summary>If this node's directory is new: the nodes that have data beside it but do not run here. Empty otherwise.</summary>
+    /// <summary>
+    /// For a new data directory, the names of other nodes' unused directories next to it. Otherwise empty.
+    /// </summary>
     public string Neighbours => directory.Neighbours;
 
     /// <summary>The members as this node knows them.</summary>
@@ -31,7 +33,8 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
     public bool IsAdmitted => members.Current.Find(Identity.NodeId)?.Incarnation == Identity.Incarnation;
 
     /// <summary>
-    /// Where the others look for this node, if its address has changed; null if it has not, or if this node is not a member.
+    /// The address in the member list, if it differs from this node's configured one. Null if they match or this node
+    /// is not a member.
     /// </summary>
     public PeerAddress? FormerAddress =>
         IsAdmitted && members.Current.Find(Identity.NodeId) is { } listed && !listed.Address.Equals(Identity.Address)
@@ -48,12 +51,12 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
     public GrpcChannel Connect(ulong nodeId, PeerAddress address) =>
         PeerConnection.Open(nodeId, address, options.Timings, options.SecureConnection, options.Dial);
 
-    /// <summary>Returns what identifies both ends of a call to a peer.</summary>
+    /// <summary>Returns the identities of both ends for a call to a peer.</summary>
     public PeerCaller CallTo(PeerIdentity peer) => new(
         ClusterNumber, ClusterUid, Identity.NodeId, Identity.Incarnation, members.Current.Version, peer.NodeId, peer.Incarnation);
 
-    /// <summary>Returns how this node introduces itself.</summary>
-    /// <param name="isEmpty">Whether no vote was ever cast and no entry ever stored here.</param>
+    /// <summary>Builds the identity that this node sends in Hello calls.</summary>
+    /// <param name="isEmpty">Whether this node has never stored a vote or an entry.</param>
     public NodeIdentity Describe(bool isEmpty) => new()
     {
         ClusterNumber = ClusterNumber,

@@ -62,8 +62,8 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
     public Task<ResignResponse> ResignAsync(CancellationToken cancellationToken) =>
         CallAsync(options => controlClient.ResignAsync(new ResignRequest(), options), timings.Hello, cancellationToken);
 
-    /// <summary>Asks the peer to stand for election at once; false when it does not.</summary>
-    /// <param name="term">The term in which this node led until now.</param>
+    /// <summary>Asks the peer to start an election at once. Returns false if it declines.</summary>
+    /// <param name="term">The term in which this node was the leader.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<bool> StandForElectionAsync(long term, CancellationToken cancellationToken) => (await CallAsync(
         options => controlClient.StandForElectionAsync(new StandForElectionRequest { Term = term }, options), timings.Hello, cancellationToken)).Standing;
@@ -81,18 +81,18 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
     /// <param name="deadline">How long the leader may take.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="RpcException">
-    /// FAILED_PRECONDITION when the peer does not lead; any other status means that it could not be asked.
+    /// FAILED_PRECONDITION when the peer is not the leader; any other status means that it could not be asked.
     /// </exception>
     public Task<ReadIndexResponse> ReadIndexAsync(long term, TimeSpan deadline, CancellationToken cancellationToken) =>
         CallAsync(options => bulkClient.ReadIndexAsync(new ReadIndexRequest { Term = term }, options), deadline, cancellationToken);
 
-    /// <summary>Asks which hashes of its state the peer knows.</summary>
+    /// <summary>Asks for the peer's state hashes.</summary>
     public Task<CompareStateResponse> CompareStateAsync(CompareStateRequest request, CancellationToken cancellationToken) =>
         CallAsync(options => bulkClient.CompareStateAsync(request, options), timings.CompareState, cancellationToken);
 
     /// <summary>Passes proposals to the leader.</summary>
     /// <exception cref="RpcException">
-    /// FAILED_PRECONDITION when the peer does not lead and appended nothing; after anything else the outcome is unknown.
+    /// FAILED_PRECONDITION when the peer is not the leader and appended nothing; after anything else the outcome is unknown.
     /// </exception>
     public Task<ProposeResponse> ProposeAsync(ProposeRequest request, TimeSpan deadline, CancellationToken cancellationToken) =>
         CallAsync(options => bulkClient.ProposeAsync(request, options), deadline, cancellationToken);
@@ -101,7 +101,10 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
     public Task<DescribeResponse> DescribeAsync(TimeSpan deadline, CancellationToken cancellationToken) =>
         CallAsync(options => bulkClient.DescribeAsync(new DescribeRequest(), options), deadline, cancellationToken);
 
-    /// <summary>Sends a snapshot in chunks. There is no limit for the whole, because it depends on the size and the network.</summary>
+    /// <summary>
+    /// Sends a snapshot in chunks. Each chunk has a timeout, but the whole transfer has none, because its duration
+    /// depends on the size and the network.
+    /// </summary>
     public async Task<InstallSnapshotResponse> InstallSnapshotAsync(
         SnapshotHeader header, Stream content, CancellationToken cancellationToken)
     {
@@ -116,7 +119,7 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
             }
             catch (Exception e) when (e is RpcException or InvalidOperationException && !either.IsCancellationRequested)
             {
-                // The node refuses the rest. Only its answer says why.
+                // The peer refused the rest of the stream. Its response contains the reason.
             }
 
             return await call.ResponseAsync;
@@ -161,7 +164,8 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
         return await running.ResponseAsync;
     }
 
-    // The stream's metadata names the caller as of its opening. If that has changed, a new stream follows once this one is idle.
+    // A stream's metadata is fixed when it opens. If the identity has changed since, replace the stream once it is
+    // idle.
     private AppendStream Stream()
     {
         lock (streaming)
@@ -181,7 +185,7 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
     private CallOptions Options(TimeSpan deadline, CancellationToken cancellationToken) =>
         new(Identify().Metadata, (time.GetUtcNow() + deadline).UtcDateTime, cancellationToken);
 
-    // Rebuilt only when something in it has changed: there may be thousands of calls a second.
+    // The metadata is cached, because there may be thousands of calls per second.
     private Identification Identify()
     {
         var caller = local.CallTo(peer);

@@ -38,9 +38,9 @@ internal static class PeerConnection
             });
     }
 
-    // With a connect callback, the gRPC library leaves connections to HttpClient. Its own connection handling can get stuck for
-    // good, with every call waiting for a connection that nobody opens. This happens when a connection is closed right after it
-    // was accepted, as by a proxy whose target is down, while another call asks for one.
+    // With a connect callback, the gRPC library leaves connections to HttpClient. Its own connection handling can hang
+    // permanently, with every call waiting for a connection that is never opened. That happens if a connection is
+    // closed right after it was accepted, for example by a proxy whose target is down, while another call needs one.
     private static async ValueTask<Stream> ConnectAsync(
         Func<DnsEndPoint, CancellationToken, ValueTask<Stream>> dial, DnsEndPoint peer, TimeSpan limit, CancellationToken cancellationToken)
     {

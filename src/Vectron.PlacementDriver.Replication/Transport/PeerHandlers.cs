@@ -4,8 +4,8 @@ using Vectron.PlacementDriver.Protocol.Peer.V1;
 namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
-/// The handlers for the peers' reads and proposals. Calls end in UNAVAILABLE until their handler is set. The callers have
-/// already been checked: they are members of this cluster.
+/// The handlers for calls from peers. A call fails with UNAVAILABLE until its handler is set. Callers are verified
+/// before a handler runs.
 /// </summary>
 internal sealed class PeerHandlers
 {

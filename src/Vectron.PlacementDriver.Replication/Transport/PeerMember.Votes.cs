@@ -3,7 +3,10 @@ using Vectron.PlacementDriver.Protocol.Peer.V1;
 
 namespace Vectron.PlacementDriver.Replication.Transport;
 
-/// <summary>A candidate's requests to this member. A member that the candidate no longer waits for counts as a no.</summary>
+/// <summary>
+/// Sends a candidate's pre-vote and vote requests to this member. If the candidate stops waiting, the answer counts as
+/// a no.
+/// </summary>
 internal sealed partial class PeerMember
 {
     /// <inheritdoc />
@@ -18,7 +21,8 @@ internal sealed partial class PeerMember
             answer => answer.Outcome is PreVoteOutcome.Accepted,
             cancellationToken);
 
-        // This member refuses every pre-vote until this node has caught up with its term, and the library ignores the term in the answer.
+        // The member refuses every pre-vote until this node has caught up with its term. DotNext ignores the term in
+        // the answer, so adopt it here.
         if (response?.Term > term + 1)
         {
             await cluster.EnterTermAsync(Id, response.Term, cancellationToken);

@@ -15,13 +15,13 @@ using Disposable = DotNext.Disposable;
 namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
-/// One member as the library sees it. Whatever goes wrong in a call is thrown as a <see cref="MemberUnavailableException"/>, or
-/// as the cancellation of the caller's own token. Any other exception would kill or hang the node.
+/// DotNext's view of one member. Every failed call throws a <see cref="MemberUnavailableException"/>, unless the
+/// caller's own token was cancelled. Any other exception would crash or hang the node.
 /// </summary>
 internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IElector
 {
-    // The library commits the middle index of the first answers that make a majority. With more members than this, fewer than a
-    // majority may have it, unless each answer covers the whole round. That of a snapshot does not, nor that of a part of a long list.
+    // DotNext commits the median index of the first answers that form a majority. In a larger cluster, that is safe
+    // only if each answer covers the whole round. Answers to a snapshot or to part of a long list of entries do not.
     private const int LargestSizeThatCountsParts = 3;
 
     private readonly RaftEngine cluster;
@@ -93,15 +93,18 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IElec
     public ClusterMemberStatus Status => IsRemote ? status.Current : ClusterMemberStatus.Available;
 
     /// <summary>
-    /// The member's term at some moment after this call; null when it could not be asked. Waiting callers share one request, so
-    /// a member that hangs holds up only one request at a time.
+    /// Asks the member for its current term, or returns null if it does not answer. Concurrent callers share one
+    /// request, so a member that hangs has only one pending request at a time.
     /// </summary>
     public Task<long?> AskTermAsync() => terms?.JoinAsync(CancellationToken.None) ?? Task.FromResult<long?>(cluster.AuditTrail.Term);
 
     /// <summary>Records that a committed member list has dropped this member, or given it another address.</summary>
     public void MarkAsRemoved() => isRemoved = true;
 
-    /// <summary>When the newest append began that this member answered; see <see cref="AppendSender.LastConfirmedStart"/>.</summary>
+    /// <summary>
+    /// The start time of the latest append that this member answered; see
+    /// <see cref="AppendSender.LastConfirmedStart"/>.
+    /// </summary>
     public long LastConfirmedStart => appends?.LastConfirmedStart ?? long.MaxValue;
 
     /// <summary>The last entry that this member is known to have on disk in the current leader's term.</summary>
@@ -109,13 +112,15 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IElec
 
     ulong IElector.NodeId => Identity.NodeId;
 
-    // Where the library's next round begins. After the first part of a long list, the pipeline sends the rest. Without skipping that, all
-    // the library's rounds would be such parts, which do not count, and each round would wait for nodes that hang.
+    // Where DotNext's next round starts. If a follower is far behind, a round sends only part of the missing entries,
+    // and the pipeline sends the rest. The next round must skip those. Otherwise every round would be partial, none
+    // would count, and each would wait for nodes that hang.
     ref IRaftClusterMember.ReplicationState IRaftClusterMember.State
     {
         get
         {
-            // The library begins after a new leader's first entry, which no member has yet, so every member would refuse the first round.
+            // DotNext starts after a new leader's first entry, which no member has yet, so every member would refuse
+            // the first round.
             var term = cluster.LeadershipTerm;
             var (libraryStart, start) = cluster.FirstRound;
             if (replication.NextIndex == libraryStart && appends?.MatchIndexIn(term) == 0)
@@ -123,7 +128,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IElec
                 replication.NextIndex = start;
             }
 
-            // After a refused append, nothing is known to be sent, and the library goes back as far as it has to.
+            // After a refused append there is no sent index, so DotNext can go back as far as it needs to.
             if (cluster.Members.Count > LargestSizeThatCountsParts && appends?.SentIndexIn(term) is { } sent)
             {
                 replication.NextIndex = Math.Max(replication.NextIndex, Math.Min(sent, appends.MatchIndexIn(term)) + 1);
@@ -154,7 +159,8 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IElec
         }
         catch (MemberUnavailableException) when (isRemoved)
         {
-            // The round began with the old list, and the leader would step down without a majority of that. This answer commits nothing.
+            // The round started with the old member list, and the leader would step down without a majority of that
+            // list. So report a success that commits nothing.
             return Answer(term, HeartbeatResult.Replicated, prevLogIndex);
         }
     }
@@ -234,7 +240,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IElec
         }
     }
 
-    // The pipeline counts what the member has got.
+    // Keeps DotNext from counting a partial answer towards a commit. The pipeline counts it instead.
     private HeartbeatResult Uncounted(HeartbeatResult result) =>
         result is HeartbeatResult.ReplicatedWithLeaderTerm && cluster.Members.Count > LargestSizeThatCountsParts
             ? HeartbeatResult.Replicated
@@ -252,7 +258,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IElec
             status.Answered();
             return response;
         }
-#pragma warning disable CA1031 // Any other exception would stop the library's loops for good.
+#pragma warning disable CA1031 // Any other exception would stop DotNext's loops permanently.
         catch (Exception e)
 #pragma warning restore CA1031
         {

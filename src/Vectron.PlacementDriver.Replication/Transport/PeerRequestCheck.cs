@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 /// <summary>Refuses requests that no correct peer sends, before they change anything.</summary>
 internal static class PeerRequestCheck
 {
-    // Far more than any log will ever reach, and far below an overflow.
+    // Far above any real index or term, and far below an overflow.
     private const long Largest = 1L << 56;
 
     private const int LargestConfiguration = 1 << 20;

@@ -8,8 +8,8 @@ using Vectron.PlacementDriver.Replication.Storage;
 namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
-/// Answers the peers on the Raft address. Every failure is returned as a status that says who refuses what. Map it as a
-/// singleton, without a limit on the size of received messages.
+/// The gRPC service that peers call on the Raft address. Each error status names the node and the reason. Register it
+/// as a singleton, with no limit on the size of received messages.
 /// </summary>
 internal sealed class PeerServer(
     RaftEngine cluster, ElectionControl candidacy, LocalPeer local, CallGuard guard, AppendGate gate, SnapshotReceiver snapshots,
@@ -170,8 +170,8 @@ internal sealed class PeerServer(
 
     private bool IsEmpty => local.Members.Count == 0 && cluster.AuditTrail is { LastEntryIndex: 0, Term: 0 };
 
-    // The newest member may not have heard from the leader that it was added, so it also learns the list from a candidate.
-    // Where two nodes are a majority, nobody can win an election without its vote.
+    // A newly added member may not know yet that it was added, so it also accepts the member list from a candidate.
+    // Otherwise no election could succeed when its vote is needed for a majority.
     private async Task<PeerCaller> RequireMemberAsync(VoteRequest request, ServerCallContext context)
     {
         PeerRequestCheck.Require(request);

@@ -14,8 +14,8 @@ internal sealed class SnapshotReceiver(
     private CancellationTokenSource newest = new();
 
     /// <summary>
-    /// Receives one snapshot, instead of one that is still being received. A leader sends one at a time, so the earlier one will never
-    /// be complete, although the connection to a machine that lost its power may seem to be open for another minute.
+    /// Receives a snapshot, and aborts any earlier transfer. A leader sends one snapshot at a time, so the earlier one
+    /// can never finish. Its connection may still look open for a minute if the sender lost power.
     /// </summary>
     /// <exception cref="RpcException">
     /// INVALID_ARGUMENT when the stream is not a complete, valid snapshot; ABORTED when a later one has begun; RESOURCE_EXHAUSTED
@@ -108,7 +108,7 @@ internal sealed class SnapshotReceiver(
         }
     }
 
-    // Without the room that its log needs, the node would end. Others may also use the disk, so look again before each chunk.
+    // The node would exit if its log ran out of space. Other programs may use the disk too, so check before each chunk.
     private void RequireRoom(SnapshotHeader header, long received)
     {
         var needed = 2 * header.Length; // Installing it makes a copy.

@@ -9,10 +9,10 @@ using Vectron.PlacementDriver.Replication.Storage;
 namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
-/// Sends a snapshot to one member without holding up the leader. The library holds the log's read lock while it waits for this
-/// call, so the call itself does not stream the file. It sends an empty append as the heartbeat, transfers the file over the
-/// bulk connection in the background, and returns "rejected" until the file has arrived. A small snapshot arrives within a
-/// short wait.
+/// Sends a snapshot to one member without blocking the leader. DotNext holds the log's read lock during its call, so
+/// the file is transferred in the background, over the bulk connection. Each round sends an empty append as the
+/// heartbeat and returns "rejected" until the file has arrived. A round waits briefly, so a small snapshot needs only
+/// one.
 /// </summary>
 internal sealed class SnapshotSender(
     PeerIdentity peer, PeerChannel channel, AppendSender appends, SnapshotStore snapshots, RaftTimings timings, ILogger logger)
@@ -100,7 +100,7 @@ internal sealed class SnapshotSender(
             TransportLog.SnapshotNotSent(logger, header.SnapshotIndex, peer.NodeId, e.Message);
             if (e is RpcException { StatusCode: StatusCode.ResourceExhausted })
             {
-                // The member's disk is full, and the next round would begin at once and fail for the same reason.
+                // The member's disk is full. Without a pause, the next round would fail at once for the same reason.
                 await Task.Delay(PauseWithoutRoom, lifetime).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 

@@ -1,6 +1,8 @@
 namespace Vectron.PlacementDriver.Replication.Transport;
 
-/// <summary>A member's term at some moment. Until then, the member had not helped to elect anybody in a later term.</summary>
+/// <summary>
+/// A term that a member has reported. It shows that the member had not voted in any later term by then.
+/// </summary>
 /// <param name="NodeId">The member.</param>
-/// <param name="Term">Its term; 0 when it did not say.</param>
+/// <param name="Term">Its term; 0 if it reported none.</param>
 internal readonly record struct TermWitness(ulong NodeId, long Term);

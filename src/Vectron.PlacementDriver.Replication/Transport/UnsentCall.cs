@@ -4,23 +4,26 @@ using Grpc.Core;
 
 namespace Vectron.PlacementDriver.Replication.Transport;
 
-/// <summary>Distinguishes calls that reached nobody from calls whose outcome is unknown.</summary>
+/// <summary>
+/// Classifies failed calls to peers: whether a call never reached the peer, and which misconfiguration may be the
+/// cause.
+/// </summary>
 internal static class UnsentCall
 {
     // An error code of HTTP/2: RFC 9113, section 7.
     private const long InadequateSecurity = 0xc;
 
     /// <summary>
-    /// Whether no connection could be made, so that the call cannot have had any effect. The client reports this with the
-    /// exception of the socket or of the HTTP handler, depending on which of them connected.
+    /// Whether the connection failed, so that the call had no effect. The cause is a socket exception or an HTTP
+    /// exception, depending on which layer made the connection.
     /// </summary>
     public static bool Is(RpcException failure) => failure is { StatusCode: StatusCode.Unavailable, Status.DebugException: { } cause }
         && cause is SocketException { SocketErrorCode: SocketError.ConnectionRefused or SocketError.HostUnreachable or SocketError.NetworkUnreachable or SocketError.HostNotFound }
             or HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError };
 
     /// <summary>
-    /// What an operator has to correct before the other node can answer, as the end of a sentence about that node; null when
-    /// the node may simply not be running.
+    /// Describes the misconfiguration that caused the failure, as a clause about the other node. Returns null if that
+    /// node may simply be down.
     /// </summary>
     public static string? FindMistake(RpcException failure) =>
         IsUnknownHost(failure) ? "its host name cannot be resolved: correct the name, or the name server"
@@ -51,8 +54,8 @@ internal static class UnsentCall
     }
 
     /// <summary>
-    /// Why this node did not accept the other's certificate, in its own words, without the messages of the libraries that
-    /// wrapped it; null when something else failed.
+    /// Returns why this node rejected the other node's certificate, without the messages of the wrapping exceptions.
+    /// Returns null for any other failure.
     /// </summary>
     public static string? RefusalIn(RpcException failure) => Causes(failure).OfType<AuthenticationException>().FirstOrDefault()?.Message;
 }

@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Protocol.Peer.V1;
 
 namespace Vectron.PlacementDriver.Replication.Transport;
 
-/// <summary>Converts the outcome of an append or a snapshot between the library's type and the wire format.</summary>
+/// <summary>Converts the outcome of an append or a snapshot between DotNext's type and the wire format.</summary>
 internal static class WireOutcome
 {
     /// <summary>Converts from the wire format.</summary>
