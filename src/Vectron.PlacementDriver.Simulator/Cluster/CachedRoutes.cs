@@ -4,8 +4,8 @@ using Vectron.PlacementDriver.Simulator.Workers;
 namespace Vectron.PlacementDriver.Simulator.Cluster;
 
 /// <summary>
-/// A gateway's routes. Like the real one, it keeps those of a collection for half a minute, and refetches them earlier,
-/// once for each call, only when a worker reports a stale epoch.
+/// A gateway's route cache. Like the real gateway, it keeps a collection's routes for 30 seconds. It refetches them
+/// earlier only when a worker reports a stale epoch, and at most once per call.
 /// </summary>
 internal sealed class CachedRoutes(Timeline timeline, Network network)
 {
@@ -14,7 +14,7 @@ internal sealed class CachedRoutes(Timeline timeline, Network network)
 
     private readonly Dictionary<string, (GetCollectionStatusResponse Status, TimeSpan At)> routes = new(StringComparer.Ordinal);
 
-    /// <summary>The shard whose range has a key.</summary>
+    /// <summary>Finds the shard whose range contains a key.</summary>
     public static ShardStatus ShardOf(GetCollectionStatusResponse status, ulong key) =>
         status.Shards.First(shard => key >= shard.KeyRangeStart && key <= shard.KeyRangeEnd);
 
@@ -40,7 +40,7 @@ internal sealed class CachedRoutes(Timeline timeline, Network network)
 
     /// <summary>Asks the driver for the routes of a collection.</summary>
     /// <param name="collection">The collection.</param>
-    /// <param name="fetched">Receives the routes; null if the driver did not give any.</param>
+    /// <param name="fetched">Receives the routes, or null if the driver did not return any.</param>
     public void Fetch(string collection, Action<GetCollectionStatusResponse?> fetched) =>
         network.Send("gateway", new GetCollectionStatusRequest { Name = collection }, () => false, answer =>
         {

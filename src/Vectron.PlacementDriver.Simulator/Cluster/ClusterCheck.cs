@@ -14,7 +14,7 @@ internal sealed class ClusterCheck(SimulatedCluster cluster, IDriver driver)
     private const int ShownFaults = 5;
 
     /// <summary>Checks every collection.</summary>
-    /// <param name="end">What must hold.</param>
+    /// <param name="end">The required final state.</param>
     /// <param name="completed">Receives the result once the driver has answered.</param>
     public void Run(ScenarioEnd end, Action<ClusterCheckResult> completed) =>
         Run(end, [.. cluster.Collections], 0, new Tally(cluster), completed);

@@ -1,20 +1,22 @@
 namespace Vectron.PlacementDriver.Simulator.Cluster;
 
-/// <summary>What can happen to the driver itself.</summary>
+/// <summary>The faults that can be injected into the driver.</summary>
 internal enum DriverFault
 {
-    /// <summary>Its leader is killed: no node serves until a new leader is elected.</summary>
+    /// <summary>The leader is killed. No node serves until a new leader is elected.</summary>
     LeaderKilled,
 
-    /// <summary>A backup of its state is taken.</summary>
+    /// <summary>A backup of the driver's state is taken.</summary>
     Backup,
 
-    /// <summary>All its nodes are down for a while; then the last backup is restored into a new cluster, which is frozen.</summary>
+    /// <summary>
+    /// All nodes are down for a while. Then the last backup is restored into a new cluster, which starts frozen.
+    /// </summary>
     Restore,
 
-    /// <summary>Its state is replaced by the last backup, without declaring the restore.</summary>
+    /// <summary>The state is replaced by the last backup, and the driver does not know that it was restored.</summary>
     SilentRestore,
 
-    /// <summary>An operator ends its freeze as soon as that is possible without force.</summary>
+    /// <summary>An operator unfreezes the cluster as soon as that is possible without force.</summary>
     LeaveFreeze,
 }

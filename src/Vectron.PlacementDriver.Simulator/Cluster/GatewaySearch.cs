@@ -4,13 +4,13 @@ using Vectron.PlacementDriver.Simulator.Workers;
 namespace Vectron.PlacementDriver.Simulator.Cluster;
 
 /// <summary>
-/// Searches as the real gateway does. The hash of the query picks one address of a shard's replicas plus its leader. If
-/// that worker is down, the search fails: no other is tried.
+/// Searches like the real gateway. The hash of the query selects one address from a shard's replicas and its leader. If
+/// that worker is down, the search fails without trying another one.
 /// </summary>
-/// <param name="reach">Finds the worker that listens at an address; null for none.</param>
+/// <param name="reach">Returns the worker that listens at an address, or null.</param>
 internal sealed class GatewaySearch(Func<string, SimulatedWorker?> reach)
 {
-    /// <summary>The default search: the hash also picks the one shard that is searched.</summary>
+    /// <summary>The default search, which covers one shard. The query's hash also selects the shard.</summary>
     /// <returns>Null if the worker was not reached.</returns>
     public RequestOutcome? OfOneShard(GetCollectionStatusResponse routes, ulong query)
     {
@@ -19,7 +19,8 @@ internal sealed class GatewaySearch(Func<string, SimulatedWorker?> reach)
     }
 
     /// <summary>
-    /// A fan-out search: picks a worker for every shard, and asks each for all the shards that it runs, without epochs.
+    /// A fan-out search. Picks a worker for every shard, and asks each of them to search all its shards. The requests
+    /// carry no epochs.
     /// </summary>
     /// <returns>Null if one of the workers was not reached.</returns>
     public RequestOutcome? OfAllShards(GetCollectionStatusResponse routes, ulong query)

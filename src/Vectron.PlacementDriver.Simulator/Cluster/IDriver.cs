@@ -2,7 +2,9 @@ using Google.Protobuf;
 
 namespace Vectron.PlacementDriver.Simulator.Cluster;
 
-/// <summary>The driver under test: a real one over gRPC, or its code in this process.</summary>
+/// <summary>
+/// The driver under test: either a real process reached over gRPC, or the driver's code in this process.
+/// </summary>
 internal interface IDriver
 {
     /// <summary>Sends a request with the matching RPC.</summary>

@@ -5,15 +5,15 @@ using Vectron.PlacementDriver.Simulator.Contract;
 namespace Vectron.PlacementDriver.Simulator.Cluster;
 
 /// <summary>
-/// The network between a simulated cluster and its driver. Delays and loses messages as the seed says, and runs the
-/// contract checks on every answer.
+/// The network between a simulated cluster and its driver. It delays and drops messages at random, based on the seed,
+/// and runs the contract checks on every answer.
 /// </summary>
 internal sealed class Network(
     IDriver driver, Timeline timeline, ContractInspector inspector, Random random, NetworkQuality quality)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
-    // The default limit of gRPC clients, which the real ones do not change.
+    // The default message size limit of gRPC clients. The real workers and gateways use this default.
     private const int LargestAnswer = 4 << 20;
 
     /// <summary>Sends a request to the driver.</summary>

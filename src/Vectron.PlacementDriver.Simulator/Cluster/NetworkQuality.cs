@@ -1,10 +1,10 @@
 namespace Vectron.PlacementDriver.Simulator.Cluster;
 
-/// <summary>How well simulated workers and gateways reach the driver.</summary>
+/// <summary>The delay and loss rate between simulated clients (workers and gateways) and the driver.</summary>
 /// <param name="MaxDelay">The maximum one-way delay of a message.</param>
 /// <param name="LossPerMille">Messages lost per thousand, in each direction.</param>
 internal sealed record NetworkQuality(TimeSpan MaxDelay, int LossPerMille)
 {
-    /// <summary>Adds no delay or loss to those of a real network.</summary>
+    /// <summary>No simulated delay or loss.</summary>
     public static NetworkQuality Perfect { get; } = new(TimeSpan.Zero, 0);
 }

@@ -6,7 +6,8 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Simulator.Cluster;
 
 /// <summary>
-/// A real driver. Calls run outside the timeline; their answers wait in an inbox until the timeline's thread takes them.
+/// A real driver, reached over gRPC. Calls run in the background, and their answers are queued until the timeline's
+/// thread processes them.
 /// </summary>
 internal sealed class RemoteDriver(PlacementDriverClient client, Action<string> ask) : IDriver
 {

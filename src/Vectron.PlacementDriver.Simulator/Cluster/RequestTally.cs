@@ -13,7 +13,7 @@ internal sealed class RequestTally
     /// <summary>When the last request failed, counted from the start of the scenario; null if none did.</summary>
     public TimeSpan? LastFailure { get; private set; }
 
-    /// <summary>Requests with any outcome but <see cref="RequestOutcome.Served"/>.</summary>
+    /// <summary>The number of requests with an outcome other than <see cref="RequestOutcome.Served"/>.</summary>
     public int Failed => Unreachable + counts.Sum() - Of(RequestOutcome.Served);
 
     /// <summary>The number of requests with the given outcome.</summary>

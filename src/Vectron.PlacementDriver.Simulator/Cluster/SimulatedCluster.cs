@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.Simulator.Workers;
 
 namespace Vectron.PlacementDriver.Simulator.Cluster;
 
-/// <summary>The workers, their shard groups and a gateway of a scenario, on one timeline.</summary>
+/// <summary>A scenario's workers, shard groups and gateway, which all run on one timeline.</summary>
 internal sealed class SimulatedCluster
 {
     private readonly List<string> collections = [];
@@ -46,13 +46,13 @@ internal sealed class SimulatedCluster
     /// <summary>All shard groups.</summary>
     public ShardGroups Groups { get; }
 
-    /// <summary>All workers, spare ones too, in order of their numbers.</summary>
+    /// <summary>All workers, including the spare ones, ordered by number.</summary>
     public ImmutableArray<WorkerProcess> Processes { get; }
 
     /// <summary>Writes, reads and searches vectors.</summary>
     public SimulatedGateway Gateway { get; }
 
-    /// <summary>What the workers did.</summary>
+    /// <summary>Counts the workers' actions.</summary>
     public WorkerTally Tally { get; } = new();
 
     /// <summary>Runs the contract checks on every answer.</summary>
@@ -64,13 +64,13 @@ internal sealed class SimulatedCluster
     /// <summary>Operator requests that the driver refused as impossible.</summary>
     public int Refusals { get; set; }
 
-    /// <summary>Orders that the driver should not have given, each with its time.</summary>
+    /// <summary>Invalid instructions from the driver, with timestamps.</summary>
     public IReadOnlyList<string> Problems => problems;
 
-    /// <summary>What happened, each with its time.</summary>
+    /// <summary>The event log, with timestamps.</summary>
     public IReadOnlyList<string> Narration => narration;
 
-    /// <summary>A worker by its number, from 1.</summary>
+    /// <summary>Returns the worker with the given 1-based number.</summary>
     public WorkerProcess Process(int number) => Processes[number - 1];
 
     /// <summary>The full name of one of the scenario's collections.</summary>
@@ -86,7 +86,7 @@ internal sealed class SimulatedCluster
         Gateway.Forget(name);
     }
 
-    /// <summary>Adds an event to the narration.</summary>
+    /// <summary>Adds an event to the event log.</summary>
     public void Log(string what) => narration.Add(Stamped(what));
 
     private SimulatedWorker? Reach(string grpcAddress) =>

@@ -4,11 +4,11 @@ using Vectron.PlacementDriver.Simulator.Workers;
 
 namespace Vectron.PlacementDriver.Simulator.Cluster;
 
-/// <summary>A gateway that writes, reads and searches vectors where its cached routes lead.</summary>
+/// <summary>A gateway that writes, reads and searches vectors, using cached routes.</summary>
 /// <param name="timeline">The clock.</param>
 /// <param name="network">The network to the driver.</param>
 /// <param name="collections">The collections that exist.</param>
-/// <param name="reach">Finds the worker that listens at an address; null for none.</param>
+/// <param name="reach">Returns the worker that listens at an address, or null.</param>
 /// <param name="random">Chooses collections and keys.</param>
 internal sealed class SimulatedGateway(
     Timeline timeline, Network network, IReadOnlyList<string> collections, Func<string, SimulatedWorker?> reach, Random random)
@@ -37,18 +37,20 @@ internal sealed class SimulatedGateway(
         routes.Forget(collection);
     }
 
-    /// <summary>Writes vectors into every shard of a collection, however long it takes.</summary>
+    /// <summary>Writes vectors into every shard of a collection, retrying until all writes succeed.</summary>
     /// <param name="collection">The collection.</param>
     /// <param name="vectors">The number of vectors for each shard.</param>
     /// <param name="done">Called when all are written.</param>
     public void Fill(string collection, int vectors, Action done) => Fill(collection, vectors, [], done);
 
-    /// <summary>Writes one vector, reads another and searches in both ways, again and again.</summary>
+    /// <summary>
+    /// Starts the load. Every second it writes a vector, reads one, and runs a single-shard and a fan-out search.
+    /// </summary>
     public void Run()
     {
         if (collections.Count > 0)
         {
-            // Each write is followed by a read of an earlier vector, wherever that is stored by now.
+            // After each write, read an earlier vector. Its shard may have moved or split in the meantime.
             var collection = collections[random.Next(collections.Count)];
             var key = (ulong)random.NextInt64(long.MinValue, long.MaxValue);
             Ask(collection, key, isWrite: true, outcome =>
@@ -147,7 +149,7 @@ internal sealed class SimulatedGateway(
         routes.Use(collection, status => search.OfOneShard(status, query), one => Searches.Count(one, timeline.Elapsed));
     });
 
-    // Writes and reads go to the leader's address, or to the first replica without one.
+    // Writes and reads go to the leader, or to the first replica if no leader is known.
     private RequestOutcome? Try(GetCollectionStatusResponse status, ulong key, bool isWrite)
     {
         var shard = CachedRoutes.ShardOf(status, key);

@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Simulator.Cluster;
 
 /// <summary>
-/// The scheduled events in order, and their clock. The caller decides whether to wait for them in real time or to skip
-/// ahead; the events are the same. Not thread-safe.
+/// An event queue with its own clock. The caller either waits for each event in real time or skips ahead to it. The
+/// events are the same in both cases. Not thread-safe.
 /// </summary>
 internal sealed class Timeline : TimeProvider
 {

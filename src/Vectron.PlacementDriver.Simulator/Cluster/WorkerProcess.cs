@@ -16,7 +16,9 @@ internal sealed class WorkerProcess(
     // Incremented by each start and kill, so that pending callbacks of an earlier process are ignored.
     private int life;
 
-    /// <summary>The worker's number in the scenario, from 1; the driver's id for it may be another one.</summary>
+    /// <summary>
+    /// The worker's 1-based number in the scenario. It may differ from the id that the driver assigns.
+    /// </summary>
     public int Number => number;
 
     /// <summary>The simulated worker that runs in this process.</summary>
@@ -28,16 +30,16 @@ internal sealed class WorkerProcess(
     /// <summary>Whether the process runs.</summary>
     public bool IsUp { get; private set; }
 
-    /// <summary>Whether it cannot reach the driver.</summary>
+    /// <summary>Whether the worker is cut off from the driver.</summary>
     public bool IsCutOff { get; set; }
 
-    /// <summary>Whether an operator wants its replicas elsewhere.</summary>
+    /// <summary>Whether an operator is draining or removing the worker.</summary>
     public bool IsLeaving { get; set; }
 
     /// <summary>Heartbeats answered since the process last started.</summary>
     public int Beats { get; private set; }
 
-    /// <summary>Whether it can be expected to host replicas.</summary>
+    /// <summary>Whether the worker is able to host replicas.</summary>
     public bool IsUsable => this is { IsUp: true, IsCutOff: false, IsLeaving: false }
         && worker is { Lie: WorkerLie.None, StartsReplicas: true, Profile.IsSearchOnly: false };
 

@@ -1,7 +1,8 @@
 namespace Vectron.PlacementDriver.Simulator.Cluster;
 
 /// <summary>
-/// The acknowledged vectors that a gateway reads back later: all of a collection, or a random sample if there are very many.
+/// Remembers the keys of acknowledged writes, so that the gateway can read them back. For a very large collection it
+/// keeps a random sample.
 /// </summary>
 internal sealed class WrittenVectors(Random random)
 {

@@ -49,7 +49,7 @@ internal sealed class ReplayCommand
         DefaultValueFactory = _ => 200,
     };
 
-    /// <summary>The command, ready to be added to the root.</summary>
+    /// <summary>Builds the command.</summary>
     public Command Build()
     {
         route.AcceptOnlyFromAmong("first", "round-robin", "each");

@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Simulator.Replay;
 
 namespace Vectron.PlacementDriver.Simulator.CommandLine;
 
-/// <summary>Prints what a replay found.</summary>
+/// <summary>Prints the results of a replay.</summary>
 internal static class ReplaySummary
 {
     /// <summary>Prints a report on standard output.</summary>

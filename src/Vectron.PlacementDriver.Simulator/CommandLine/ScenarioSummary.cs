@@ -28,7 +28,7 @@ internal static class ScenarioSummary
         SummaryWriter.PrintResult(report.Missed, "every shard is whole, replicas lie evenly, no needed data was deleted");
     }
 
-    /// <summary>The figures of a report by name; null for what never happened.</summary>
+    /// <summary>The report's figures by name. A value is null if the event never happened.</summary>
     private static (string Name, double? Value)[] Figures(ScenarioReport report) =>
     [
         ("seconds", report.Duration.TotalSeconds),

@@ -9,7 +9,9 @@ using static Vectron.PlacementDriver.Simulator.CommandLine.SharedOptions;
 
 namespace Vectron.PlacementDriver.Simulator.CommandLine;
 
-/// <summary><c>serve</c>: runs simulated workers that hold vectors and answer calls, to try <c>vectron-pd scrub</c> on.</summary>
+/// <summary>
+/// <c>serve</c>: runs simulated workers that hold vectors and answer calls. Use it to try out <c>vectron-pd scrub</c>.
+/// </summary>
 internal sealed class ServeCommand
 {
     private static readonly Dictionary<string, WorkerKind> Kinds = new(StringComparer.Ordinal)
@@ -29,7 +31,7 @@ internal sealed class ServeCommand
     private readonly Option<string> kind = new("--kind") { Description = "The program that the workers run", DefaultValueFactory = _ => "today" };
     private readonly Option<bool> outage = new("--outage") { Description = "Stop the last worker while the second half of the vectors is written" };
 
-    /// <summary>The command, ready to be added to the root.</summary>
+    /// <summary>Builds the command.</summary>
     public Command Build()
     {
         kind.AcceptOnlyFromAmong([.. Kinds.Keys]);
@@ -62,7 +64,8 @@ internal sealed class ServeCommand
 
         try
         {
-            // The collection could be placed on workers that this run does not simulate.
+            // Require an empty driver. Otherwise the collection could be placed on workers that this run does not
+            // simulate.
             if (await CountWorkersAsync(addresses, cancellationToken) is > 0 and var known)
             {
                 return Refuse($"the driver already has {known} worker(s); serve needs one that is empty");
@@ -79,7 +82,7 @@ internal sealed class ServeCommand
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            // The user has seen enough.
+            // The user pressed Ctrl+C, which is a normal way to stop.
         }
 
         return SimulatorExitCode.Passed;

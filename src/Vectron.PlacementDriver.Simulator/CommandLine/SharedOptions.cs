@@ -53,7 +53,7 @@ internal static class SharedOptions
     public static ImmutableArray<string> Split(string? list) =>
         [.. (list ?? "").Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)];
 
-    /// <summary>What is wrong with a list of addresses; null when nothing is.</summary>
+    /// <summary>Validates a list of addresses. Returns the error message, or null if the list is valid.</summary>
     public static string? ProblemOf(ImmutableArray<string> addresses)
     {
         try
@@ -68,8 +68,8 @@ internal static class SharedOptions
         }
     }
 
-    /// <summary>Prints what is wrong with the user's input.</summary>
-    /// <returns>The exit code for it.</returns>
+    /// <summary>Prints a usage error.</summary>
+    /// <returns>The exit code for usage errors.</returns>
     public static int Refuse(string problem)
     {
         Console.Error.WriteLine($"vectron-simulator: {problem}");

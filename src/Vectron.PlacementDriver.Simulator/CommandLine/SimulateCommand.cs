@@ -7,7 +7,9 @@ using static Vectron.PlacementDriver.Simulator.CommandLine.SharedOptions;
 
 namespace Vectron.PlacementDriver.Simulator.CommandLine;
 
-/// <summary><c>simulate</c>: runs simulated workers and gateways against a running driver, using the real contract.</summary>
+/// <summary>
+/// <c>simulate</c>: runs simulated workers and gateways against a running driver, through its public API.
+/// </summary>
 internal sealed class SimulateCommand
 {
     private readonly Option<string> address = Address();
@@ -38,7 +40,7 @@ internal sealed class SimulateCommand
         Description = "Play this file instead, in real time; only --address, --seed and --output count beside it",
     };
 
-    /// <summary>The command, ready to be added to the root.</summary>
+    /// <summary>Builds the command.</summary>
     public Command Build()
     {
         var command = new Command("simulate", "Run simulated workers and gateways with a driver and check every answer")

@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Simulator.Simulation;
 
 namespace Vectron.PlacementDriver.Simulator.CommandLine;
 
-/// <summary>Prints what a simulation found.</summary>
+/// <summary>Prints the results of a simulation.</summary>
 internal static class SimulationSummary
 {
     /// <summary>Prints a report on standard output.</summary>

@@ -9,6 +9,6 @@ internal static class SimulatorExitCode
     /// <summary>The driver broke its contract, or a goal of the run was not reached.</summary>
     public const int Failed = 1;
 
-    /// <summary>The command line or a file is wrong; nothing was judged.</summary>
+    /// <summary>The command line or an input file is invalid, so nothing was checked.</summary>
     public const int WrongUsage = 2;
 }

@@ -9,15 +9,15 @@ using Vectron.PlacementDriver.Simulator.Contract;
 
 namespace Vectron.PlacementDriver.Simulator.CommandLine;
 
-/// <summary>The parts that the summaries of all runs have in common, as text and as JSON.</summary>
+/// <summary>Text and JSON output that the summaries of all commands share.</summary>
 internal static class SummaryWriter
 {
     private const int ShownPerCheck = 10;
 
     /// <summary>Prints a table of figures.</summary>
-    /// <param name="figures">The figures by their name in JSON; null for what never happened.</param>
-    /// <param name="format">How to format them.</param>
-    /// <param name="others">Further rows.</param>
+    /// <param name="figures">The figures by JSON name. A value is null if the event never happened.</param>
+    /// <param name="format">The numeric format string.</param>
+    /// <param name="others">Additional rows.</param>
     public static void PrintFigures(
         IEnumerable<(string Name, double? Value)> figures, string format, params IEnumerable<(string Name, string Value)> others)
     {
@@ -55,7 +55,7 @@ internal static class SummaryWriter
         }
     }
 
-    /// <summary>Prints the goals that were missed, or that the run passed.</summary>
+    /// <summary>Prints the missed goals, or a success message if there are none.</summary>
     public static void PrintResult(ImmutableArray<string> missed, string passed)
     {
         foreach (var goal in missed)
@@ -114,7 +114,7 @@ internal static class SummaryWriter
         json.WriteEndArray();
     }
 
-    /// <summary>Writes how many calls ended with which status as an array.</summary>
+    /// <summary>Writes the call counts, by method and status, as an array.</summary>
     public static void WriteCalls(Utf8JsonWriter json, string name, IEnumerable<(string Method, StatusCode Status, int Count)> calls)
     {
         json.WriteStartArray(name);

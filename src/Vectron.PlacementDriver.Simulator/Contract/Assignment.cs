@@ -21,19 +21,21 @@ internal sealed record Assignment
     /// <summary>Worker id of the leader as the driver knows it; 0 for none.</summary>
     public ulong LeaderId { get; init; }
 
-    /// <summary>The shards whose keys it takes over; empty for a shard that already serves.</summary>
+    /// <summary>
+    /// The shards that this shard takes keys from in a split or merge. Empty once the shard is serving.
+    /// </summary>
     public ImmutableArray<ulong> Origins { get; init; } = [];
 
-    /// <summary>Whether it no longer accepts writes.</summary>
+    /// <summary>Whether the shard has stopped accepting writes.</summary>
     public bool Sealed { get; init; }
 
     /// <summary>The shard's epoch.</summary>
     public ulong Epoch { get; init; }
 
-    /// <summary>Components of each vector.</summary>
+    /// <summary>The number of components in each vector.</summary>
     public long Dimension { get; init; }
 
-    /// <summary>The collection's distance.</summary>
+    /// <summary>The collection's distance metric.</summary>
     public string Distance { get; init; } = "";
 
     /// <summary>Raft address by worker id.</summary>

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Simulator.Contract;
 /// <summary>Runs every check on every answer of a run and records the breaches. Safe for concurrent callers.</summary>
 internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
 {
-    // A driver that breaks everything must not fill the memory of a long run.
+    // Limits memory use in a long run against a badly broken driver.
     private const int MaxKept = 10_000;
 
     private readonly Lock gate = new();
@@ -16,7 +16,7 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
     /// <summary>What the answers have revealed about the cluster.</summary>
     public ObservedCluster Cluster { get; } = new();
 
-    /// <summary>Breaches so far.</summary>
+    /// <summary>The number of breaches so far.</summary>
     public int Count { get; private set; }
 
     /// <summary>The first 10,000 breaches, in order.</summary>
@@ -31,7 +31,7 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
         }
     }
 
-    /// <summary>Checks an answer, then learns from it.</summary>
+    /// <summary>Checks an answer, then adds its information to the observed cluster.</summary>
     public void Examine(Exchange exchange)
     {
         var read = exchange with { Assignments = Assignments(exchange.Response) };
@@ -58,7 +58,9 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
         }
     }
 
-    /// <summary>Announces that a collection is about to be deleted: from now on it may be gone.</summary>
+    /// <summary>
+    /// Announces that a collection is about to be deleted. From now on, answers may or may not show it.
+    /// </summary>
     public void Announce(DeleteCollectionRequest request)
     {
         lock (gate)
@@ -67,7 +69,9 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
         }
     }
 
-    /// <summary>Records that the driver's state is silently replaced by an older one, so that it may not know its latest epochs.</summary>
+    /// <summary>
+    /// Records a silent restore. The driver's state is now older, so it may not know its latest epochs.
+    /// </summary>
     public void DriverIsPutBack()
     {
         lock (gate)
@@ -76,7 +80,10 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
         }
     }
 
-    /// <summary>The number of known retirements. Read it before sending a call, for <see cref="Exchange.Retirements"/>.</summary>
+    /// <summary>
+    /// The number of deletions seen so far. Read it before sending a call, and store it in
+    /// <see cref="Exchange.Retirements"/>.
+    /// </summary>
     public int Retirements
     {
         get
@@ -106,10 +113,12 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
         }
     }
 
-    /// <summary>Records that a collection exists, unless newer information may be known.</summary>
+    /// <summary>
+    /// Records that a collection exists. Does nothing if other information about it arrived during the call.
+    /// </summary>
     /// <param name="version">The collection's <see cref="VersionOf"/> before the driver was asked.</param>
     /// <param name="status">What the driver answered.</param>
-    /// <param name="then">Receives the shards that are thereby known to be retired, before anything else is recorded.</param>
+    /// <param name="then">Called under the lock with the shards that are now known to be deleted.</param>
     /// <returns>Whether it was recorded.</returns>
     public bool Found(int version, GetCollectionStatusResponse status, Action<ImmutableArray<ulong>> then)
     {
@@ -125,11 +134,13 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
         }
     }
 
-    /// <summary>Records that a collection does not exist, unless newer information may be known.</summary>
+    /// <summary>
+    /// Records that a collection does not exist. Does nothing if other information about it arrived during the call.
+    /// </summary>
     /// <param name="version">The collection's <see cref="VersionOf"/> before the driver was asked.</param>
     /// <param name="collection">Its name.</param>
     /// <param name="seen">A heartbeat response that arrived before the driver was asked; null for none.</param>
-    /// <param name="then">Receives the shards that are thereby known to be retired, before anything else is recorded.</param>
+    /// <param name="then">Called under the lock with the shards that are now known to be deleted.</param>
     /// <returns>Whether it was recorded.</returns>
     public bool Gone(int version, string collection, HeartbeatResponse? seen, Action<ImmutableArray<ulong>> then)
     {

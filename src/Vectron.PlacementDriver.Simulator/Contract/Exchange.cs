@@ -24,18 +24,18 @@ internal sealed record Exchange
     /// <summary>The status of the last attempt.</summary>
     public StatusCode Status { get; init; }
 
-    /// <summary>The driver's message with a status other than OK.</summary>
+    /// <summary>The driver's error message if the status is not OK.</summary>
     public string Detail { get; init; } = "";
 
     /// <summary>How often the call was sent.</summary>
     public int Attempts { get; init; } = 1;
 
-    /// <summary>When the answer came: time since the run began.</summary>
+    /// <summary>When the answer arrived, measured from the start of the run.</summary>
     public TimeSpan At { get; init; }
 
     /// <summary>
-    /// The <see cref="ObservedCluster.Retirements"/> when the call was sent, because its answer may be older than later
-    /// ones. By default all of them, for runs that make one call at a time.
+    /// The value of <see cref="ObservedCluster.Retirements"/> when the call was sent. The answer need not reflect later
+    /// deletions. The default covers all deletions, which suits runs that make one call at a time.
     /// </summary>
     public int Retirements { get; init; } = int.MaxValue;
 
@@ -48,6 +48,6 @@ internal sealed record Exchange
     /// <summary>Whether an earlier attempt may have been applied without an answer.</summary>
     public bool MayRepeat => Attempts > 1;
 
-    /// <summary>The call in a few words.</summary>
+    /// <summary>A short description of the call, for reports.</summary>
     public string Where => $"{Source}: {Method} at {Node}";
 }

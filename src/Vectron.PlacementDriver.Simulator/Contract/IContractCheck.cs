@@ -3,13 +3,15 @@ namespace Vectron.PlacementDriver.Simulator.Contract;
 /// <summary>A rule that every answer of a driver must obey. Each run needs its own instance.</summary>
 internal interface IContractCheck
 {
-    /// <summary>A short name to search for.</summary>
+    /// <summary>The check's short name, as shown in reports.</summary>
     string Name { get; }
 
     /// <summary>The rule as a sentence, for reports.</summary>
     string Sentence { get; }
 
-    /// <summary>Returns what is wrong with an answer; nothing if it is right or the rule does not apply.</summary>
+    /// <summary>
+    /// Returns the violations in an answer. The result is empty if the answer is correct or the rule does not apply.
+    /// </summary>
     /// <param name="exchange">The call and its answer.</param>
     /// <param name="cluster">What was known before this answer.</param>
     IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster);

@@ -4,22 +4,26 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Simulator.Contract;
 
 /// <content>
-/// Handles collections that others create and delete during a run. If an assignment list shows or lacks a shard for an
-/// unknown reason, the driver is asked about the collection, because its answer is newer than the list.
+/// Handles collections that other clients create and delete during a run. If a shard unexpectedly appears in an
+/// assignment list or is missing from it, the run asks the driver about its collection. That answer is newer than the list.
 /// </content>
 internal sealed partial class ObservedCluster
 {
     private readonly Dictionary<string, int> versions = new(StringComparer.Ordinal);
 
-    /// <summary>The number of known retirements.</summary>
+    /// <summary>The number of deletions seen so far.</summary>
     public int Retirements { get; private set; }
 
     /// <summary>
-    /// Counts how often the run learned whether a collection exists. An answer requested at an earlier count may be outdated.
+    /// A counter that grows each time the driver says whether a collection exists. If it changes during a call, that
+    /// call's answer may be outdated.
     /// </summary>
     public int VersionOf(string name) => versions.GetValueOrDefault(name);
 
-    /// <summary>The collections that the driver must be asked about before a heartbeat response is checked.</summary>
+    /// <summary>
+    /// Returns the collections whose shards unexpectedly appear in an assignment list or are missing from it. Ask the
+    /// driver about them before checking the list.
+    /// </summary>
     public ImmutableSortedSet<string> Doubts(HeartbeatRequest beat, ReceivedAssignments list)
     {
         if (list.Items.IsEmpty)
@@ -44,7 +48,7 @@ internal sealed partial class ObservedCluster
     }
 
     /// <summary>Records the driver's answer that a collection exists.</summary>
-    /// <returns>Shards of an earlier collection with this name, which are thereby known to be retired.</returns>
+    /// <returns>The shards of an earlier collection with the same name, which must have been deleted.</returns>
     public ImmutableArray<ulong> Found(GetCollectionStatusResponse status)
     {
         versions[status.Name] = VersionOf(status.Name) + 1;
@@ -67,7 +71,7 @@ internal sealed partial class ObservedCluster
     /// <summary>Records the driver's answer that a collection does not exist.</summary>
     /// <param name="name">Its name.</param>
     /// <param name="listed">The collection's shards in an assignment list from before the driver was asked.</param>
-    /// <returns>All of its shards that were ever seen.</returns>
+    /// <returns>The collection's shards that were not yet known to be deleted.</returns>
     public ImmutableArray<ulong> Gone(string name, IEnumerable<ulong> listed)
     {
         versions[name] = VersionOf(name) + 1;
@@ -87,7 +91,8 @@ internal sealed partial class ObservedCluster
         && collection.Dimension == item.Dimension
         && collection.Distance == item.Distance;
 
-    // Lists may have shown the raised epoch before the deletion was known. Only an epoch seen while the collection existed counts.
+    // Use only an epoch that was seen while the collection existed. An assignment list may have shown the raised epoch
+    // before this run learned of the deletion.
     private void Retire(IReadOnlyCollection<ulong> shards)
     {
         if (shards.Count == 0)

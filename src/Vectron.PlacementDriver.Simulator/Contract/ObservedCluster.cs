@@ -5,7 +5,9 @@ using Vectron.PlacementDriver.Routing;
 
 namespace Vectron.PlacementDriver.Simulator.Contract;
 
-/// <summary>What a run has learned about the cluster from acknowledged calls, and what must therefore hold.</summary>
+/// <summary>
+/// What a run has learned about the cluster from acknowledged calls. The checks compare new answers with it.
+/// </summary>
 internal sealed partial class ObservedCluster
 {
     /// <summary>Workers by id.</summary>
@@ -20,7 +22,7 @@ internal sealed partial class ObservedCluster
     /// <summary>Shards of deleted collections.</summary>
     public Dictionary<ulong, Retirement> Retired { get; } = [];
 
-    /// <summary>Shards that gained or gave away keys in a split or merge, whatever its outcome.</summary>
+    /// <summary>Shards that took part in a split or merge, whether or not it completed.</summary>
     public HashSet<ulong> Reshaped { get; } = [];
 
     /// <summary>Whether the driver's state was silently replaced by an older one.</summary>
@@ -38,7 +40,7 @@ internal sealed partial class ObservedCluster
     public ObservedCollection? Existing(string name) =>
         Collections.GetValueOrDefault(name) is { Deleted: false, Uncertain: false } collection ? collection : null;
 
-    /// <summary>Whether it is unknown if a collection exists.</summary>
+    /// <summary>Whether the collection may or may not exist.</summary>
     public bool IsUncertain(string name) => Collections.GetValueOrDefault(name) is { Uncertain: true };
 
     /// <summary>Announces that a collection is about to be created: from now on it may exist.</summary>
@@ -54,7 +56,7 @@ internal sealed partial class ObservedCluster
     }
 
     /// <summary>
-    /// Announces that a collection is about to be deleted: from now on it may be gone, whether the answer arrives or not.
+    /// Announces that a collection is about to be deleted. From now on it may be gone, even if the call gets no answer.
     /// </summary>
     public void Announce(DeleteCollectionRequest request)
     {
@@ -64,7 +66,7 @@ internal sealed partial class ObservedCluster
         }
     }
 
-    /// <summary>Learns from an answer after it was checked.</summary>
+    /// <summary>Adds the information from an answer. Call this after the answer has been checked.</summary>
     public void Learn(Exchange exchange)
     {
         switch (exchange.Request)

@@ -3,19 +3,19 @@ namespace Vectron.PlacementDriver.Simulator.Contract;
 /// <summary>A collection that the driver acknowledged.</summary>
 internal sealed class ObservedCollection(string name, int dimension, string distance)
 {
-    /// <summary>Its name.</summary>
+    /// <summary>The collection's name.</summary>
     public string Name { get; } = name;
 
-    /// <summary>As created.</summary>
+    /// <summary>The dimension given at creation.</summary>
     public int Dimension { get; } = dimension;
 
-    /// <summary>As created, in lower case; never empty.</summary>
+    /// <summary>The distance metric given at creation, in lower case. Never empty.</summary>
     public string Distance { get; } = distance.Length == 0 ? "cosine" : distance.ToLowerInvariant();
 
-    /// <summary>Its shards, as far as the driver has shown any.</summary>
+    /// <summary>The shards that the driver has shown so far.</summary>
     public SortedSet<ulong> ShardIds { get; } = [];
 
-    /// <summary>Whether a collection status has shown all of them.</summary>
+    /// <summary>Whether the shard list is complete, because it came from GetCollectionStatus.</summary>
     public bool ShardsComplete { get; set; }
 
     /// <summary>Whether its deletion was acknowledged.</summary>

@@ -17,12 +17,16 @@ internal sealed class ObservedShard(ulong id, string collection, KeyRange range)
     /// <summary>The highest epoch shown.</summary>
     public ulong Epoch { get; set; }
 
-    /// <summary>The highest epoch that a status of its collection has shown, which is thus from before a deletion; 0 for none.</summary>
+    /// <summary>
+    /// The highest epoch returned by GetCollectionStatus, or 0. This epoch always predates the collection's deletion.
+    /// </summary>
     public ulong ServedEpoch { get; set; }
 
-    /// <summary>Worker ids, as last shown.</summary>
+    /// <summary>The worker ids of the replicas, as last shown.</summary>
     public SortedSet<ulong> Replicas { get; } = [];
 
-    /// <summary>Whether a replica named a replica as leader in a heartbeat that the driver acknowledged.</summary>
+    /// <summary>
+    /// Whether the driver has acknowledged a heartbeat in which one of the shard's replicas reported a valid leader.
+    /// </summary>
     public bool Led { get; set; }
 }

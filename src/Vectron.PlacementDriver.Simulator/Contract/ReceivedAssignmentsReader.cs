@@ -48,7 +48,7 @@ internal static class ReceivedAssignmentsReader
     private static Assignment ReadAssignment(JsonFields element)
     {
         var info = element.Object("shard_info");
-        // These duplicate other fields, and the worker ignores them. Reading them only checks the format.
+        // The worker ignores these two fields, which duplicate others. They are read only to check their format.
         info.Boolean("bootstrapped");
         info.NumbersOrNull("bootstrap_members");
         return new Assignment

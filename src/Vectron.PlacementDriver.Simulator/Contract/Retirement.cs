@@ -1,8 +1,11 @@
 namespace Vectron.PlacementDriver.Simulator.Contract;
 
 /// <summary>Records that a shard's collection is known to be deleted.</summary>
-/// <param name="Epoch">An epoch that the shard had before the deletion; it is listed at a higher one from then on.</param>
+/// <param name="Epoch">
+/// An epoch that the shard had before the deletion. After the deletion it must be listed with a higher one.
+/// </param>
 /// <param name="Number">
-/// The number of the retirement in the order in which the run learned of them, from 1: see <see cref="Exchange.Retirements"/>.
+/// The 1-based sequence number of this deletion, in the order in which the run saw them. See
+/// <see cref="Exchange.Retirements"/>.
 /// </param>
 internal readonly record struct Retirement(ulong Epoch, int Number);

@@ -1,9 +1,12 @@
 namespace Vectron.PlacementDriver.Simulator.Groups;
 
-/// <summary>The number of live and complete replicas that a driver must leave a shard: those it had, minus those lost to faults.</summary>
+/// <summary>
+/// The minimum number of live, complete replicas that the driver must keep for a shard. It is the number that the shard
+/// had, minus those lost to faults.
+/// </summary>
 /// <remarks>
-/// A shard that is being moved temporarily has one more replica, which must not count. So the floor rises only after
-/// some minutes without changes, and at most to an odd number of members.
+/// During a move a shard has one extra replica, which must not raise the minimum. The minimum therefore rises only
+/// after five minutes without membership changes, and never above the member count rounded down to an odd number.
 /// </remarks>
 internal sealed class GroupFloor
 {

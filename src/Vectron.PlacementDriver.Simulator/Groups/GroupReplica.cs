@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Vectron.PlacementDriver.Simulator.Groups;
 
-/// <summary>One worker's replica in a shard group: a member, or one that waits to be added.</summary>
+/// <summary>One worker's replica in a shard group. It is either a member or waiting to be added.</summary>
 internal sealed class GroupReplica
 {
     /// <summary>Whether the worker's process runs it.</summary>
@@ -14,13 +14,13 @@ internal sealed class GroupReplica
     /// <summary>When it last stopped.</summary>
     public DateTimeOffset StoppedAt { get; set; }
 
-    /// <summary>Whether it has all data of the group.</summary>
+    /// <summary>Whether the replica has caught up with its group.</summary>
     public bool Complete { get; set; }
 
-    /// <summary>Whether it was ever complete, even if its disk was lost since.</summary>
+    /// <summary>Whether the replica has ever caught up, even if its disk was lost later.</summary>
     public bool WasComplete { get; set; }
 
-    /// <summary>When it will be complete; null while no leader sends it data.</summary>
+    /// <summary>When the replica will have caught up; null while no leader is sending it data.</summary>
     public DateTimeOffset? CompleteAt { get; set; }
 
     /// <summary>The leader that it last heard of; 0 for none.</summary>
@@ -29,13 +29,13 @@ internal sealed class GroupReplica
     /// <summary>Whether the snapshots that it sends contain vectors.</summary>
     public bool SendsVectors { get; set; } = true;
 
-    /// <summary>Whether it applies entries as they are committed.</summary>
+    /// <summary>Whether the replica is following the log, applying entries as they are committed.</summary>
     public bool InStep { get; set; }
 
-    /// <summary>Entries of the log that it had applied when it last stopped.</summary>
+    /// <summary>The number of log entries that the replica had applied when it last stopped.</summary>
     public int Applied { get; set; }
 
-    /// <summary>The first entry that its own log can contain; a snapshot replaced the earlier ones.</summary>
+    /// <summary>The position where the replica's own log starts. Earlier entries were replaced by a snapshot.</summary>
     public int LogStart { get; set; }
 
     /// <summary>Log entries that it will never receive.</summary>

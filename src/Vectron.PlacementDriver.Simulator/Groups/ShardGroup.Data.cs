@@ -1,9 +1,9 @@
 namespace Vectron.PlacementDriver.Simulator.Groups;
 
 /// <summary>
-/// Tracks which vectors each replica holds. A replica that lacks entries which the log no longer has gets a snapshot.
-/// If the sender's snapshots contain no vectors, the skipped ones stay missing, although the replica reports the right
-/// index and may become leader.
+/// Tracks which vectors each replica holds. A replica that needs compacted log entries gets a snapshot instead. If that
+/// snapshot contains no vectors, the replica never gets the vectors from those entries. It still reports the right
+/// index, and it may become leader.
 /// </summary>
 internal sealed partial class ShardGroup
 {
@@ -16,10 +16,10 @@ internal sealed partial class ShardGroup
     // The position of the newest entry of each key.
     private readonly Dictionary<ulong, int> positions = [];
 
-    /// <summary>Entries of the log.</summary>
+    /// <summary>The number of entries in the log.</summary>
     public int Entries => log.Count;
 
-    /// <summary>Whether no member has a copy, or an entry of the log is missing on every member's disk.</summary>
+    /// <summary>Whether data is lost: no member has a copy, or some log entry is missing on every member.</summary>
     public bool HasLostData
     {
         get
@@ -48,7 +48,7 @@ internal sealed partial class ShardGroup
         }
     }
 
-    /// <summary>Vectors that a replica holds.</summary>
+    /// <summary>The number of vectors that a replica holds.</summary>
     public int VectorsOf(ulong id) => positions.Count == log.Count
         ? Math.Max(0, log.Count - MissingOn(id).Sum(gap => gap.Length))
         : Held([.. MissingOn(id)]).Count();
@@ -68,7 +68,9 @@ internal sealed partial class ShardGroup
     /// <summary>Sets whether the snapshots that a replica sends contain vectors.</summary>
     public void SendsVectors(ulong id, bool does) => ReplicaOf(id).SendsVectors = does;
 
-    /// <summary>Makes the leader's state machine hang, or resumes it. A hanging leader keeps leading but does nothing else.</summary>
+    /// <summary>
+    /// Makes the leader's state machine hang, or resumes it. A hung leader stays leader but does no work.
+    /// </summary>
     public void Hang(ulong id, bool hangs)
     {
         if (replicas.GetValueOrDefault(id) is { } replica && (!hangs || Leader == id))
@@ -83,7 +85,8 @@ internal sealed partial class ShardGroup
     /// <summary>The last index that a replica has applied; 0 while it catches up.</summary>
     public ulong IndexOf(ulong id) => replicas.GetValueOrDefault(id) is { Complete: true } replica ? replica.HungAt ?? LastIndex : 0;
 
-    // A stopped worker may come back with all its data, while a new member would get none of it.
+    // Whether a stopped replica's complete copy is irreplaceable. The worker may come back with all its data, but a new
+    // member would only get a snapshot without vectors.
     private bool IsLastingCopy(ulong id) => log.Count >= SnapshotEvery
         && replicas.GetValueOrDefault(id) is { Running: false, Complete: true, Gaps.IsEmpty: true }
         && !replicas[Leader].SendsVectors;
@@ -104,7 +107,7 @@ internal sealed partial class ShardGroup
         LastIndex++;
     }
 
-    // A restarted member continues where it stopped; a new one starts empty.
+    // Catches a replica up with the leader. A restarted member continues where it stopped, and a new one starts empty.
     private void BringInStep(GroupReplica replica)
     {
         var leader = replicas[Leader];

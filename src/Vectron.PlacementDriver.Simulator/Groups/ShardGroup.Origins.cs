@@ -4,8 +4,9 @@ using Vectron.PlacementDriver.Routing;
 namespace Vectron.PlacementDriver.Simulator.Groups;
 
 /// <summary>
-/// How a group takes over keys from other groups, its origins. It copies their data in its key range and follows new
-/// writes there. It is complete once they are sealed and it has copied their last entry.
+/// Simulates how a group takes over keys from its origin groups in a split or merge. The group copies the origins' data
+/// in its key range, and keeps copying new writes. It is complete once the origins are sealed and their last entries
+/// are copied.
 /// </summary>
 internal sealed partial class ShardGroup
 {
@@ -18,12 +19,12 @@ internal sealed partial class ShardGroup
     private bool wasDropped;
     private bool wasGivenUp;
 
-    /// <summary>The epoch at which it was sealed against writes; 0 while it accepts them.</summary>
+    /// <summary>The epoch at which the group stopped accepting writes; 0 while it accepts them.</summary>
     public ulong SealedEpoch { get; private set; }
 
     /// <summary>
-    /// Whether its data may be deleted: either it is sealed and its successors have everything, or it only holds copies
-    /// of what its origins still have.
+    /// Whether the group's data can be deleted safely. This is true if the group is sealed and its successors have all
+    /// its data, or if it holds only copies of data that its origins still have.
     /// </summary>
     public bool IsSpare => wasGivenUp
         || IsSuperseded
@@ -79,8 +80,9 @@ internal sealed partial class ShardGroup
     }
 
     /// <summary>
-    /// Records that a worker deleted its replica on the driver's order. If the worker was a member, this decides which
-    /// groups are needed from now on: the successors if they had taken over, or the origins if they continue instead.
+    /// Records that a worker deleted its replica as instructed. If the worker was a member, this settles the outcome of
+    /// the split or merge. Deleting a superseded origin means that the successors are needed from now on. Deleting an
+    /// unused successor means that the origins are.
     /// </summary>
     public void Dropped(ulong id)
     {

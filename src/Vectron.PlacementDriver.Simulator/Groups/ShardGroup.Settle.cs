@@ -1,9 +1,9 @@
 namespace Vectron.PlacementDriver.Simulator.Groups;
 
-/// <summary>Simulates what takes a group time: elections, and members that catch up.</summary>
+/// <summary>Simulates the things that take time in a group: elections and catching up.</summary>
 internal sealed partial class ShardGroup
 {
-    /// <summary>Applies everything that is due by now.</summary>
+    /// <summary>Applies all events that are due.</summary>
     public void Settle(DateTimeOffset now)
     {
         if (now < nextDue)
@@ -19,7 +19,7 @@ internal sealed partial class ShardGroup
 
     private void Due(DateTimeOffset moment) => nextDue = moment < nextDue ? moment : nextDue;
 
-    // For changes that may have immediate consequences.
+    // Re-evaluates the group immediately, after a change that may affect it.
     private void SettleAnew(DateTimeOffset now)
     {
         nextDue = now;
@@ -41,7 +41,7 @@ internal sealed partial class ShardGroup
         }
 
         var candidates = hasQuorum ? memberIds.Where(IsLive).ToArray() : [];
-        // A candidate that lacks entries which another one has gets no majority.
+        // Only the candidates with the longest log can win an election.
         var most = candidates.Select(id => AppliedBy(replicas[id])).DefaultIfEmpty().Max();
         candidates = [.. candidates.Where(id => AppliedBy(replicas[id]) == most)];
         if (candidates.Length == 0)
@@ -86,12 +86,13 @@ internal sealed partial class ShardGroup
             }
 
             replica.WasComplete |= replica.Complete;
-            // The leader's heartbeats also reach a member that starts later.
+            // A member that starts late also learns the leader, from the leader's heartbeats.
             replica.LeaderSeen = Leader != 0 ? Leader : replica.LeaderSeen;
         }
     }
 
-    // Members notice only after a while that there is no leader; until then, they name the old one.
+    // Clears the known leader when no election is possible. During a normal election, members still report the old
+    // leader.
     private void Forget()
     {
         foreach (var replica in replicas.Values)

@@ -1,34 +1,41 @@
 namespace Vectron.PlacementDriver.Simulator.Groups;
 
 /// <summary>
-/// The vectors in each replica's store: the result of the log entries that it applied. A replica that missed an update
-/// keeps the older vector, and one that missed a deletion keeps the deleted one.
+/// Computes each replica's store from the log entries that the replica applied. A replica that missed an update keeps
+/// the old vector, and one that missed a deletion keeps the deleted vector.
 /// </summary>
 internal sealed partial class ShardGroup
 {
     /// <summary>The vectors in a replica's store.</summary>
     public StoredVector[] StoreOf(ulong id) => VectorsWithout([.. MissingOn(id)]);
 
-    /// <summary>The vectors of a copy that follows the log from a position on, and has nothing from before.</summary>
+    /// <summary>The vectors of a copy that has only the log entries from a given position on.</summary>
     public StoredVector[] StoreFrom(int position) => VectorsWithout([new LogGap(0, position)]);
 
     /// <summary>Finds a vector in a replica's store; null if it is not there.</summary>
     public StoredVector? Find(ulong id, ulong key) => Newest(key, [.. MissingOn(id)])?.Vector;
 
-    /// <summary>Whether a worker lacks vectors that a running member has, which would therefore answer a search better.</summary>
+    /// <summary>
+    /// Whether a worker lacks vectors that a running member has, so that the member would give better search results.
+    /// </summary>
     public bool IsOutdone(ulong id) => log.Count > 0 && !IsWhole(id) && memberIds.Any(IsWhole);
 
-    /// <summary>Whether a worker is a founder that started late or on an empty disk, and is still catching up.</summary>
+    /// <summary>
+    /// Whether a worker is an initial member that is still catching up, because it started late or with an empty disk.
+    /// </summary>
     public bool IsLateFounder(ulong id) => Initial.ContainsKey(id) && replicas.GetValueOrDefault(id) is { Complete: false };
 
-    /// <summary>Replaces the store of a stopped replica with a copy of a stopped donor's, which is empty if it has no such replica.</summary>
+    /// <summary>
+    /// Replaces a stopped replica's store with a copy of a stopped donor's store. The store becomes empty if the donor
+    /// has no replica of this shard.
+    /// </summary>
     public void Refill(ulong id, ulong donorId)
     {
         var (replica, donor) = (ReplicaOf(id), replicas.GetValueOrDefault(donorId) ?? new GroupReplica());
         replica.Gaps = donor.Gaps;
         if (donor.Applied < replica.Applied)
         {
-            // Its Raft state says that it has applied these entries, so the group does not send them again.
+            // The replica's Raft state marks these entries as applied, so the group will not send them again.
             replica.Gaps = replica.Gaps.Add(new LogGap(donor.Applied, replica.Applied));
         }
         else if (donor.Applied > replica.Applied)
@@ -37,7 +44,7 @@ internal sealed partial class ShardGroup
         }
     }
 
-    /// <summary>Removes a vector from one replica's store, unknown to its group.</summary>
+    /// <summary>Removes a vector from one replica's store without the group noticing.</summary>
     public void LoseVector(ulong id, ulong key)
     {
         LogGap[] missing = [.. MissingOn(id)];

@@ -3,9 +3,9 @@ using System.Collections.Immutable;
 namespace Vectron.PlacementDriver.Simulator.Groups;
 
 /// <summary>
-/// One shard's Raft group as far as a driver can tell: its members, which of them run and have the data, and the
-/// leader. Each access first applies what is due by then; the seed decides who wins an election. Not safe for
-/// concurrent callers; <see cref="ShardGroups"/> is.
+/// Models the parts of a shard's Raft group that matter to the driver: the members, which of them are running and have
+/// the data, and the leader. Events that are due are applied before each access, and the seed decides who wins an
+/// election. Not thread-safe; <see cref="ShardGroups"/> adds the locking.
 /// </summary>
 internal sealed partial class ShardGroup(
     ulong shardId, string collection, ImmutableSortedDictionary<ulong, string> initial, ulong seed, GroupTimings timings)
@@ -17,12 +17,12 @@ internal sealed partial class ShardGroup(
     private readonly SortedSet<ulong> formerIds = [];
     private readonly GroupFloor floor = new();
     private readonly SortedDictionary<ulong, DateTimeOffset> toldAt = [];
-    private ulong[] memberIds = [.. initial.Keys]; // Many times as fast to walk over as Members.
+    private ulong[] memberIds = [.. initial.Keys]; // Much faster to iterate than Members.
     private DateTimeOffset? electionEnds;
     private DateTimeOffset nextDue;
     private ulong term;
 
-    /// <summary>The members that founded the group; a replica that starts with a different set is refused.</summary>
+    /// <summary>The group's initial members. A replica that bootstraps with a different set is refused.</summary>
     public ImmutableSortedDictionary<ulong, string> Initial { get; } = initial;
 
     /// <summary>The collection that the shard belongs to.</summary>
@@ -35,19 +35,22 @@ internal sealed partial class ShardGroup(
         private set => (field, memberIds) = (value, [.. value.Keys]);
     } = initial;
 
-    /// <summary>Grows with each membership change; starts at the number of founders.</summary>
+    /// <summary>Grows with each membership change. Starts at the number of initial members.</summary>
     public ulong ConfigChangeId { get; private set; } = (ulong)initial.Count;
 
-    /// <summary>The leader's worker id; 0 without one.</summary>
+    /// <summary>The leader's worker id, or 0 if there is none.</summary>
     public ulong Leader { get; private set; }
 
-    /// <summary>Writes so far.</summary>
+    /// <summary>The number of writes so far.</summary>
     public ulong LastIndex { get; private set; }
 
-    /// <summary>Whether a majority of the founders has started; from then on, the group's data exists.</summary>
+    /// <summary>Whether a majority of the initial members has started. From then on the group can hold data.</summary>
     public bool Formed { get; private set; }
 
-    /// <summary>Whether a driver acknowledged a report of the leader; from then on, it must not tell any founder to bootstrap.</summary>
+    /// <summary>
+    /// Whether the driver has acknowledged a heartbeat that named the leader. From then on it must not tell any worker
+    /// to bootstrap this group.
+    /// </summary>
     public bool LeaderReported { get; set; }
 
     /// <summary>The group's actual health.</summary>
@@ -62,8 +65,13 @@ internal sealed partial class ShardGroup(
 
     private bool CanCommit => Leader != 0 && memberIds.Count(IsLive) > Members.Count / 2;
 
-    /// <summary>Starts a founder. If anything was written before, the other members send it.</summary>
-    /// <remarks>Until a leader was reported, a founder that lost its disk cannot be distinguished from one that restarts.</remarks>
+    /// <summary>
+    /// Bootstraps an initial member. If the group already has data, the member catches up from the others.
+    /// </summary>
+    /// <remarks>
+    /// A second bootstrap is an error only after a leader was reported. Before that, the driver cannot tell a lost disk
+    /// from a restart.
+    /// </remarks>
     public StartOutcome Found(ulong id, DateTimeOffset now)
     {
         var replica = ReplicaOf(id);
@@ -121,20 +129,24 @@ internal sealed partial class ShardGroup(
         }
     }
 
-    /// <summary>The leader that a replica knows; 0 for none.</summary>
+    /// <summary>The leader as known to a replica, or 0.</summary>
     public ulong LeaderSeenBy(ulong id) => replicas.GetValueOrDefault(id)?.LeaderSeen ?? 0;
 
     /// <summary>Records when a worker first read an assignment list with an epoch.</summary>
     public void Told(ulong epoch, DateTimeOffset now) => toldAt.TryAdd(epoch, now);
 
-    /// <summary>Adds a voter. Refused without a quorum, for the id of a former member, and for the address of a current one.</summary>
+    /// <summary>
+    /// Adds a voter. Fails if there is no quorum, if the id belongs to a former member, or if another member has the
+    /// address.
+    /// </summary>
     /// <param name="id">Worker id.</param>
-    /// <param name="address">Its raft address.</param>
+    /// <param name="address">The worker's Raft address.</param>
     /// <param name="epoch">
-    /// The epoch of the assignment list that requests this; 0 for now. The request is judged by what the driver could
-    /// know when a worker first read that epoch, however late the change is made.
+    /// The epoch of the assignment list that requests the change, or 0 for a request made now. The request is checked
+    /// against the group's state when a worker first read that epoch, because the driver could not know about later
+    /// events.
     /// </param>
-    /// <param name="now">The time.</param>
+    /// <param name="now">The current time.</param>
     public GroupChange TryAdd(ulong id, string address, ulong epoch, DateTimeOffset now)
     {
         if (formerIds.Contains(id))
@@ -162,7 +174,7 @@ internal sealed partial class ShardGroup(
     /// <summary>Removes a voter permanently. Refused without a quorum.</summary>
     /// <param name="id">Worker id.</param>
     /// <param name="epoch">See <see cref="TryAdd"/>.</param>
-    /// <param name="now">The time.</param>
+    /// <param name="now">The current time.</param>
     public GroupChange TryRemove(ulong id, ulong epoch, DateTimeOffset now)
     {
         if (!CanCommit || !Members.ContainsKey(id))
@@ -196,7 +208,10 @@ internal sealed partial class ShardGroup(
         return new(true);
     }
 
-    /// <summary>Writes or deletes a vector. Refused without a leader or a majority that confirms the write, and while the group is sealed.</summary>
+    /// <summary>
+    /// Writes or deletes a vector. Fails if there is no leader, if no majority can confirm the write, or if the group
+    /// is sealed.
+    /// </summary>
     public bool TryWrite(VectorWrite entry)
     {
         if (!CanCommit || SealedEpoch != 0)
@@ -216,10 +231,11 @@ internal sealed partial class ShardGroup(
 
     private bool IsLive(ulong id) => replicas.GetValueOrDefault(id) is { Running: true, Complete: true };
 
-    // It is live, and no snapshot without vectors left a gap in its data.
+    // Whether a replica is live and has no gaps from snapshots without vectors.
     private bool IsWhole(ulong id) => IsLive(id) && replicas[id].Gaps.IsEmpty;
 
-    // As far as the driver could know, a replica that had just stopped was still there, and so was one whose disk was lost later.
+    // Whether the driver could assume at the time of its request that a replica was complete. This includes a replica
+    // that had only just stopped, and one that lost its disk afterwards.
     private bool CountedAsWhole(ulong id, DateTimeOffset asked) => replicas.GetValueOrDefault(id) is { } replica
         && (replica.Running
             ? IsWhole(id) || (replica.WasComplete && replica.StartedAt > asked)

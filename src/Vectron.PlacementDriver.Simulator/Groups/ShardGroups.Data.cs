@@ -15,14 +15,14 @@ internal sealed partial class ShardGroups
     /// <returns>Whether the replica has the vector; null if it cannot answer.</returns>
     public bool? TryRead(ulong shardId, ulong id, ulong key) => With(shardId, (group, _) => group.TryRead(id, key));
 
-    /// <summary>Vectors that a replica holds.</summary>
+    /// <summary>The number of vectors that a replica holds.</summary>
     public int VectorsOf(ulong shardId, ulong id) => With(shardId, (group, _) => group.VectorsOf(id));
 
     /// <summary>Appends a write or a deletion to a group's log.</summary>
     /// <returns>False if it could not be committed.</returns>
     public bool TryAppend(ulong shardId, VectorWrite entry) => With(shardId, (group, _) => group.TryWrite(entry));
 
-    /// <summary>Entries of a group's log.</summary>
+    /// <summary>The number of entries in a group's log.</summary>
     public int Entries(ulong shardId) => With(shardId, (group, _) => group.Entries);
 
     /// <inheritdoc cref="ShardGroup.CanServe"/>

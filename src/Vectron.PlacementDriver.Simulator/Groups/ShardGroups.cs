@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// <summary>All shard groups of a simulation, in one process. Safe for concurrent callers.</summary>
 /// <param name="seed">The same seed elects the same leaders after the same events.</param>
 /// <param name="time">The simulation's clock; the system's by default.</param>
-/// <param name="timings">How long groups take; by default, everything is instant.</param>
+/// <param name="timings">How long elections and catching up take. By default they are instant.</param>
 internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null, GroupTimings? timings = null)
 {
     private readonly Lock gate = new();
@@ -17,7 +17,9 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     private readonly SortedSet<ulong> hidden = [];
     private readonly SortedSet<string> deletedCollections = new(StringComparer.Ordinal);
 
-    /// <summary>Shards whose group has formed, but whose data, or some of it, is no longer on any member's disk.</summary>
+    /// <summary>
+    /// The shards that have lost data: their group has formed, but some of its data is on no member's disk.
+    /// </summary>
     public ImmutableArray<ulong> Lost
     {
         get
@@ -32,7 +34,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
         }
     }
 
-    /// <summary>Starts a replica that founds its group together with the other initial members.</summary>
+    /// <summary>Starts a replica that bootstraps its group together with the other initial members.</summary>
     public StartOutcome Bootstrap(
         ulong shardId, string collection, ulong id, ImmutableSortedDictionary<ulong, string> initialMembers)
     {
@@ -79,7 +81,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     /// <summary>The health of a shard's group; null before its first start.</summary>
     public GroupHealth? Health(ulong shardId) => With<GroupHealth?>(shardId, (group, _) => group.Health);
 
-    /// <summary>The leader that a replica knows; 0 for none.</summary>
+    /// <summary>The leader as known to a replica, or 0.</summary>
     public ulong LeaderSeenBy(ulong shardId, ulong id) => With(shardId, (group, _) => group.LeaderSeenBy(id));
 
     /// <summary>Records that a driver acknowledged a heartbeat that named the leaders of these shards.</summary>
@@ -103,8 +105,8 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
         With(shardId, (group, _) => group.Formed && group.Members.ContainsKey(id) && !group.IsSpare && !deleted.Contains(shardId));
 
     /// <summary>
-    /// Records that a collection is being deleted, so that its data is no longer needed. This covers the shards that
-    /// the operator knows, and all whose groups were founded so far.
+    /// Records that a collection is being deleted, so its data is no longer needed. This applies to the given shards
+    /// and to all existing groups of the collection.
     /// </summary>
     public void ShardsDeleted(string collection, IEnumerable<ulong> shards)
     {
@@ -116,7 +118,9 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
         }
     }
 
-    /// <summary>Announces that a collection is about to be created: groups founded for it from now on count.</summary>
+    /// <summary>
+    /// Announces that a collection is about to be created. The data of its new groups must not be lost.
+    /// </summary>
     public void Creating(string collection)
     {
         lock (gate)
@@ -126,8 +130,8 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     }
 
     /// <summary>
-    /// Records that a collection exists under a name that earlier ones may have had. Groups founded for it from now on
-    /// count; the retired shards do not.
+    /// Records that a collection exists, possibly under the name of a deleted one. The data of its new groups must not
+    /// be lost, but the retired shards may be deleted.
     /// </summary>
     public void CollectionExists(string collection, IEnumerable<ulong> retired)
     {
@@ -139,7 +143,8 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     }
 
     /// <summary>
-    /// Hides a worker from the driver, or shows it again. The driver cannot know that the replicas of a hidden worker are alive.
+    /// Marks a worker as cut off from the driver, or clears the mark. The driver is not blamed for removing such a
+    /// worker's replicas, because it cannot know that they are alive.
     /// </summary>
     public void Hide(ulong id, bool isHidden)
     {
@@ -152,11 +157,15 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     /// <summary>Records when a worker first read an assignment list with a shard at an epoch.</summary>
     public void Told(ulong shardId, ulong epoch) => With(shardId, (group, now) => group.Told(epoch, now));
 
-    /// <summary>Lets the leader add a member, as the list of an epoch requests; 0 for a list that is read now.</summary>
+    /// <summary>
+    /// Adds a member through the leader. The epoch identifies the assignment list that requests it; 0 means now.
+    /// </summary>
     public GroupChange TryAdd(ulong shardId, ulong leader, ulong id, string address, ulong epoch = 0) =>
         AsLeader(shardId, leader, (group, now) => group.TryAdd(id, address, epoch, now));
 
-    /// <summary>Lets the leader remove a member, as the list of an epoch requests; 0 for a list that is read now.</summary>
+    /// <summary>
+    /// Removes a member through the leader. The epoch identifies the assignment list that requests it; 0 means now.
+    /// </summary>
     public GroupChange TryRemove(ulong shardId, ulong leader, ulong id, ulong epoch = 0) =>
         AsLeader(shardId, leader, (group, now) =>
         {
@@ -168,7 +177,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     public GroupChange TryTransfer(ulong shardId, ulong leader, ulong to) =>
         AsLeader(shardId, leader, (group, now) => group.TryTransfer(to, now));
 
-    /// <summary>Makes the replicas with which a worker leads hang, or resumes all of its replicas.</summary>
+    /// <summary>Hangs all replicas that a worker leads, or resumes all its replicas.</summary>
     public void Hang(ulong id, bool hangs)
     {
         ulong[] all;
@@ -198,7 +207,10 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
         }
     }
 
-    /// <summary>Lets the leader seal its group, or reopen it at a later epoch. A leader with an older list does neither.</summary>
+    /// <summary>
+    /// Seals or reopens a group through its leader. Has no effect unless the epoch is newer than that of the current
+    /// seal.
+    /// </summary>
     public void Seal(ulong shardId, ulong leader, ulong epoch, bool isSealed) => With(shardId, (group, _) =>
         group.Leader == leader && epoch > group.SealedEpoch && (isSealed || group.SealedEpoch != 0) && group.TrySeal(isSealed ? epoch : 0));
 

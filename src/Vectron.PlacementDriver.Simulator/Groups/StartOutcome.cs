@@ -3,15 +3,17 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// <summary>The result of starting a replica.</summary>
 internal enum StartOutcome
 {
-    /// <summary>It runs: as a member, or waiting to be added.</summary>
+    /// <summary>The replica is running, either as a member or waiting to be added.</summary>
     Running,
 
-    /// <summary>The group was founded by another set of members: refused for good.</summary>
+    /// <summary>Refused permanently, because the group was bootstrapped with different members.</summary>
     OtherFounders,
 
-    /// <summary>It was told to found a group of which it is not a member.</summary>
+    /// <summary>Refused, because the worker is not one of the initial members.</summary>
     NoFounder,
 
-    /// <summary>It was told to found a group again although it had held data there before: it could vote twice.</summary>
+    /// <summary>
+    /// Refused, because the replica had data in this group before. After a second bootstrap it could vote twice.
+    /// </summary>
     FoundedBefore,
 }

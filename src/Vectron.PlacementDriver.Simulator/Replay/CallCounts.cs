@@ -7,10 +7,10 @@ internal sealed class CallCounts
 {
     private readonly SortedDictionary<(string Method, StatusCode Status), int> counts = [];
 
-    /// <summary>Calls sent again because a node did not serve.</summary>
+    /// <summary>The number of retries after a node was unavailable.</summary>
     public int Repetitions { get; private set; }
 
-    /// <summary>By method, then status.</summary>
+    /// <summary>All counts, ordered by method and then by status.</summary>
     public IEnumerable<(string Method, StatusCode Status, int Count)> All =>
         counts.Select(count => (count.Key.Method, count.Key.Status, count.Value));
 

@@ -5,7 +5,8 @@ using Grpc.Net.Client;
 namespace Vectron.PlacementDriver.Simulator.Replay;
 
 /// <summary>
-/// One node, called without the client library, because a replay must see every status and send exactly what was recorded.
+/// A connection to one node. It bypasses the client library, because a replay must send exactly the recorded calls and
+/// see every status.
 /// </summary>
 internal sealed class DriverEndpoint : IDisposable
 {
@@ -21,22 +22,22 @@ internal sealed class DriverEndpoint : IDisposable
             address.Contains("://", StringComparison.Ordinal) ? address : $"http://{address}",
             new GrpcChannelOptions
             {
-                // A killed node comes back: do not wait for minutes before reconnecting.
+                // Keep the backoff short, so that a restarted node is reached again quickly.
                 InitialReconnectBackoff = TimeSpan.FromMilliseconds(100),
                 MaxReconnectBackoff = TimeSpan.FromMilliseconds(500),
 
-                // HTTP_PROXY is meant for traffic that leaves the network.
+                // Ignore HTTP_PROXY, which is meant for external traffic.
                 HttpHandler = new SocketsHttpHandler { UseProxy = false, EnableMultipleHttp2Connections = true },
                 DisposeHttpClient = true,
             });
         invoker = channel.CreateCallInvoker();
     }
 
-    /// <summary>As the user wrote it.</summary>
+    /// <summary>The address as the user entered it.</summary>
     public string Address { get; }
 
     /// <summary>Sends a call once.</summary>
-    /// <returns>The answer, or the status that came instead.</returns>
+    /// <returns>The response, or null and the error status.</returns>
     public async Task<(IMessage? Response, Status Status)> CallAsync(
         PlacementMethod method, IMessage request, TimeSpan timeout, CancellationToken cancellationToken)
     {

@@ -7,14 +7,14 @@ using Vectron.PlacementDriver.Simulator.Contract;
 namespace Vectron.PlacementDriver.Simulator.Replay;
 
 /// <summary>
-/// At the end, asks every node for everything that the recording left behind. All must serve the same collections, workers and routes.
+/// Queries every node at the end of a replay. All nodes must return the same collections, workers and routes.
 /// </summary>
 internal sealed class FinalProbe(ReplayOptions options, ReplayCaller caller, ContractInspector inspector)
 {
     private const string Source = "final probe";
 
     /// <summary>Asks all nodes.</summary>
-    /// <returns>Nodes that did not serve.</returns>
+    /// <returns>The nodes that were unavailable.</returns>
     public async Task<ImmutableArray<string>> RunAsync(CancellationToken cancellationToken)
     {
         var silent = ImmutableArray.CreateBuilder<string>();
@@ -51,7 +51,7 @@ internal sealed class FinalProbe(ReplayOptions options, ReplayCaller caller, Con
                 cancellationToken);
             for (var i = 0; i < (collection.Deleted ? 1 : options.Lookups); i++)
             {
-                // The first lookup has no vector: it asks for the collection's lowest shard.
+                // The first lookup uses an empty vector id, which selects the collection's lowest shard.
                 var vector = i == 0 ? "" : $"{collection.Name}-vector-{i}";
                 await AskAsync(
                     endpoint,

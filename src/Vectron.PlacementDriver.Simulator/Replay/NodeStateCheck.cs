@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Simulator.Replay;
 /// <summary>Compares the nodes' states.</summary>
 internal static class NodeStateCheck
 {
-    /// <summary>Breaches among nodes that answered; a node that is down is not a breach.</summary>
+    /// <summary>Returns the differences between the nodes that answered. Nodes that are down are ignored.</summary>
     public static IEnumerable<ContractBreach> Breaches(ImmutableArray<NodeState> states)
     {
         var answered = states.Where(state => state.Problem.Length == 0).ToArray();

@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace Vectron.PlacementDriver.Simulator.Replay;
 
-/// <summary>Asks nodes for the index and hash of their state until all that answer are at the same index.</summary>
+/// <summary>Polls the nodes for their state index and hash until all reachable nodes are at the same index.</summary>
 internal sealed class NodeStateReader(HttpClient http, TimeProvider time)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);

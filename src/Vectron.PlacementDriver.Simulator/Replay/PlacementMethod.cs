@@ -39,10 +39,10 @@ internal sealed class PlacementMethod
     /// <summary>The name, as in the service definition.</summary>
     public string Name => descriptor.Name;
 
-    /// <summary>Whether it changes nothing, so that every node can be asked for the same answer.</summary>
+    /// <summary>Whether the RPC is read-only, so that it can be sent to every node.</summary>
     public bool IsRead => Reads.Contains(Name);
 
-    /// <summary>For a channel's call invoker.</summary>
+    /// <summary>The gRPC method, for use with a call invoker.</summary>
     public Method<IMessage, IMessage> Rpc { get; }
 
     /// <summary>Finds an RPC; null when the service has none of that name.</summary>

@@ -23,7 +23,9 @@ internal sealed class ReplayCaller(ReplayOptions options, TimeProvider time) : I
     /// <summary>Time since the run began.</summary>
     public TimeSpan Elapsed => time.GetElapsedTime(start);
 
-    /// <summary>Sends a call to the node whose turn it is, then to the others, until one serves or the time is up.</summary>
+    /// <summary>
+    /// Sends a call to the current node. Retries on the other nodes until one serves it or the timeout expires.
+    /// </summary>
     public async Task<Exchange> CallAsync(
         string source,
         PlacementMethod method,
@@ -78,7 +80,7 @@ internal sealed class ReplayCaller(ReplayOptions options, TimeProvider time) : I
         };
     }
 
-    /// <summary>Whether a status means that the node did not serve, as opposed to a decision of the driver.</summary>
+    /// <summary>Whether a status means that the node was unavailable, so that the call should be retried.</summary>
     public static bool IsRepeated(StatusCode status) => status is StatusCode.Unavailable or StatusCode.Internal
         or StatusCode.DeadlineExceeded or StatusCode.Cancelled;
 

@@ -8,7 +8,7 @@ internal sealed record ReplayOptions
     /// <summary>The driver's nodes.</summary>
     public required ImmutableArray<string> Addresses { get; init; }
 
-    /// <summary>How many times faster than recorded; null for as fast as the answers come.</summary>
+    /// <summary>The speed relative to the recording, or null for no pauses between calls.</summary>
     public double? Speed { get; init; } = 1;
 
     /// <summary>Which node gets which call.</summary>
@@ -17,12 +17,12 @@ internal sealed record ReplayOptions
     /// <summary>RPCs that may answer UNIMPLEMENTED.</summary>
     public ImmutableArray<string> UnimplementedAllowed { get; init; } = [];
 
-    /// <summary>How long a call is repeated while no node serves it.</summary>
+    /// <summary>How long a call is retried while no node is available.</summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(20);
 
     /// <summary>How long one node may take before the next is asked.</summary>
     public TimeSpan AttemptTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>Lookups per collection and node at the end.</summary>
+    /// <summary>The number of lookups per collection and node in the final probe.</summary>
     public int Lookups { get; init; } = 200;
 }

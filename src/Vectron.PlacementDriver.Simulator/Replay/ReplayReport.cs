@@ -4,13 +4,13 @@ using Vectron.PlacementDriver.Simulator.Contract;
 
 namespace Vectron.PlacementDriver.Simulator.Replay;
 
-/// <summary>What a replay found.</summary>
+/// <summary>The results of a replay.</summary>
 internal sealed record ReplayReport
 {
-    /// <summary>Recorded calls that were played.</summary>
+    /// <summary>The number of recorded calls that were played.</summary>
     public required int Played { get; init; }
 
-    /// <summary>Calls sent again because a node did not serve.</summary>
+    /// <summary>The number of retries after a node was unavailable.</summary>
     public required int Repetitions { get; init; }
 
     /// <summary>How long it took.</summary>
@@ -19,7 +19,7 @@ internal sealed record ReplayReport
     /// <summary>Every status received, by method.</summary>
     public required ImmutableArray<(string Method, StatusCode Status, int Count)> Calls { get; init; }
 
-    /// <summary>Nodes that did not serve at the end.</summary>
+    /// <summary>The nodes that were unavailable at the end.</summary>
     public required ImmutableArray<string> SilentNodes { get; init; }
 
     /// <summary>Every breach, in order.</summary>

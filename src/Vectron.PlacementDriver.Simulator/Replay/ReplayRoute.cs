@@ -3,12 +3,12 @@ namespace Vectron.PlacementDriver.Simulator.Replay;
 /// <summary>Which node a recorded call goes to.</summary>
 internal enum ReplayRoute
 {
-    /// <summary>The first address, until it fails: what workers and gateways do.</summary>
+    /// <summary>Use one address until it fails, starting with the first. Workers and gateways do this.</summary>
     First,
 
-    /// <summary>The addresses in turn, call by call.</summary>
+    /// <summary>Use the next address for each call.</summary>
     RoundRobin,
 
-    /// <summary>Writes to the addresses in turn, each read to every address.</summary>
+    /// <summary>Send writes round-robin, and send each read to every address.</summary>
     Each,
 }

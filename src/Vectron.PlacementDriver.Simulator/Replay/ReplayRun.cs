@@ -5,15 +5,15 @@ using Vectron.PlacementDriver.Simulator.Contract;
 namespace Vectron.PlacementDriver.Simulator.Replay;
 
 /// <summary>
-/// Plays a recording against a driver, one call at a time in the recorded order. Each call may depend on any earlier
-/// one, and each answer can be checked against all of them.
+/// Plays a recording against a driver, one call at a time and in the recorded order. A call may depend on earlier
+/// calls, and its answer is checked against all earlier answers.
 /// </summary>
 internal sealed class ReplayRun(ReplayOptions options, TimeProvider time)
 {
     private readonly ContractInspector inspector = new(ContractChecks.ForOneAtATime(options.UnimplementedAllowed));
     private readonly WorkerIdMap ids = new();
 
-    /// <summary>Plays all calls, then asks every node for what they left behind.</summary>
+    /// <summary>Plays all calls, then checks the final state on every node.</summary>
     /// <param name="calls">The recording.</param>
     /// <param name="progress">Receives the number of calls played.</param>
     /// <param name="cancellationToken">Stops the run.</param>
@@ -86,7 +86,7 @@ internal sealed class ReplayRun(ReplayOptions options, TimeProvider time)
         foreach (var endpoint in caller.Endpoints.Where(endpoint => endpoint.Address != exchange.Node))
         {
             var other = await caller.CallOnceAsync(endpoint, source, call.Method, request, cancellationToken);
-            // A node may be down as long as others serve; what it does answer must be right.
+            // A node may be down while the others serve. If it does answer, the answer must be correct.
             if (!ReplayCaller.IsRepeated(other.Status))
             {
                 inspector.Examine(other with { Recorded = call.Response });

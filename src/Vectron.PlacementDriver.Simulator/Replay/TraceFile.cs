@@ -6,8 +6,8 @@ using Google.Protobuf;
 namespace Vectron.PlacementDriver.Simulator.Replay;
 
 /// <summary>
-/// Reads recorded traffic: one JSON object a line, in order of time, with <c>ms</c>, <c>client</c>, <c>method</c>,
-/// <c>request</c> and <c>response</c>; plain or, with the ending .gz, compressed.
+/// Reads recorded traffic. Each line is a JSON object with <c>ms</c>, <c>client</c>, <c>method</c>, <c>request</c> and
+/// <c>response</c>, and the lines are in time order. Files that end in .gz are decompressed.
 /// </summary>
 internal static class TraceFile
 {

@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Simulator.Replay;
 
 /// <summary>
-/// Maps the worker ids of a recording to those that this driver assigned to the same workers. A worker is identified by
-/// its Raft address, and its recorded id comes from the recorded answer.
+/// Maps the worker ids in a recording to the ids that the driver under test assigned to the same workers. Each pair
+/// comes from the recorded and the actual answer to the same registration.
 /// </summary>
 internal sealed class WorkerIdMap
 {
@@ -21,7 +21,7 @@ internal sealed class WorkerIdMap
         }
     }
 
-    /// <summary>Returns a recorded request as the same client would send it to this driver. The recorded one is not changed.</summary>
+    /// <summary>Returns a recorded request with its worker ids translated. The original is not modified.</summary>
     public IMessage Translate(IMessage recorded) => recorded switch
     {
         HeartbeatRequest beat => Translate(beat.Clone()),

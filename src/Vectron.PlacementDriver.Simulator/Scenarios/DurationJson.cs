@@ -5,10 +5,12 @@ using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Simulator.Scenarios;
 
-/// <summary>Durations in files: as on the command line, plus <c>0s</c>.</summary>
+/// <summary>
+/// Converts durations in scenario files. The format is that of the command line, and <c>0s</c> is also allowed.
+/// </summary>
 internal sealed class DurationJson : JsonConverter<TimeSpan>
 {
-    /// <summary>What a duration must be, for error messages.</summary>
+    /// <summary>Describes the expected format, for error messages.</summary>
     public const string Expected = "a time like 500ms, 5s, 2m or 1h, at most 480h";
 
     public override TimeSpan Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)

@@ -2,14 +2,14 @@ using System.Collections.Immutable;
 
 namespace Vectron.PlacementDriver.Simulator.Scenarios;
 
-/// <summary>The minimum number of replicas that must move to make a placement even.</summary>
+/// <summary>Computes the minimum number of replica moves that lead to an even placement.</summary>
 internal static class LeastMoves
 {
     /// <summary>
-    /// Every replica on a worker that is no longer usable must be replaced, and every usable worker must get its even
-    /// share. One new replica can do both.
+    /// Every replica on an unusable worker must be replaced, and every usable worker must reach its even share. One
+    /// move can serve both purposes, so the result is the larger of the two counts.
     /// </summary>
-    /// <param name="before">Replicas by worker number before anything happened.</param>
+    /// <param name="before">The replica count by worker number before the first step.</param>
     /// <param name="usable">The workers that may hold replicas in the end.</param>
     public static int Between(ImmutableSortedDictionary<int, int> before, ImmutableSortedSet<int> usable)
     {

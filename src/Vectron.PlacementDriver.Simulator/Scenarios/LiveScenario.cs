@@ -11,8 +11,8 @@ internal static class LiveScenario
 {
     private static readonly TimeSpan LongestWait = TimeSpan.FromDays(1);
 
-    /// <summary>Plays to the end.</summary>
-    /// <param name="scenario">What happens.</param>
+    /// <summary>Plays a scenario until it ends.</summary>
+    /// <param name="scenario">The scenario.</param>
     /// <param name="addresses">The driver's nodes.</param>
     /// <param name="time">The clock.</param>
     /// <param name="tell">Receives the events, line by line.</param>
@@ -35,7 +35,8 @@ internal static class LiveScenario
         return run.Report!;
     }
 
-    // Shards could be placed on workers that this run does not simulate. Their disks may be gone, too.
+    // Require an empty driver. Otherwise shards could be placed on workers that this run does not simulate, or whose
+    // simulated disks are gone.
     private static async Task RefuseUsedDriverAsync(PlacementDriverClient client, CancellationToken cancellationToken)
     {
         int known;
@@ -45,7 +46,7 @@ internal static class LiveScenario
         }
         catch (Exception e) when (e is PlacementDriverException or OperationCanceledException)
         {
-            // The run waits for a driver that does not answer yet, and reports that it was cancelled.
+            // Start the run anyway. It waits for the driver to come up, and it reports a cancellation itself.
             return;
         }
 

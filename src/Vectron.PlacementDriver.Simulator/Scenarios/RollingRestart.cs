@@ -8,12 +8,13 @@ using Vectron.PlacementDriver.Simulator.Cluster;
 namespace Vectron.PlacementDriver.Simulator.Scenarios;
 
 /// <summary>
-/// An operator who restarts workers in turn: <c>worker maintenance ID TIME --wait</c>, the restart, <c>worker maintenance ID 0</c>
-/// while the new process is still starting, and then at once the next worker. A wait that fails is repeated.
+/// Simulates an operator who restarts workers one at a time. For each worker the operator runs <c>worker maintenance ID
+/// TIME --wait</c>, retrying if it fails, and restarts the process. While the process is still starting, the operator
+/// runs <c>worker maintenance ID 0</c> and moves on to the next worker.
 /// </summary>
 /// <param name="cluster">The cluster.</param>
-/// <param name="step">Names the workers, and how long each is down.</param>
-/// <param name="ask">Sends a request until the function accepts its answer.</param>
+/// <param name="step">Specifies the workers and how long each one is down.</param>
+/// <param name="ask">Sends a request, and retries until the callback accepts the answer.</param>
 /// <param name="startTime">How long a worker takes to start.</param>
 internal sealed class RollingRestart(
     SimulatedCluster cluster, ScenarioStep step, Action<IMessage, Func<DriverAnswer, bool>> ask, Func<WorkerProcess, TimeSpan> startTime)
@@ -25,7 +26,7 @@ internal sealed class RollingRestart(
     /// <summary>Whether the last worker's maintenance has ended.</summary>
     public bool IsDone { get; private set; }
 
-    /// <summary>Goes on with the next worker.</summary>
+    /// <summary>Continues with the next worker.</summary>
     public void Next()
     {
         IsDone = !waiting.TryDequeue(out var number);

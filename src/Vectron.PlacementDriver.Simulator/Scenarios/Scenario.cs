@@ -9,31 +9,33 @@ namespace Vectron.PlacementDriver.Simulator.Scenarios;
 /// <summary>A scenario for a cluster: its setup, what happens to it, and how it must end.</summary>
 internal sealed record Scenario
 {
-    /// <summary>What the scenario shows, for its readers.</summary>
+    /// <summary>A description of the scenario.</summary>
     public string About { get; init; } = "";
 
-    /// <summary>Decides everything that the scenario leaves open: leaders, delays, losses.</summary>
+    /// <summary>The random seed for elections, delays and message loss.</summary>
     public int Seed { get; init; } = 1;
 
-    /// <summary>Workers that are started at the beginning, 1 to 10,000.</summary>
+    /// <summary>The number of workers that start at the beginning, 1 to 10,000.</summary>
     public required int Workers { get; init; }
 
-    /// <summary>Further workers, which steps may start, 0 to 10,000.</summary>
+    /// <summary>The number of additional workers that steps can start, 0 to 10,000.</summary>
     public int Spare { get; init; }
 
-    /// <summary>Workers that only serve searches, started at the beginning and numbered last, 0 to 10,000.</summary>
+    /// <summary>
+    /// The number of search-only workers, 0 to 10,000. They start at the beginning and get the highest numbers.
+    /// </summary>
     public int SearchOnly { get; init; }
 
-    /// <summary>Zones, given to the workers in turn; empty for none.</summary>
+    /// <summary>The zones, assigned to the workers round-robin. May be empty.</summary>
     public ImmutableArray<string> Zones { get; init; } = [];
 
-    /// <summary>Collections that are created at the beginning, 0 to 1,000.</summary>
+    /// <summary>The number of collections created at the beginning, 0 to 1,000.</summary>
     public int Collections { get; init; } = 1;
 
     /// <summary>Whether workers report the ids of their data disks, which current workers do not.</summary>
     public bool NamesDisks { get; init; }
 
-    /// <summary>Whether workers can split and merge shards, and report what they hold, which current workers cannot.</summary>
+    /// <summary>Whether workers can split and merge shards and report shard sizes. Today's workers cannot.</summary>
     public bool CanSplit { get; init; }
 
     /// <summary>
@@ -43,26 +45,28 @@ internal sealed record Scenario
     [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public bool FullSnapshots { get; init; } = true;
 
-    /// <summary>Whether workers are built from the specification alone. <see cref="FullSnapshots"/> does not count then.</summary>
+    /// <summary>
+    /// Whether workers implement only the original specification. If so, <see cref="FullSnapshots"/> is ignored.
+    /// </summary>
     public bool SpecificationOnly { get; init; }
 
-    /// <summary>The program that its workers run. Search-only workers always run today's.</summary>
+    /// <summary>The kind of the scenario's workers. Search-only workers are always of today's kind.</summary>
     public WorkerKind Kind => SpecificationOnly ? WorkerKind.Specification : FullSnapshots ? WorkerKind.FullSnapshots : WorkerKind.Today;
 
-    /// <summary>Vectors that each shard of the first collections holds before the steps begin, 0 to 10,000.</summary>
+    /// <summary>The number of vectors written to each initial shard before the steps begin, 0 to 10,000.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public int Vectors { get; init; } = 150;
 
     /// <summary>Messages lost per thousand between workers and driver, in each direction; 0 to 900.</summary>
     public int LossPerMille { get; init; }
 
-    /// <summary>What happens, in order of time.</summary>
+    /// <summary>The steps, in time order.</summary>
     public ImmutableArray<ScenarioStep> Steps { get; init; } = [];
 
-    /// <summary>How it must end.</summary>
+    /// <summary>The required final state.</summary>
     public ScenarioEnd End { get; init; } = new();
 
-    /// <summary>When its last step is over, counted like <see cref="ScenarioStep.At"/>.</summary>
+    /// <summary>When the last step ends, on the same time scale as <see cref="ScenarioStep.At"/>.</summary>
     public TimeSpan LastStep => Steps.Select(step => step.At + (step.Every * (step.Times - 1)) + step.For)
         .DefaultIfEmpty().Max();
 
@@ -75,7 +79,7 @@ internal sealed record Scenario
         .Select(number => string.Create(CultureInfo.InvariantCulture, $"docs-{number}"));
 
     /// <summary>The profile of one of its workers.</summary>
-    /// <param name="number">From 1.</param>
+    /// <param name="number">The worker's 1-based number.</param>
     /// <param name="move">How often its gRPC address has changed.</param>
     public WorkerProfile ProfileOf(int number, int move = 0) => new(
         string.Create(CultureInfo.InvariantCulture, $"{Prefix}-worker-{number}.simulated:{6201 + move}"),
@@ -99,6 +103,6 @@ internal sealed record Scenario
     /// <exception cref="FormatException">The scenario has no such workers.</exception>
     public ImmutableArray<int> Select(string workers) => WorkerSelection.Of(this, workers);
 
-    /// <summary>The quality of the network between workers and driver when time is simulated too.</summary>
+    /// <summary>The network quality between workers and driver when the scenario runs in virtual time.</summary>
     public NetworkQuality Quality => new(TimeSpan.FromMilliseconds(200), LossPerMille);
 }

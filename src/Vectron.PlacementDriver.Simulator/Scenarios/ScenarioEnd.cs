@@ -2,19 +2,19 @@ using System.Text.Json.Serialization;
 
 namespace Vectron.PlacementDriver.Simulator.Scenarios;
 
-/// <summary>How a scenario must end.</summary>
+/// <summary>The state that the cluster must reach at the end of a scenario.</summary>
 internal sealed record ScenarioEnd
 {
-    /// <summary>The longest time from the last step to the end.</summary>
+    /// <summary>The time allowed after the last step to reach the final state.</summary>
     public TimeSpan Within { get; init; } = TimeSpan.FromHours(1);
 
     /// <summary>How long the final state must last without further moves.</summary>
     public TimeSpan Quiet { get; init; } = TimeSpan.FromMinutes(2);
 
-    /// <summary>Replicas of every shard, all of them live.</summary>
+    /// <summary>The number of live replicas that every shard must have.</summary>
     public int Replicas { get; init; } = 3;
 
-    /// <summary>Maximum difference between the usable workers with the most and the fewest replicas.</summary>
+    /// <summary>The maximum difference in replica count between any two usable workers.</summary>
     public int Spread { get; init; } = 1;
 
     /// <summary>Minimum number of shards of all collections together; null for any number.</summary>

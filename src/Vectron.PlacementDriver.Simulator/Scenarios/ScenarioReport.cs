@@ -14,28 +14,28 @@ internal sealed record ScenarioReport
     /// <summary>Why it failed, each reason as a sentence; empty if it passed.</summary>
     public required ImmutableArray<string> Missed { get; init; }
 
-    /// <summary>Whether something happened that waiting cannot fix: data lost, a vector that cannot be read, a broken contract.</summary>
+    /// <summary>Whether the failure is permanent: lost data, an unreadable vector or a broken contract.</summary>
     public required bool Broke { get; init; }
 
     /// <summary>Simulated time from the first start to the end.</summary>
     public required TimeSpan Duration { get; init; }
 
-    /// <summary>When the first collections were ready and the time of the steps began; zero if they never were.</summary>
+    /// <summary>When the initial collections were ready and the steps began; zero if that never happened.</summary>
     public required TimeSpan Stood { get; init; }
 
     /// <summary>Simulated time from the last step until the cluster reached its required final state; null if it never did.</summary>
     public required TimeSpan? Healed { get; init; }
 
-    /// <summary>Shards at the end.</summary>
+    /// <summary>The number of shards at the end.</summary>
     public required int Shards { get; init; }
 
-    /// <summary>Members added to groups since the first collections were ready.</summary>
+    /// <summary>The number of members added to groups after the initial collections were ready.</summary>
     public required int Moves { get; init; }
 
-    /// <summary>The minimum number of moves to a placement as complete and even as the final one.</summary>
+    /// <summary>The minimum number of moves needed to reach an equally complete and even placement.</summary>
     public required int LeastMoves { get; init; }
 
-    /// <summary>What the workers did.</summary>
+    /// <summary>Counts of the workers' actions.</summary>
     public required WorkerTally Tally { get; init; }
 
     /// <summary>The outcomes of the gateway's writes and reads.</summary>
@@ -47,12 +47,12 @@ internal sealed record ScenarioReport
     /// <summary>The outcomes of its fan-out searches.</summary>
     public required RequestTally FanOuts { get; init; }
 
-    /// <summary>Orders that the driver should not have given.</summary>
+    /// <summary>Invalid instructions from the driver.</summary>
     public required ImmutableArray<string> Problems { get; init; }
 
     /// <summary>Answers that broke the contract.</summary>
     public required ImmutableArray<ContractBreach> Breaches { get; init; }
 
-    /// <summary>What happened when.</summary>
+    /// <summary>The event log, with timestamps.</summary>
     public required ImmutableArray<string> Narration { get; init; }
 }

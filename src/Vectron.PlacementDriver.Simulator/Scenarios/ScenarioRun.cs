@@ -6,8 +6,8 @@ using Vectron.PlacementDriver.Simulator.Workers;
 namespace Vectron.PlacementDriver.Simulator.Scenarios;
 
 /// <summary>
-/// Plays a scenario on a timeline: starts the workers, creates the first collections, plays the steps once everything
-/// is ready, and waits for the end. The code that runs the timeline decides whether that takes minutes or milliseconds.
+/// Plays a scenario on a timeline. It starts the workers, creates the initial collections, plays the steps once
+/// everything is ready, and waits for the required final state. The caller runs the timeline, in real or virtual time.
 /// </summary>
 internal sealed class ScenarioRun
 {
@@ -42,7 +42,7 @@ internal sealed class ScenarioRun
     /// <summary>The result; null until the end.</summary>
     public ScenarioReport? Report { get; private set; }
 
-    /// <summary>Ends the run as failed, because something happened that must never happen.</summary>
+    /// <summary>Fails the run because a safety rule was violated.</summary>
     public void Fail(string why) => Finish([why], null, broke: true);
 
     // The workers that start at the beginning.
@@ -185,7 +185,7 @@ internal sealed class ScenarioRun
         }
     }
 
-    // However a scenario ends, every acknowledged vector must still be there.
+    // Every acknowledged vector must still be readable, whether or not the scenario reached its goal.
     private void End(ImmutableArray<string> missed, ClusterCheckResult result) => Cluster.Gateway.ReadAll((missing, all) => Finish(
         missing == 0
             ? missed

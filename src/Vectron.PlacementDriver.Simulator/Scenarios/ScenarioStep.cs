@@ -7,11 +7,11 @@ namespace Vectron.PlacementDriver.Simulator.Scenarios;
 /// <summary>Something that happens in a scenario.</summary>
 internal sealed record ScenarioStep
 {
-    /// <summary>When it happens, counted from the moment at which the first workers and collections are ready.</summary>
+    /// <summary>When the step starts, measured from the moment the initial workers and collections are ready.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public required TimeSpan At { get; init; }
 
-    /// <summary>What happens.</summary>
+    /// <summary>The action.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public required StepKind Do { get; init; }
 
@@ -39,13 +39,13 @@ internal sealed record ScenarioStep
     /// <summary>How often it happens, 1 to 10,000.</summary>
     public int Times { get; init; } = 1;
 
-    /// <summary>The lie that workers tell.</summary>
+    /// <summary>The kind of false report, for a <c>lie</c> step.</summary>
     public WorkerLie Lie { get; init; }
 
     /// <summary>The fault to apply to the driver.</summary>
     public DriverFault Fault { get; init; }
 
-    /// <summary>The step in a few words.</summary>
+    /// <summary>Returns a short description of the step.</summary>
     public override string ToString()
     {
         var what = Do switch

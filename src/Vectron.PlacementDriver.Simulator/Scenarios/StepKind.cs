@@ -1,34 +1,37 @@
 namespace Vectron.PlacementDriver.Simulator.Scenarios;
 
-/// <summary>What a step does. Written in lower case with underscores in files.</summary>
+/// <summary>The action of a step. Scenario files use these names in snake_case.</summary>
 internal enum StepKind
 {
-    /// <summary>Ends workers' processes; they stay down.</summary>
+    /// <summary>Kills workers. They stay down.</summary>
     Kill,
 
-    /// <summary>Starts workers' processes.</summary>
+    /// <summary>Starts workers.</summary>
     Start,
 
-    /// <summary>Ends workers' processes and starts them again after <c>for</c>.</summary>
+    /// <summary>Kills workers and starts them again after the duration <c>for</c>.</summary>
     Restart,
 
-    /// <summary>Restarts workers one after the other, each in maintenance and down for the duration <c>for</c>.</summary>
+    /// <summary>
+    /// Restarts workers one at a time. Each is put into maintenance and stays down for the duration <c>for</c>.
+    /// </summary>
     RestartInTurn,
 
-    /// <summary>Ends workers' processes, replaces their disks with empty ones, and starts them again after <c>for</c>.</summary>
+    /// <summary>Kills workers, erases their disks, and starts them again after the duration <c>for</c>.</summary>
     Wipe,
 
     /// <summary>Cuts workers off from the driver only, forever or for the duration <c>for</c>.</summary>
     Cut,
 
-    /// <summary>Makes workers lie, forever or for the duration <c>for</c>.</summary>
+    /// <summary>Makes workers send false reports, forever or for the duration <c>for</c>.</summary>
     Lie,
 
     /// <summary>Keeps workers from starting any replica, forever or for the duration <c>for</c>.</summary>
     Stall,
 
     /// <summary>
-    /// Makes the replicas with which workers lead hang, forever or for the duration <c>for</c>: heartbeats continue, writes time out.
+    /// Hangs the replicas that the workers lead, forever or for the duration <c>for</c>. Heartbeats continue, but
+    /// writes time out.
     /// </summary>
     Hang,
 

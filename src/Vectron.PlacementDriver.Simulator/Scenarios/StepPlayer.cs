@@ -15,7 +15,7 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
     private readonly Dictionary<int, int> addressChanges = [];
     private readonly List<RollingRestart> restarts = [];
 
-    /// <summary>What an operator is still doing, as a sentence; null for nothing.</summary>
+    /// <summary>Describes an operator action that is still in progress; null if there is none.</summary>
     public string? Unfinished => restarts.Exists(restart => !restart.IsDone) ? "not all workers were restarted in turn" : null;
 
     /// <summary>Starts a step now and schedules its end.</summary>
@@ -76,7 +76,8 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
         });
     }
 
-    // Workers may learn of the deletion before the operator gets the answer, so the data no longer counts once the request is sent.
+    // Workers may learn of the deletion before the operator gets the answer, so the data is marked as unneeded before
+    // the request is sent.
     private void Delete(string collection)
     {
         var name = cluster.FullName(collection);
@@ -93,7 +94,7 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
             cluster.Inspector.Announce(request);
             Ask(request, deleted =>
             {
-                // A split may have founded more shards since.
+                // A split may have created more shards in the meantime.
                 cluster.Groups.ShardsDeleted(name, []);
                 return deleted.Status is StatusCode.OK or StatusCode.NotFound;
             });
@@ -173,7 +174,7 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
         }
     }
 
-    // The driver decides whether so many workers can leave.
+    // The driver may refuse the drain if too few workers would remain.
     private void Drain(WorkerProcess process)
     {
         process.IsLeaving = true;

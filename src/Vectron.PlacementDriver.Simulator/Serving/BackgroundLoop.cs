@@ -1,16 +1,18 @@
 namespace Vectron.PlacementDriver.Simulator.Serving;
 
-/// <summary>Repeats an action until it is disposed. Disposing waits for the action, and throws what it threw.</summary>
+/// <summary>
+/// Repeats an action until disposed. Disposing waits for the action to finish and rethrows its exception, if any.
+/// </summary>
 public sealed class BackgroundLoop : IAsyncDisposable
 {
     private readonly CancellationTokenSource end = new();
     private readonly Task running;
     private int rounds;
 
-    /// <summary>Starts the loop. The first round follows the first pause.</summary>
+    /// <summary>Starts the loop. The first round runs after one pause.</summary>
     internal BackgroundLoop(TimeSpan pause, Func<CancellationToken, Task> round) => running = RunAsync(pause, round, end.Token);
 
-    /// <summary>The rounds that are complete.</summary>
+    /// <summary>The number of completed rounds.</summary>
     public int Rounds => Volatile.Read(ref rounds);
 
     /// <inheritdoc/>

@@ -62,8 +62,8 @@ public sealed class LiveCollection
     }
 
     /// <summary>
-    /// Writes two vectors and deletes a random one every few milliseconds, until the result is disposed. A call to a shard
-    /// without a majority is skipped.
+    /// Starts a background load that writes two vectors and deletes a random one every few milliseconds. Dispose the
+    /// result to stop it. Operations on a shard without a majority are skipped.
     /// </summary>
     public BackgroundLoop StartLoad() => new(LoadPause, _ =>
     {
@@ -81,7 +81,7 @@ public sealed class LiveCollection
 
     private string? TryWrite()
     {
-        // The hashes of ids that differ only at the end lie close together, so the counter is mixed first.
+        // Scramble the counter, because ids that differ only in their last characters have similar hashes.
         var id = string.Create(CultureInfo.InvariantCulture, $"{SplitMix.Of((ulong)++written):x16}");
         var vector = new StoredVector(id, [.. Enumerable.Range(0, status.Dimension).Select(_ => (random.NextSingle() * 2) - 1)]);
         if (!groups.TryAppend(routes.ShardOf(id).Id, new VectorWrite(KeyHash.Of(id), vector)))

@@ -35,10 +35,12 @@ public sealed class LiveWorker : IAsyncDisposable
     /// <summary>Whether it runs.</summary>
     public bool IsRunning => heartbeats is not null;
 
-    /// <summary>The gRPC calls that it has received.</summary>
+    /// <summary>The number of gRPC calls received.</summary>
     public int Calls => endpoint.Calls;
 
-    /// <summary>Registers, starts the replicas of its list, and reports them. Heartbeats then go on in the background.</summary>
+    /// <summary>
+    /// Registers the worker, starts its assigned replicas and reports them. Heartbeats then continue in the background.
+    /// </summary>
     public async Task StartAsync(CancellationToken cancellationToken = default)
     {
         Require(!IsRunning, "is already running");
@@ -60,10 +62,10 @@ public sealed class LiveWorker : IAsyncDisposable
         heartbeats = new BackgroundLoop(worker.Profile.Beat, TryBeatAsync);
     }
 
-    /// <summary>Ends its process; the disk is kept. Calls get UNAVAILABLE from now on.</summary>
+    /// <summary>Stops the worker and keeps its disk. Calls fail with UNAVAILABLE from now on.</summary>
     public async Task StopAsync()
     {
-        // A heartbeat that is on its way ends first, so that it cannot arrive after the next start.
+        // Wait for a heartbeat in flight, so that it cannot arrive after the next start.
         await beating.WaitAsync();
         lock (gate)
         {
@@ -74,7 +76,7 @@ public sealed class LiveWorker : IAsyncDisposable
         await EndHeartbeatsAsync();
     }
 
-    /// <summary>Sends a heartbeat now and obeys the answer. Does nothing while it is stopped.</summary>
+    /// <summary>Sends a heartbeat now and applies the response. Does nothing if the worker is stopped.</summary>
     public async Task BeatAsync(CancellationToken cancellationToken = default)
     {
         await beating.WaitAsync(cancellationToken);
@@ -112,7 +114,7 @@ public sealed class LiveWorker : IAsyncDisposable
         }
     }
 
-    /// <summary>Loses one vector from its store, as a worker does that stops before it has flushed.</summary>
+    /// <summary>Drops one vector from the store, as happens when a worker stops before flushing.</summary>
     public void Lose(string vectorId)
     {
         lock (gate)
@@ -124,7 +126,7 @@ public sealed class LiveWorker : IAsyncDisposable
         }
     }
 
-    /// <summary>The ids of the vectors of a collection in the replicas that it runs.</summary>
+    /// <summary>Returns the ids of a collection's vectors in this worker's running replicas.</summary>
     public string[] IdsOf(string collection) => Locked(() => worker.RunningShards
         .Where(shardId => worker.AssignmentOf(shardId)!.Collection == collection)
         .SelectMany(shardId => worker.IndexOf(shardId) ?? [])

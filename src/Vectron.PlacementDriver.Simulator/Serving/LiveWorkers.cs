@@ -6,7 +6,10 @@ using Vectron.PlacementDriver.Simulator.Workers;
 
 namespace Vectron.PlacementDriver.Simulator.Serving;
 
-/// <summary>Simulated workers that hold vectors and serve them over gRPC, for a real driver that has no other workers.</summary>
+/// <summary>
+/// A set of simulated workers that hold vectors and serve them over gRPC. They need a real driver that has no other
+/// workers.
+/// </summary>
 public sealed class LiveWorkers : IAsyncDisposable
 {
     private const int MaxRounds = 20;
@@ -16,7 +19,7 @@ public sealed class LiveWorkers : IAsyncDisposable
     private readonly PlacementDriverClient driver;
     private readonly ShardGroups groups;
 
-    /// <summary>Creates the set, without a worker yet.</summary>
+    /// <summary>Creates an empty set of workers.</summary>
     /// <param name="addresses">The driver's nodes, as host:port.</param>
     /// <param name="time">The workers' clock; the system's by default. Heartbeats are always paced in real time.</param>
     public LiveWorkers(IEnumerable<string> addresses, TimeProvider? time = null)
@@ -32,7 +35,7 @@ public sealed class LiveWorkers : IAsyncDisposable
     /// <summary>The workers in the order in which they were added.</summary>
     public IReadOnlyList<LiveWorker> All => workers;
 
-    /// <summary>A worker by the order in which they were added, from 0.</summary>
+    /// <summary>Returns a worker by its 0-based position in the order of addition.</summary>
     public LiveWorker this[int index] => workers[index];
 
     /// <summary>Starts workers that host replicas.</summary>
@@ -50,7 +53,9 @@ public sealed class LiveWorkers : IAsyncDisposable
     public Task<LiveWorker> AddSearchOnlyAsync(CancellationToken cancellationToken = default) =>
         AddAsync(new WorkerProfile("", "") { Kind = WorkerKind.Today, IsSearchOnly = true }, cancellationToken);
 
-    /// <summary>Creates a collection, and returns once the driver knows a leader of each shard and has told the workers.</summary>
+    /// <summary>
+    /// Creates a collection. Returns once the driver knows every shard's leader and has sent that to the workers.
+    /// </summary>
     public async Task<LiveCollection> CreateCollectionAsync(
         string name, int dimension = 4, string distance = "cosine", CancellationToken cancellationToken = default)
     {

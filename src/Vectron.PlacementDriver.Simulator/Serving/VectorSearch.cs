@@ -4,21 +4,24 @@ using Vectron.PlacementDriver.Simulator.Groups;
 
 namespace Vectron.PlacementDriver.Simulator.Serving;
 
-/// <summary>Searches like a worker's index: segment by segment, and approximately.</summary>
+/// <summary>Imitates a search in a worker's index, which is approximate and works segment by segment.</summary>
 internal static class VectorSearch
 {
     // The worker's settings MaxVectors and EfSearch.
     private const int SegmentSize = 100_000;
     private const int MostPerSegment = 100;
 
-    // In a segment that is too large to be visited whole, a search overlooks one vector in this many. The rate is our choice.
+    // In a segment that is too large to scan fully, a search misses one in this many vectors. The rate is chosen, not
+    // measured.
     private const ulong OverlooksOneIn = 50;
 
-    /// <summary>Finds the nearest vectors. The same query on the same worker always overlooks the same ones.</summary>
+    /// <summary>Finds the nearest vectors. The same query on the same worker always misses the same vectors.</summary>
     /// <param name="index">The vectors to search.</param>
     /// <param name="query">A vector of the same dimension.</param>
     /// <param name="distance">The collection's distance.</param>
-    /// <param name="workerId">The worker. Each builds its own index.</param>
+    /// <param name="workerId">
+    /// The worker's id. Each worker builds its own index, so each misses different vectors.
+    /// </param>
     /// <returns>Ids with their distances, unordered.</returns>
     public static IEnumerable<(string Id, double Distance)> Find(StoredVector[] index, float[] query, string distance, ulong workerId)
     {

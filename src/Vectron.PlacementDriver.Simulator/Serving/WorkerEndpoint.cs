@@ -8,9 +8,9 @@ namespace Vectron.PlacementDriver.Simulator.Serving;
 
 /// <summary>Answers <c>Search</c> and <c>GetVector</c> for a simulated worker, with the status codes of the real one.</summary>
 /// <param name="worker">The worker.</param>
-/// <param name="gate">Held by everybody who uses the worker.</param>
+/// <param name="gate">The lock that protects the worker.</param>
 /// <param name="groups">Its shard groups.</param>
-/// <param name="time">The clock by which cached results expire.</param>
+/// <param name="time">The clock for expiring cached results.</param>
 internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGroups groups, TimeProvider time) : WorkerService.WorkerServiceBase
 {
     private const int DefaultK = 10;
@@ -20,7 +20,7 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
     private readonly Dictionary<SearchRequest, SearchResponse> cache = [];
     private readonly Queue<(SearchRequest Request, long At)> cachedAt = [];
 
-    /// <summary>The calls that it has received.</summary>
+    /// <summary>The number of calls received.</summary>
     public int Calls { get; private set; }
 
     public override Task<SearchResponse> Search(SearchRequest request, ServerCallContext context)
@@ -59,7 +59,8 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
         }
     }
 
-    // A stopped worker keeps its port, so that no other program takes it. The caller gets the status of a refused connection.
+    // A stopped worker keeps its port, so that no other program can take it. It returns UNAVAILABLE, like a refused
+    // connection.
     private void Accept()
     {
         Calls++;
@@ -85,7 +86,7 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
         return response;
     }
 
-    // Shard 0 stands for all shards of the worker. Those that cannot be searched are left out.
+    // Shard id 0 means all of the worker's shards. Shards that cannot be searched are skipped.
     private SearchResponse Find(SearchRequest request)
     {
         var found = new List<(string Id, double Distance)>();
@@ -104,7 +105,7 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
         return new SearchResponse { Ids = { found.OrderBy(one => one.Distance).Take(request.K > 0 ? request.K : DefaultK).Select(one => one.Id) } };
     }
 
-    // The real worker passes the errors of its Raft library and its index on, so they arrive as UNKNOWN.
+    // The real worker returns errors from its Raft library and its index unchanged, so gRPC reports them as UNKNOWN.
     private IEnumerable<(string Id, double Distance)> Find(ulong shardId, SearchRequest request)
     {
         var index = worker.IndexOf(shardId);

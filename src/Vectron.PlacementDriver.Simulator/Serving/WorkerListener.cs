@@ -10,10 +10,10 @@ namespace Vectron.PlacementDriver.Simulator.Serving;
 /// <summary>A plain-text gRPC server for one worker, on a loopback port that the system chooses.</summary>
 internal sealed class WorkerListener(WebApplication app) : IAsyncDisposable
 {
-    /// <summary>Where it listens, as host:port.</summary>
+    /// <summary>The listening address, as host:port.</summary>
     public string Address => new Uri(app.Urls.Single()).Authority;
 
-    /// <summary>Starts to listen.</summary>
+    /// <summary>Starts listening.</summary>
     public static async Task<WorkerListener> StartAsync(WorkerEndpoint endpoint, CancellationToken cancellationToken)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
@@ -29,7 +29,7 @@ internal sealed class WorkerListener(WebApplication app) : IAsyncDisposable
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => app.DisposeAsync();
 
-    // The default lifetime would take over the signals of the whole process.
+    // Replaces the default host lifetime, which would handle signals for the whole process.
     private sealed class OwnersLifetime : IHostLifetime
     {
         public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

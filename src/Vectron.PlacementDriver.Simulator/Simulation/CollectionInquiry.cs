@@ -6,13 +6,17 @@ using Vectron.PlacementDriver.Simulator.Groups;
 namespace Vectron.PlacementDriver.Simulator.Simulation;
 
 /// <summary>
-/// Asks the driver about collections that others create or delete, so that neither the checks nor the simulated groups
-/// mistake this for a driver error.
+/// Asks the driver about collections that other clients create or delete during a run. Otherwise the checks and the
+/// simulated groups would report those changes as driver errors.
 /// </summary>
 internal sealed class CollectionInquiry(DriverCalls calls, ContractInspector inspector, ShardGroups groups)
 {
-    /// <summary>Asks about every collection whose existence a heartbeat response leaves in doubt.</summary>
-    /// <returns>False if the driver did not answer: the heartbeat response cannot be checked and counts as lost.</returns>
+    /// <summary>
+    /// Asks about every collection whose shards unexpectedly appear in a heartbeat response or are missing from it.
+    /// </summary>
+    /// <returns>
+    /// False if the driver did not answer. The heartbeat response cannot be checked then, and is treated as lost.
+    /// </returns>
     public async Task<bool> SettleAsync(HeartbeatRequest beat, HeartbeatResponse answer, CancellationToken cancellationToken)
     {
         var asked = new HashSet<string>(StringComparer.Ordinal);
@@ -29,9 +33,9 @@ internal sealed class CollectionInquiry(DriverCalls calls, ContractInspector ins
 
     /// <summary>Asks about one collection.</summary>
     /// <param name="name">Its name.</param>
-    /// <param name="seen">The heartbeat response that raised the doubt; null for none.</param>
+    /// <param name="seen">The heartbeat response that prompted the question, if any.</param>
     /// <param name="cancellationToken">Cancels the inquiry.</param>
-    /// <returns>Whether it exists, null if the driver did not answer; and its status if it exists.</returns>
+    /// <returns>Whether the collection exists (null if the driver did not answer), and its status if it does.</returns>
     public async Task<(bool? Exists, GetCollectionStatusResponse? Status)> AskAsync(
         string name, HeartbeatResponse? seen, CancellationToken cancellationToken)
     {

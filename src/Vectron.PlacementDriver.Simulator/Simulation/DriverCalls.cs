@@ -15,7 +15,9 @@ internal sealed class DriverCalls(
     public PlacementDriverClient Client => client;
 
     /// <summary>Makes a call.</summary>
-    /// <returns>The answer and how long it took; null if the call failed for good, which is counted.</returns>
+    /// <returns>
+    /// The response and the latency, or null if the call failed after all retries. Failures are counted.
+    /// </returns>
     public async Task<(TResponse Response, TimeSpan Latency)?> CallAsync<TRequest, TResponse>(
         string method,
         TRequest request,
@@ -29,15 +31,16 @@ internal sealed class DriverCalls(
     }
 
     /// <summary>Makes a call that may be refused.</summary>
-    /// <param name="method">Its name.</param>
-    /// <param name="request">What to send.</param>
-    /// <param name="call">Sends it.</param>
+    /// <param name="method">The RPC's name.</param>
+    /// <param name="request">The request.</param>
+    /// <param name="call">Sends the request.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <param name="mayBeRefusedAs">A status that counts as a regular answer, not as a failure.</param>
     /// <param name="settle">
-    /// Finds out what must be known before the answer is checked. If it returns false, the answer counts as lost.
+    /// Runs before the answer is checked, to fetch information that the checks need. If it returns false, the answer is
+    /// treated as lost.
     /// </param>
-    /// <returns>The answer, or null and the status with which the call failed for good; and how long it took.</returns>
+    /// <returns>The response (null if the call failed after all retries), the status and the latency.</returns>
     public async Task<(TResponse? Response, StatusCode Status, TimeSpan Latency)> TryAsync<TRequest, TResponse>(
         string method,
         TRequest request,

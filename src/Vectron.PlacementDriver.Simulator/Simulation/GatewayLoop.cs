@@ -42,7 +42,7 @@ internal sealed class GatewayLoop(
         }
     }
 
-    /// <summary>Repeatedly fetches the status of every collection, whoever created it, until cancelled.</summary>
+    /// <summary>Polls the status of all collections, including those of other clients, until cancelled.</summary>
     public async Task WatchAsync(CancellationToken cancellationToken)
     {
         while (true)
@@ -140,7 +140,7 @@ internal sealed class GatewayLoop(
         }
     }
 
-    // A new collection with the same name would have other shards.
+    // NOT_FOUND is wrong if the collection still has the same shards. A recreated collection would have new ones.
     private async Task CheckMissingAsync(string collection, CollectionRoutes? before, CancellationToken cancellationToken)
     {
         if (await FetchAsync(collection, cancellationToken) is { } now

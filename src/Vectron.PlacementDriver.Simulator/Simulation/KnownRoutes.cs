@@ -12,13 +12,13 @@ internal sealed class KnownRoutes
     public CollectionRoutes[] All =>
         [.. byCollection.OrderBy(route => route.Key, StringComparer.Ordinal).Select(route => route.Value)];
 
-    /// <summary>Shards with a leader.</summary>
+    /// <summary>The number of shards that have a leader.</summary>
     public int ShardsLed => All.Sum(Led);
 
-    /// <summary>Shards of one collection with a leader.</summary>
+    /// <summary>The number of a collection's shards that have a leader.</summary>
     public static int Led(CollectionRoutes routes) => routes.Shards.Count(shard => shard.LeaderAddress.Length > 0);
 
-    /// <summary>Keeps the routes of a collection.</summary>
+    /// <summary>Stores the routes of a collection.</summary>
     public void Keep(CollectionRoutes routes) => byCollection[routes.Collection] = routes;
 
     /// <summary>Forgets a collection that no longer exists.</summary>

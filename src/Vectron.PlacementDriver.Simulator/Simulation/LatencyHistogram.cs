@@ -11,7 +11,7 @@ internal sealed class LatencyHistogram
 
     private readonly long[] buckets = new long[BucketCount];
 
-    /// <summary>Latencies recorded.</summary>
+    /// <summary>The number of recorded latencies.</summary>
     public long Count => buckets.Sum();
 
     public void Record(TimeSpan latency)
@@ -20,8 +20,8 @@ internal sealed class LatencyHistogram
         Interlocked.Increment(ref buckets[Math.Min(bucket, BucketCount - 1)]);
     }
 
-    /// <summary>The latency that the given share of all calls stayed below; zero if none was recorded.</summary>
-    /// <param name="share">Above 0, at most 1.</param>
+    /// <summary>Returns a latency percentile, or zero if nothing was recorded.</summary>
+    /// <param name="share">The percentile as a fraction: above 0 and at most 1.</param>
     public TimeSpan Percentile(double share)
     {
         var rank = Math.Ceiling(Count * share);

@@ -4,16 +4,14 @@ using Vectron.PlacementDriver.Client.Routes;
 namespace Vectron.PlacementDriver.Simulator.Simulation;
 
 /// <summary>How evenly replicas are spread over workers.</summary>
-/// <param name="FewestReplicas">Replicas of the worker that has the fewest.</param>
-/// <param name="MaxReplicas">Replicas of the worker that has the most.</param>
-/// <param name="FewestSets">
-/// The number of distinct worker sets that hold a collection's shards, for the collection with the fewest.
-/// </param>
+/// <param name="FewestReplicas">The lowest replica count of any worker.</param>
+/// <param name="MaxReplicas">The highest replica count of any worker.</param>
+/// <param name="FewestSets">The lowest number of distinct replica sets among the shards of any one collection.</param>
 internal sealed record PlacementSpread(int FewestReplicas, int MaxReplicas, int FewestSets)
 {
-    /// <summary>Measures collections.</summary>
+    /// <summary>Computes the spread of the given collections.</summary>
     /// <param name="workers">gRPC addresses of all workers, including those without a replica.</param>
-    /// <param name="collections">Where the replicas are.</param>
+    /// <param name="collections">The collections' routes.</param>
     public static PlacementSpread Of(IEnumerable<string> workers, IEnumerable<CollectionRoutes> collections)
     {
         var replicas = workers.ToDictionary(worker => worker, _ => 0, StringComparer.Ordinal);

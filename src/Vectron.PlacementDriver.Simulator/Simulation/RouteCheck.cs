@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Simulator.Simulation;
 /// <summary>Checks the answer to a lookup against a collection's routes.</summary>
 internal static class RouteCheck
 {
-    /// <summary>What is wrong with an answer; null when it is right.</summary>
+    /// <summary>Returns a description of the error in an answer, or null if the answer is correct.</summary>
     public static string? Problem(CollectionRoutes routes, string vectorId, GetWorkerResponse answer)
     {
         var owner = routes.ShardOf(vectorId);
@@ -17,7 +17,8 @@ internal static class RouteCheck
                 + $"its owner is {owner.Id}";
         }
 
-        // A departing leader is no longer listed as a replica, but serves until another one leads.
+        // A leader that is being moved away is no longer listed as a replica, but it serves until a new leader takes
+        // over.
         return answer.GrpcAddress.Length > 0
             && (owner.ReplicaAddresses.Contains(answer.GrpcAddress) || owner.LeaderAddress == answer.GrpcAddress)
             ? null

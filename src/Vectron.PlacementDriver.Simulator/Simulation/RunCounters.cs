@@ -3,7 +3,7 @@ using Grpc.Core;
 
 namespace Vectron.PlacementDriver.Simulator.Simulation;
 
-/// <summary>What a run has done so far. Safe for concurrent callers.</summary>
+/// <summary>The counters of a run. Safe for concurrent callers.</summary>
 internal sealed class RunCounters
 {
     private readonly ConcurrentDictionary<(string Method, StatusCode Status), int> errors = new();
@@ -27,7 +27,7 @@ internal sealed class RunCounters
     /// <summary>Lookups answered wrongly.</summary>
     public int Wrong => wrong;
 
-    /// <summary>Attempts beyond the first, of all calls.</summary>
+    /// <summary>The total number of retries.</summary>
     public int Retries => retries;
 
     /// <summary>Collections created.</summary>
@@ -42,7 +42,7 @@ internal sealed class RunCounters
     /// <summary>How long lookups took, retries included.</summary>
     public LatencyHistogram LookupLatency { get; } = new();
 
-    /// <summary>Calls that failed for good, by method and status.</summary>
+    /// <summary>Calls that failed after all retries, by method and status.</summary>
     public IEnumerable<(string Method, StatusCode Status, int Count)> Errors => errors
         .OrderBy(error => error.Key.Method, StringComparer.Ordinal).ThenBy(error => error.Key.Status)
         .Select(error => (error.Key.Method, error.Key.Status, error.Value));

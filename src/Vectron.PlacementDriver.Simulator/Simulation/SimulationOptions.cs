@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Simulator.Workers;
 
 namespace Vectron.PlacementDriver.Simulator.Simulation;
 
-/// <summary>What is simulated.</summary>
+/// <summary>The settings of a simulation.</summary>
 internal sealed record SimulationOptions
 {
     /// <summary>The driver's nodes.</summary>
@@ -15,10 +15,10 @@ internal sealed record SimulationOptions
     /// <summary>Collections that the first gateway creates.</summary>
     public int Collections { get; init; } = 1;
 
-    /// <summary>Shards that each collection must get.</summary>
+    /// <summary>The expected number of shards per collection.</summary>
     public int ShardsExpected { get; init; } = 16;
 
-    /// <summary>Components of each collection's vectors.</summary>
+    /// <summary>The number of components in each vector.</summary>
     public int Dimension { get; init; } = 128;
 
     /// <summary>How long the run lasts, registration included.</summary>
@@ -36,18 +36,20 @@ internal sealed record SimulationOptions
     /// <summary>Lookups per second of all gateways together.</summary>
     public int LookupsPerSecond { get; init; } = 50;
 
-    /// <summary>When one worker dies for good; null for never.</summary>
+    /// <summary>When one worker is killed permanently; null for never.</summary>
     public TimeSpan? KillWorkerAt { get; init; }
 
     /// <summary>When every worker's process restarts; null for never.</summary>
     public TimeSpan? RestartWorkersAt { get; init; }
 
-    /// <summary>What a worker announces. Different seeds have different workers.</summary>
-    /// <param name="number">From 1.</param>
+    /// <summary>
+    /// Returns a worker's profile. The addresses include the seed, so runs with different seeds do not collide.
+    /// </summary>
+    /// <param name="number">The worker's 1-based number.</param>
     public WorkerProfile ProfileOf(int number) =>
         new($"worker-{number}.seed-{Seed}.simulated:6201", $"worker-{number}.seed-{Seed}.simulated:7201");
 
     /// <summary>The name of one of this run's collections. Runs with different seeds do not collide.</summary>
-    /// <param name="number">From 0.</param>
+    /// <param name="number">The collection's 0-based number.</param>
     public string CollectionOf(int number) => $"simulated-{Seed}-{number}";
 }

@@ -4,19 +4,19 @@ using Vectron.PlacementDriver.Simulator.Workers;
 
 namespace Vectron.PlacementDriver.Simulator.Simulation;
 
-/// <summary>What a simulation found.</summary>
+/// <summary>The results of a simulation.</summary>
 internal sealed record SimulationReport
 {
-    /// <summary>What was simulated.</summary>
+    /// <summary>The simulation's settings.</summary>
     public required SimulationOptions Options { get; init; }
 
-    /// <summary>Collections of the run that others have deleted.</summary>
+    /// <summary>The number of this run's collections that other clients deleted.</summary>
     public required int CollectionsDeleted { get; init; }
 
-    /// <summary>Shards of the run's collections that the driver showed at the end.</summary>
+    /// <summary>The number of shards in this run's collections at the end.</summary>
     public required int Shards { get; init; }
 
-    /// <summary>Those with a leader.</summary>
+    /// <summary>The number of those shards that have a leader.</summary>
     public required int ShardsLed { get; init; }
 
     /// <summary>When every shard was first seen with a leader; null if never.</summary>
@@ -25,10 +25,10 @@ internal sealed record SimulationReport
     /// <summary>How evenly replicas are spread.</summary>
     public required PlacementSpread Spread { get; init; }
 
-    /// <summary>Calls and their times.</summary>
+    /// <summary>Call counts and latencies.</summary>
     public required RunCounters Counters { get; init; }
 
-    /// <summary>What the workers did.</summary>
+    /// <summary>Counts of the workers' actions.</summary>
     public required WorkerTally Tally { get; init; }
 
     /// <summary>Every breach, in order.</summary>

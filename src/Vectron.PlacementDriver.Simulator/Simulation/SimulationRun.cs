@@ -29,7 +29,8 @@ internal sealed class SimulationRun : IAsyncDisposable
         this.time = time;
         start = time.GetTimestamp();
         groups = new ShardGroups((ulong)options.Seed, time);
-        // One client per node, each starting with a different address, puts load on every node with few connections.
+        // Create one client per node, each starting at a different address. This spreads the load over all nodes with
+        // few connections.
         clients =
         [
             .. options.Addresses.Select((_, first) => new PlacementDriverClient(
@@ -49,13 +50,13 @@ internal sealed class SimulationRun : IAsyncDisposable
         ];
     }
 
-    /// <summary>Calls and their times so far.</summary>
+    /// <summary>Call counts and latencies so far.</summary>
     public RunCounters Counters { get; } = new();
 
-    /// <summary>What the workers did so far.</summary>
+    /// <summary>Counts of the workers' actions so far.</summary>
     public WorkerTally Tally { get; } = new();
 
-    /// <summary>Breaches so far.</summary>
+    /// <summary>The number of contract breaches so far.</summary>
     public int BreachCount => inspector.Count;
 
     /// <summary>Time since the run began.</summary>
@@ -196,7 +197,7 @@ internal sealed class SimulationRun : IAsyncDisposable
                 TimeSpan.FromSeconds((double)options.Gateways / options.LookupsPerSecond),
                 stop);
 
-    // A worker counts for placement from its first heartbeat on.
+    // The driver places shards on a worker only after its first heartbeat.
     private async Task WorkersReadyAsync(CancellationToken stop)
     {
         while (Counters.Registered < options.Workers || Counters.Beats < options.Workers)
@@ -215,7 +216,7 @@ internal sealed class SimulationRun : IAsyncDisposable
         allLedAfter = Elapsed;
     }
 
-    // Others may create and delete collections at the same time.
+    // The collections of this run. Other clients may create and delete their own at the same time.
     private IEnumerable<string> Own => Enumerable.Range(0, options.Collections).Select(options.CollectionOf);
 
     private IEnumerable<CollectionRoutes> OwnRoutes => Own.Select(routes.Find).OfType<CollectionRoutes>();

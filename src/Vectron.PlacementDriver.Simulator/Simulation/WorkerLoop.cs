@@ -4,8 +4,8 @@ using Vectron.PlacementDriver.Simulator.Workers;
 namespace Vectron.PlacementDriver.Simulator.Simulation;
 
 /// <summary>
-/// A simulated worker's process: registers once, then sends heartbeats until it ends. If heartbeats are refused
-/// repeatedly, for example because the worker was removed, the process restarts, as a supervisor would do.
+/// A simulated worker's process. It registers once and then sends heartbeats. If several heartbeats in a row are
+/// refused, for example because the worker was removed, it restarts as it would under a supervisor.
 /// </summary>
 internal sealed class WorkerLoop(
     SimulatedWorker worker,

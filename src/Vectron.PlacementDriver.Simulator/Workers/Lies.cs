@@ -3,10 +3,11 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Simulator.Workers;
 
-/// <summary>Turns a truthful heartbeat into a lie.</summary>
+/// <summary>Falsifies a heartbeat, to simulate a misbehaving worker.</summary>
 internal static class Lies
 {
-    // Every driver under test assigns these ids early. A higher one would look like state from another driver.
+    // The worker claims shards 1 to this id. These ids exist in every test cluster, whereas an unknown id would look
+    // like state from another driver.
     private const ulong ForeignShards = 6;
     private const ulong StrangeLeader = 1_000_000;
 

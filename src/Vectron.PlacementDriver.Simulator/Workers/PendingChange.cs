@@ -1,7 +1,7 @@
 namespace Vectron.PlacementDriver.Simulator.Workers;
 
 /// <summary>A change of a group's members or leadership that a worker is waiting for.</summary>
-/// <param name="Kind">What it does.</param>
+/// <param name="Kind">The kind of change.</param>
 /// <param name="Target">The member to add or remove, or the new leader in a transfer.</param>
 /// <param name="Address">The Raft address of a member to add.</param>
 /// <param name="Deadline">When the worker gives up.</param>

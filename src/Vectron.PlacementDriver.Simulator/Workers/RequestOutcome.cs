@@ -3,13 +3,15 @@ namespace Vectron.PlacementDriver.Simulator.Workers;
 /// <summary>The outcome of a gateway's request to a worker.</summary>
 internal enum RequestOutcome
 {
-    /// <summary>Written, or found.</summary>
+    /// <summary>The vector was written or found.</summary>
     Served,
 
     /// <summary>The worker does not run the shard.</summary>
     NotHere,
 
-    /// <summary>A written vector was not found, because its shard lost it or another shard has it. Any of these is a failure.</summary>
+    /// <summary>
+    /// A written vector was not found, because its shard lost it or it is in another shard. This always fails the run.
+    /// </summary>
     WrongAnswer,
 
     /// <summary>The request had a different epoch than the worker.</summary>
@@ -21,6 +23,9 @@ internal enum RequestOutcome
     /// <summary>A search was answered from a copy that lacks vectors, although a running replica has them all.</summary>
     Incomplete,
 
-    /// <summary>A search was answered by a founder that is still catching up. Its heartbeats do not show that.</summary>
+    /// <summary>
+    /// A search was answered by an initial member that is still catching up. The driver cannot see this in its
+    /// heartbeats.
+    /// </summary>
     Behind,
 }

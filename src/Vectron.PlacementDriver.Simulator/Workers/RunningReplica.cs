@@ -8,9 +8,15 @@ internal sealed class RunningReplica(Assignment assignment, ulong indexAtStart)
     /// <summary>The last assignment from the driver; reads and writes need its epoch.</summary>
     public Assignment Assignment { get; set; } = assignment;
 
-    /// <summary>The last index on disk when this process started the replica. Progress is reported only beyond it.</summary>
+    /// <summary>
+    /// The last index on disk when this process started the replica. The worker reports progress only after passing
+    /// this index.
+    /// </summary>
     public ulong IndexAtStart { get; } = indexAtStart;
 
-    /// <summary>The first log entry that a search-only worker got; null until it has connected, and on other workers.</summary>
+    /// <summary>
+    /// The position of the first log entry that a search-only worker received. Null before it connects, and for all
+    /// other workers.
+    /// </summary>
     public int? CopiesFrom { get; set; }
 }

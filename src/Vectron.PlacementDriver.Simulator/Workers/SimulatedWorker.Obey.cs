@@ -8,11 +8,12 @@ namespace Vectron.PlacementDriver.Simulator.Workers;
 /// <summary>How a worker processes the answer to its heartbeat.</summary>
 internal sealed partial class SimulatedWorker
 {
-    /// <summary>Whether it starts the replicas that a list names; false for a worker whose storage hangs.</summary>
+    /// <summary>Whether the worker starts assigned replicas. False simulates hung storage.</summary>
     public bool StartsReplicas { get; set; } = true;
 
     /// <summary>
-    /// Processes an answer: stops and starts replicas. Changes that its groups must agree to are left to <see cref="Work"/>.
+    /// Applies a heartbeat response by stopping and starting replicas. Membership and leadership changes are left to
+    /// <see cref="Work"/>.
     /// </summary>
     public void Obey(HeartbeatResponse response)
     {
@@ -97,7 +98,8 @@ internal sealed partial class SimulatedWorker
         return true;
     }
 
-    // A search-only worker copies from the leader in its list. It gets an empty snapshot, and then every new write.
+    // A search-only worker copies data from the leader named in its assignment. It gets an empty snapshot, and then
+    // every new write.
     private void Connect(Assignment item)
     {
         if (Profile.IsSearchOnly && item.LeaderId != 0)
@@ -139,7 +141,7 @@ internal sealed partial class SimulatedWorker
             tally.CountFounded();
         }
 
-        // The specification has no bootstrap flag. Its worker joins a group that it cannot found.
+        // The specification has no bootstrap flag, so a basic worker tries to bootstrap first and joins if that fails.
         return outcome == StartOutcome.Running || Profile.KnowsNewerFields ? outcome : Join(item);
     }
 

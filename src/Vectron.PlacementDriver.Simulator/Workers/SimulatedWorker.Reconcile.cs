@@ -5,13 +5,13 @@ using Vectron.PlacementDriver.Simulator.Groups;
 namespace Vectron.PlacementDriver.Simulator.Workers;
 
 /// <summary>
-/// How a worker makes the members of the groups it leads match the assigned replicas: one change at a time, first all
-/// additions, then the removals. A leader that is not an assigned replica transfers leadership first. The worker sends
-/// no heartbeat until all of this is done.
+/// Makes the membership of each group that the worker leads match the assigned replicas. Changes run one at a time,
+/// additions before removals. A leader that is not an assigned replica transfers leadership first. The worker sends no
+/// heartbeat until all changes are done.
 /// </summary>
 internal sealed partial class SimulatedWorker
 {
-    // How long a change that the group does not commit keeps the worker busy.
+    // How long the worker waits for a group to commit a change.
     private static readonly TimeSpan ChangeTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ChangeTime = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
@@ -20,7 +20,7 @@ internal sealed partial class SimulatedWorker
     private readonly HashSet<ulong> givenUp = [];
     private PendingChange? change;
 
-    /// <summary>Makes the remaining changes of the last list, as far as possible now.</summary>
+    /// <summary>Carries out as many of the pending changes as are possible now.</summary>
     /// <returns>How long to wait before calling again; null when the next heartbeat may be sent.</returns>
     public TimeSpan? Work(DateTimeOffset now)
     {
@@ -45,7 +45,7 @@ internal sealed partial class SimulatedWorker
                 return now + RetryPause < change.Deadline ? RetryPause : change.Deadline - now;
             }
 
-            // The same change comes again with the next list.
+            // Give up. The next assignment list will request the change again.
             tally.CountFailedChange();
             givenUp.Add(change.Target);
             change = null;

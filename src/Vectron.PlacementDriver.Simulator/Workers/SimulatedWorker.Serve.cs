@@ -6,18 +6,18 @@ namespace Vectron.PlacementDriver.Simulator.Workers;
 /// <summary>How a worker serves reads, writes and searches.</summary>
 internal sealed partial class SimulatedWorker
 {
-    /// <summary>Whether it accepts calls. A worker opens its gRPC port after it has registered.</summary>
+    /// <summary>Whether the worker accepts calls. It opens its gRPC port only after registering.</summary>
     public bool Listens => Id != 0;
 
     /// <summary>Whether a request has exactly the epoch that this worker knows for a shard.</summary>
     public bool Accepts(ulong shardId, ulong epoch) => !Profile.KnowsNewerFields || (epoch != 0 && epochs.GetValueOrDefault(shardId) == epoch);
 
-    /// <summary>The last assignment of a shard that it runs; null for any other.</summary>
+    /// <summary>The latest assignment for a shard, or null if the worker does not run the shard.</summary>
     public Assignment? AssignmentOf(ulong shardId) => running.GetValueOrDefault(shardId)?.Assignment;
 
     /// <summary>
-    /// Serves a write or a linearizable read. Any member can: a follower forwards writes to the leader, and before a
-    /// read asks it for the index that it must have applied.
+    /// Serves a write or a linearizable read. This works on any member: a follower forwards writes to the leader, and
+    /// gets a read index from the leader before reading.
     /// </summary>
     /// <param name="shardId">The shard.</param>
     /// <param name="epoch">The epoch that the gateway knows.</param>
@@ -32,15 +32,18 @@ internal sealed partial class SimulatedWorker
             null => RequestOutcome.NoLeader,
         });
 
-    /// <summary>Serves a search of one shard from its own copy. That needs no leader.</summary>
+    /// <summary>Searches the worker's own copy of one shard. No leader is needed.</summary>
     public RequestOutcome Search(ulong shardId, ulong epoch) => Refusal(shardId, epoch)
         ?? (SearchesAllOf(shardId) ? RequestOutcome.Served : groups.IsLateFounder(shardId, Id) ? RequestOutcome.Behind : RequestOutcome.Incomplete);
 
-    /// <summary>Whether its search of a shard misses nothing that a running replica would find.</summary>
+    /// <summary>Whether a search of this worker's copy finds everything that any running replica would find.</summary>
     public bool SearchesAllOf(ulong shardId) =>
         running.TryGetValue(shardId, out var replica) ? replica.CopiesFrom == 0 || !groups.IsOutdone(shardId, Id) : groups.Entries(shardId) == 0;
 
-    /// <summary>The vectors that a search of a shard can find; null if it does not run the shard, or has not connected to it.</summary>
+    /// <summary>
+    /// The searchable vectors of a shard. Null if the worker does not run the shard, or is search-only and not yet
+    /// connected.
+    /// </summary>
     public StoredVector[]? IndexOf(ulong shardId) => running.GetValueOrDefault(shardId) switch
     {
         { CopiesFrom: { } position } => groups.StoreFrom(shardId, position),

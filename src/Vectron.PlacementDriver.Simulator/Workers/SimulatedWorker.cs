@@ -7,8 +7,8 @@ using Vectron.PlacementDriver.Simulator.Groups;
 namespace Vectron.PlacementDriver.Simulator.Workers;
 
 /// <summary>
-/// A worker that acts like the real one: it does what the last list says and nothing else, and only keeps what is on
-/// its disk when it restarts. It has no network and no clock of its own. For one caller at a time.
+/// A worker that behaves like the real one. It follows its latest assignment list exactly, and a restart loses
+/// everything except its disk. It does no I/O and has no clock. Not thread-safe.
 /// </summary>
 internal sealed partial class SimulatedWorker(
     WorkerProfile profile, WorkerDisk disk, ShardGroups groups, WorkerTally tally)
@@ -24,22 +24,22 @@ internal sealed partial class SimulatedWorker(
     private ulong highestEpoch;
     private DateTimeOffset? lastMembership;
 
-    /// <summary>What it announces; may change when the process restarts.</summary>
+    /// <summary>The worker's addresses and behaviour. They may change when the process restarts.</summary>
     public WorkerProfile Profile { get; set; } = profile;
 
-    /// <summary>What outlives its process.</summary>
+    /// <summary>The state that survives a restart.</summary>
     public WorkerDisk Disk => disk;
 
     /// <summary>The id that the driver assigned; 0 before the first registration of this process.</summary>
     public ulong Id { get; private set; }
 
-    /// <summary>The lie that it tells.</summary>
+    /// <summary>The kind of false report that the worker sends, if any.</summary>
     public WorkerLie Lie { get; set; }
 
     /// <summary>Shards with a running replica, in ascending order.</summary>
     public IEnumerable<ulong> RunningShards => running.Keys;
 
-    /// <summary>The registration that it sends first after a start.</summary>
+    /// <summary>Creates the registration request, which is the worker's first call after a start.</summary>
     public RegisterWorkerRequest Registration(DateTimeOffset now) => Speak(new RegisterWorkerRequest
     {
         GrpcAddress = Profile.GrpcAddress,
@@ -111,7 +111,7 @@ internal sealed partial class SimulatedWorker(
     }
 
     /// <summary>
-    /// Makes the replicas with which it leads hang, as in a deadlock, or resumes all. They do not hang in a new process.
+    /// Hangs the replicas that this worker leads, as in a deadlock, or resumes them. A restart also ends the hang.
     /// </summary>
     public void Hang(bool hangs) => groups.Hang(Id, hangs);
 
@@ -145,7 +145,7 @@ internal sealed partial class SimulatedWorker(
         disk.Replace();
     }
 
-    /// <summary>Orders since the last call that the driver should not have given, each as a sentence.</summary>
+    /// <summary>Returns and clears the descriptions of invalid instructions from the driver.</summary>
     public ImmutableArray<string> TakeProblems()
     {
         if (problems.Count == 0)

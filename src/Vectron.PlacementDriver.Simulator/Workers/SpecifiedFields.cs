@@ -2,7 +2,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Simulator.Workers;
 
-/// <summary>Reduces requests to the fields that the specification has.</summary>
+/// <summary>Strips requests down to the fields of the original specification.</summary>
 internal static class SpecifiedFields
 {
     public static RegisterWorkerRequest Of(RegisterWorkerRequest request) => new()
@@ -13,7 +13,9 @@ internal static class SpecifiedFields
         Timestamp = request.Timestamp,
     };
 
-    /// <summary>The only way to report a running shard is to name its leader, or 0.</summary>
+    /// <summary>
+    /// A basic worker can report a running shard only through a leader entry, which has leader 0 if none is known.
+    /// </summary>
     public static HeartbeatRequest Of(HeartbeatRequest beat) => new()
     {
         WorkerId = beat.WorkerId,

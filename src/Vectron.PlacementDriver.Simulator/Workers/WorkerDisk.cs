@@ -3,21 +3,21 @@ using System.Globalization;
 
 namespace Vectron.PlacementDriver.Simulator.Workers;
 
-/// <summary>What outlives a worker's process.</summary>
+/// <summary>The state of a worker that survives a restart.</summary>
 internal sealed class WorkerDisk
 {
     /// <summary>
-    /// A directory per shard, with the members that founded the group, or none for a replica that joined.
+    /// One directory per shard. The value holds the group's initial members, and is empty if the replica joined later.
     /// </summary>
     public SortedDictionary<ulong, ImmutableSortedDictionary<ulong, string>> Directories { get; } = [];
 
-    /// <summary>The worker whose shard groups wrote here; 0 while the disk is empty.</summary>
+    /// <summary>The id of the worker that wrote to this disk; 0 while the disk is empty.</summary>
     public ulong OwnerId { get; set; }
 
     /// <summary>How often the disk was lost and replaced.</summary>
     public int Replaced { get; private set; }
 
-    /// <summary>Its random id, which changes with each loss.</summary>
+    /// <summary>The disk's id, which changes each time the disk is replaced.</summary>
     public string Incarnation => Replaced.ToString("x32", CultureInfo.InvariantCulture);
 
     /// <summary>Replaces a lost disk with an empty one.</summary>

@@ -1,20 +1,20 @@
 namespace Vectron.PlacementDriver.Simulator.Workers;
 
-/// <summary>The lies that a worker can tell.</summary>
+/// <summary>The kinds of false reports that a worker can send.</summary>
 internal enum WorkerLie
 {
-    /// <summary>It tells the truth.</summary>
+    /// <summary>The worker's reports are accurate.</summary>
     None,
 
-    /// <summary>It claims to run other workers' shards.</summary>
+    /// <summary>The worker claims to run other workers' shards.</summary>
     RunsForeignShards,
 
-    /// <summary>It names a leader that is not a member.</summary>
+    /// <summary>The worker reports a leader that is not a member.</summary>
     NamesStrangeLeader,
 
-    /// <summary>It reports outdated epochs.</summary>
+    /// <summary>The worker reports outdated epochs.</summary>
     ReportsLowerEpoch,
 
-    /// <summary>It claims to lead every shard it runs, alone.</summary>
+    /// <summary>The worker claims to be the leader and only member of every shard that it runs.</summary>
     ClaimsToLeadAlone,
 }

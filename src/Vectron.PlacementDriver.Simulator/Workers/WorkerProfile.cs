@@ -10,7 +10,7 @@ internal sealed record WorkerProfile(string GrpcAddress, string RaftAddress)
     /// <summary>The program that it runs.</summary>
     public WorkerKind Kind { get; init; }
 
-    /// <summary>What it announces.</summary>
+    /// <summary>The capabilities that the worker registers with.</summary>
     public ImmutableArray<string> Capabilities => IsSearchOnly ? ["search_only"] : Kind switch
     {
         WorkerKind.Specification => [],
@@ -21,22 +21,24 @@ internal sealed record WorkerProfile(string GrpcAddress, string RaftAddress)
     /// <summary>Whether it only serves searches and never becomes a replica.</summary>
     public bool IsSearchOnly { get; init; }
 
-    /// <summary>Whether it founds shards that take over keys from others, and reports what its shards hold.</summary>
+    /// <summary>Whether the worker supports splits and merges, and reports shard sizes.</summary>
     public bool Splits { get; init; }
 
-    /// <summary>Whether the snapshots that its shard groups send contain vectors, which those of current workers do not.</summary>
+    /// <summary>Whether the worker's snapshots contain vectors. Those of today's workers do not.</summary>
     public bool SendsVectors => Kind != WorkerKind.Today;
 
     /// <summary>Whether it sends and reads the fields that were added after the specification.</summary>
     public bool KnowsNewerFields => Kind != WorkerKind.Specification;
 
-    /// <summary>The time between its heartbeats. It reports the members of its groups with every third one.</summary>
+    /// <summary>
+    /// The heartbeat interval. Every third heartbeat includes the members of the groups that the worker leads.
+    /// </summary>
     public TimeSpan Beat { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>Its zone; empty for none.</summary>
     public string Zone { get; init; } = "";
 
-    /// <summary>The memory that it reports. Real workers report that of their process, not of their machine.</summary>
+    /// <summary>The reported memory. Real workers report their process's memory, not the machine's.</summary>
     public long MemoryBytes { get; init; } = 13L << 20;
 
     /// <summary>Whether it reports the id of its data disk, which current workers do not.</summary>

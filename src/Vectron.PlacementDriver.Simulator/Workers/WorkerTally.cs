@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Simulator.Workers;
 
-/// <summary>Totals of what all simulated workers did and encountered. Safe for concurrent callers.</summary>
+/// <summary>Counts the actions and errors of all simulated workers. Safe for concurrent callers.</summary>
 internal sealed class WorkerTally
 {
     private int founded;
@@ -15,16 +15,16 @@ internal sealed class WorkerTally
     private int neededDeleted;
     private int doubleBootstraps;
 
-    /// <summary>Replicas started to found their group.</summary>
+    /// <summary>Replicas that bootstrapped their group.</summary>
     public int Founded => founded;
 
-    /// <summary>Replicas started to join a group.</summary>
+    /// <summary>Replicas that joined an existing group.</summary>
     public int Joined => joined;
 
-    /// <summary>Replicas started again from their directory.</summary>
+    /// <summary>Replicas that restarted from their directory.</summary>
     public int Restarted => restarted;
 
-    /// <summary>Replicas stopped and deleted with their data, because a list did not contain them.</summary>
+    /// <summary>Replicas that were stopped and deleted because they were missing from an assignment list.</summary>
     public int Deleted => deleted;
 
     /// <summary>Answers dropped because their assignments_epoch went backwards.</summary>
@@ -42,10 +42,10 @@ internal sealed class WorkerTally
     /// <summary>Members removed from groups.</summary>
     public int Removed => removed;
 
-    /// <summary>Replicas deleted although their group still needed them. Any of these is a failure.</summary>
+    /// <summary>Replicas deleted although their group still needed them. Must be zero.</summary>
     public int NeededDeleted => neededDeleted;
 
-    /// <summary>Orders to found a group that was impossible or already founded. Any of these is a failure.</summary>
+    /// <summary>Instructions to bootstrap a group a second time or with the wrong members. Must be zero.</summary>
     public int DoubleBootstraps => doubleBootstraps;
 
     public void CountFounded() => Interlocked.Increment(ref founded);

@@ -20,7 +20,8 @@ internal sealed class AssignmentKeptCheck : IContractCheck
 
         foreach (var (shardId, before) in sender.LastList)
         {
-            // A shard that takes part in a split or merge may leave the list; the simulated groups know whether it is still needed.
+            // A shard may leave the list because of a split or merge. In that case the simulated groups check whether
+            // its data is still needed.
             if (list.Items.All(item => item.ShardId != shardId)
                 && !cluster.Reshaped.Contains(shardId)
                 && cluster.Existing(before.Collection) is { } collection

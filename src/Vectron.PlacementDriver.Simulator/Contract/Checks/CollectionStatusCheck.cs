@@ -53,7 +53,8 @@ internal sealed class CollectionStatusCheck : IContractCheck
             yield return $"has a replica on worker {stranger}, which never registered";
         }
 
-        // Gateways search at any listed address, so the driver leaves out members that should not be asked.
+        // Gateways may send a search to any listed address, so the driver omits members that should not get one. The
+        // addresses can therefore be a subset of the replicas.
         var listed = shard.ReplicaGrpcAddresses;
         var members = shard.Replicas.Select(id => AddressOf(id, cluster)).ToArray();
         var searchers = cluster.Workers.Values.Where(worker => worker.SearchOnly).Select(worker => worker.GrpcAddress);
@@ -83,7 +84,7 @@ internal sealed class CollectionStatusCheck : IContractCheck
         }
     }
 
-    // A gateway tries only the address that it picks.
+    // A dead worker must not be listed beside a healthy one, because a gateway tries only the one address it picks.
     private static IEnumerable<string> OfDead(ShardStatus shard, ObservedCluster cluster, TimeSpan now)
     {
         var listed = cluster.Workers.Values

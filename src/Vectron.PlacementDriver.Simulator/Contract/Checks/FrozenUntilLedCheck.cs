@@ -2,7 +2,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Simulator.Contract.Checks;
 
-/// <summary>Checks what must not change before a shard's group has a leader.</summary>
+/// <summary>Checks that a shard's members do not change before its group has a leader.</summary>
 internal sealed class FrozenUntilLedCheck : IContractCheck
 {
     private readonly Dictionary<ulong, string> first = [];

@@ -52,7 +52,7 @@ internal sealed class LookupCheck : IContractCheck
         }
     }
 
-    // Null if the ranges have a gap there, which another check reports.
+    // Returns null if the vector falls into a gap between the ranges. KeyRangesCheck reports such gaps.
     private static ObservedShard? OwnerOf(string vectorId, ObservedCollection collection, ObservedCluster cluster)
     {
         var hash = KeyHash.Of(vectorId);

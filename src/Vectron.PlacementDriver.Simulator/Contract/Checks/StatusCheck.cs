@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Simulator.Contract.Checks;
 
-/// <summary>Checks that every call gets the status defined in section 5 of the contract.</summary>
+/// <summary>Checks that every call returns the expected status code.</summary>
 internal sealed class StatusCheck(ImmutableArray<string> unimplementedAllowed) : IContractCheck
 {
     public string Name => "status";
@@ -30,7 +30,7 @@ internal sealed class StatusCheck(ImmutableArray<string> unimplementedAllowed) :
         }
     }
 
-    // Empty if the expected status is unknown.
+    // Returns the acceptable status codes, or an empty array if any is acceptable.
     private static StatusCode[] Expected(Exchange exchange, ObservedCluster cluster) => exchange.Request switch
     {
         CreateCollectionRequest request => OfCreation(request, exchange, cluster),
