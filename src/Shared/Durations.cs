@@ -3,18 +3,21 @@ using System.Globalization;
 
 namespace Vectron.PlacementDriver.Shared;
 
-/// <summary>Durations on the command line, in the format of the driver's flags or with leading days, such as 7d or 1d12h. The unit is required.</summary>
+/// <summary>
+/// Parses durations on the command line. They use the format of the driver's flags, and may start with days, as in 7d
+/// or 1d12h. The unit is required.
+/// </summary>
 internal static class Durations
 {
     private static readonly TimeSpan Longest = TimeSpan.FromDays(20);
 
-    /// <summary>Parses a duration; null if it is missing, malformed, not above 0 or longer than 20 days.</summary>
+    /// <summary>Parses a duration. Returns null if it is missing, malformed, zero or longer than 20 days.</summary>
     public static TimeSpan? Parse(string? text) =>
         text is [.., not (>= '0' and <= '9')] && GoDuration.TryParse(DaysAsHours(text), out var duration) && duration > TimeSpan.Zero && duration <= Longest
             ? duration
             : null;
 
-    /// <summary>Refuses what <see cref="Parse"/> cannot read.</summary>
+    /// <summary>Adds a command-line error if <see cref="Parse"/> rejects the option's value.</summary>
     public static void Check(string name, OptionResult result)
     {
         if (result.Tokens.Count > 0 && Parse(result.Tokens[0].Value) is null)

@@ -3,11 +3,13 @@ using System.Text.RegularExpressions;
 
 namespace Vectron.PlacementDriver.Shared;
 
-/// <summary>Parses durations like Go's <c>time.ParseDuration</c>, without a sign; a bare number means milliseconds.</summary>
+/// <summary>
+/// Parses durations like Go's <c>time.ParseDuration</c>. Signs are not allowed, and a bare number means milliseconds.
+/// </summary>
 internal static partial class GoDuration
 {
     /// <summary>Parses a duration.</summary>
-    /// <returns>False when the text is not a duration, or is longer than a <see cref="TimeSpan"/> can be.</returns>
+    /// <returns>False if the text is not a duration, or is too long for a <see cref="TimeSpan"/>.</returns>
     public static bool TryParse(string text, out TimeSpan duration)
     {
         duration = default;

@@ -2,7 +2,9 @@ using Spectre.Console;
 
 namespace Vectron.PlacementDriver.Shared;
 
-/// <summary>The process's terminal: results on standard output, everything else on standard error.</summary>
+/// <summary>
+/// The process's consoles. Results go to standard output, and everything else goes to standard error.
+/// </summary>
 internal static class Terminal
 {
     private const int PipedWidth = 10_000;
@@ -10,13 +12,13 @@ internal static class Terminal
     /// <summary>For progress, questions and error messages, so that standard output can be piped.</summary>
     public static IAnsiConsole Errors { get; } = Create(Console.Error, Console.IsErrorRedirected);
 
-    /// <summary>For results. So wide when redirected that no line wraps in a file.</summary>
+    /// <summary>For results. When redirected, it is made wide enough that lines never wrap.</summary>
     public static IAnsiConsole Results { get; } = Create(Console.Out, Console.IsOutputRedirected);
 
-    /// <summary>Whether somebody can see the progress.</summary>
+    /// <summary>Whether standard error is an interactive terminal, so that progress can be shown.</summary>
     public static bool ShowsProgress => !Console.IsErrorRedirected && Errors.Profile.Capabilities.Interactive;
 
-    /// <summary>Whether somebody can see the progress and answer questions.</summary>
+    /// <summary>Whether the user can also answer prompts.</summary>
     public static bool IsInteractive => ShowsProgress && !Console.IsInputRedirected;
 
     /// <summary>Creates a console for a writer.</summary>

@@ -5,8 +5,8 @@ using System.Text;
 namespace Vectron.PlacementDriver.Shared;
 
 /// <summary>
-/// Makes text that somebody else chose, such as a collection name, safe to show on a terminal, in a log or on the web page.
-/// Characters that end a line, change the text direction or control a terminal become escapes of the form \u2028.
+/// Makes untrusted text, such as a collection name, safe to show on a terminal, in a log or on the web page. Characters
+/// that end a line, change the text direction or control a terminal are replaced with escapes like \u2028.
 /// </summary>
 internal static class VisibleText
 {
@@ -14,7 +14,7 @@ internal static class VisibleText
     private const string Disruptive =
         "\u2028\u2029\u061c\u200e\u200f\u202a\u202b\u202c\u202d\u202e\u2066\u2067\u2068\u2069";
 
-    // Some files begin with it, and then so do names and addresses that are read from them.
+    // Some files start with a byte order mark, which then ends up in names and addresses read from them.
     private const char ByteOrderMark = '\ufeff';
 
     private static readonly SearchValues<char> DisruptiveValues = SearchValues.Create(Disruptive);
@@ -28,7 +28,9 @@ internal static class VisibleText
     /// <summary>Escapes a text for a single line.</summary>
     public static string Of(string text) => Escape(text, keepLines: false);
 
-    /// <summary>Escapes a text but keeps its line breaks. Suits indented JSON, where such an escape means the same character.</summary>
+    /// <summary>
+    /// Escapes a text but keeps its line breaks. Safe for indented JSON, because the escapes are valid JSON escapes.
+    /// </summary>
     public static string OfLines(string text) => Escape(text, keepLines: true);
 
     private static string Escape(string text, bool keepLines)

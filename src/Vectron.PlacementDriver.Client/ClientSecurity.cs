@@ -22,8 +22,8 @@ public sealed record ClientSecurity
     public string? KeyFile { get; init; }
 
     /// <summary>
-    /// A file with a bearer token, sent with each call. The token then identifies the client instead of the
-    /// certificate. Read again after five seconds. Null for none.
+    /// A file with a bearer token to send with each call, or null. The token identifies the client instead of the
+    /// certificate. The file is reread after five seconds.
     /// </summary>
     public string? TokenFile { get; init; }
 }

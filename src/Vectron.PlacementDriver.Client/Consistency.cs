@@ -1,11 +1,13 @@
 namespace Vectron.PlacementDriver.Client;
 
-/// <summary>What a read sees.</summary>
+/// <summary>The consistency level of a read.</summary>
 public enum Consistency
 {
-    /// <summary>All writes acknowledged to any client before the read began. The default.</summary>
+    /// <summary>
+    /// The read sees every write that was acknowledged, to any client, before it began. This is the default.
+    /// </summary>
     Linearizable,
 
-    /// <summary>What the asked node has applied, which may be stale. Works without a leader too.</summary>
+    /// <summary>The read sees the node's local state, which may be stale. It works even without a leader.</summary>
     Local,
 }

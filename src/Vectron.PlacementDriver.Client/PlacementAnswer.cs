@@ -7,9 +7,9 @@ namespace Vectron.PlacementDriver.Client;
 /// <param name="Attempts">How often the call was sent, at least 1.</param>
 public sealed record PlacementAnswer<T>(T Value, string Node, int Attempts)
 {
-    /// <summary>The log index that the answer reflects; null when the node did not say.</summary>
+    /// <summary>The log index that the answer reflects, or null if the node did not report it.</summary>
     public long? AppliedIndex { get; init; }
 
-    /// <summary>"leader", "follower" or "candidate", as the node saw itself; null when it did not say.</summary>
+    /// <summary>The node's role ("leader", "follower" or "candidate"), or null if the node did not report it.</summary>
     public string? Role { get; init; }
 }

@@ -3,12 +3,12 @@ namespace Vectron.PlacementDriver.Client;
 /// <summary>Overrides the client's options for one call.</summary>
 public sealed record PlacementCallOptions
 {
-    /// <summary>Overrides <see cref="PlacementDriverClientOptions.CallTimeout"/>: more than 0.</summary>
+    /// <summary>Overrides <see cref="PlacementDriverClientOptions.CallTimeout"/>. Must be positive.</summary>
     public TimeSpan? Timeout { get; init; }
 
     /// <summary>
-    /// Overrides <see cref="PlacementDriverClientOptions.AttemptTimeout"/>: more than 0. Set it for a call that
-    /// naturally takes long and would otherwise start over.
+    /// Overrides <see cref="PlacementDriverClientOptions.AttemptTimeout"/>. Must be positive. Raise it for a slow call
+    /// that would otherwise time out and be retried.
     /// </summary>
     public TimeSpan? AttemptTimeout { get; init; }
 
@@ -16,9 +16,9 @@ public sealed record PlacementCallOptions
     public Consistency? Consistency { get; init; }
 
     /// <summary>
-    /// The driver applies all writes with the same key only once and keeps the key for 10 minutes. Null lets the client
-    /// create one. Empty sends none; the write is then retried only when certainly nothing was written. Set one to
-    /// retry a write from another client or process.
+    /// The write's idempotency key. The driver applies a write only once per key, and remembers keys for 10 minutes. If
+    /// null, the client generates a key. If empty, no key is sent, and the write is retried only if it is certain that
+    /// nothing was written. Set a key yourself to retry a write from another client or process.
     /// </summary>
     public string? IdempotencyKey { get; init; }
 }

@@ -54,7 +54,7 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Protects a collection from deletion, or ends that; sent with an idempotency key.</summary>
+    /// <summary>Turns a collection's delete protection on or off; sent with an idempotency key.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<SetDeleteProtectionResponse>> SetDeleteProtectionAsync(
         SetDeleteProtectionRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>

@@ -4,8 +4,8 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Client;
 
 /// <content>
-/// Calls about the driver's own nodes. Only the leader serves them. Any other node names the leader's client address,
-/// and the client trusts it.
+/// Calls about the driver's own nodes. Only the leader serves them. Other nodes redirect to the leader's client address,
+/// and the client follows the redirect.
 /// </content>
 public sealed partial class PlacementDriverAdmin
 {

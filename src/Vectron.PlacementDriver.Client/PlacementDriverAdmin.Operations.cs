@@ -6,7 +6,9 @@ namespace Vectron.PlacementDriver.Client;
 /// <content>Diagnostics for operators, and the switches that pause or freeze the driver.</content>
 public sealed partial class PlacementDriverAdmin
 {
-    /// <summary>Explains why a shard is where it is, why not elsewhere, and what it is waiting for.</summary>
+    /// <summary>
+    /// Explains a shard's placement: why its workers were chosen, why others were not, and what it is waiting for.
+    /// </summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<ExplainShardResponse>> ExplainShardAsync(
         ExplainShardRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
@@ -18,7 +20,7 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Lists the moves that the driver would make: a dry run.</summary>
+    /// <summary>Lists the moves that the driver would make, without starting them.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<PlanMovesResponse>> PlanMovesAsync(
         PlanMovesRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
@@ -57,7 +59,7 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Whether the given workers may stop now.</summary>
+    /// <summary>Checks whether the given workers can be stopped safely now.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<CanStopResponse>> CanStopAsync(
         CanStopRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
@@ -69,7 +71,7 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>The progress of the moves.</summary>
+    /// <summary>Returns the progress of the moves.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<GetProgressResponse>> GetProgressAsync(
         GetProgressRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
@@ -81,7 +83,7 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Recent events and their reasons, newest last.</summary>
+    /// <summary>Returns recent events and their reasons, newest last.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<GetHistoryResponse>> GetHistoryAsync(
         GetHistoryRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
@@ -105,7 +107,7 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Ends a pause; sent with an idempotency key.</summary>
+    /// <summary>Resumes paused scheduling; sent with an idempotency key.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<ResumeSchedulingResponse>> ResumeSchedulingAsync(
         ResumeSchedulingRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
@@ -117,7 +119,7 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>What is paused, and whether the cluster is frozen.</summary>
+    /// <summary>Returns which kinds of scheduling are paused, and whether the cluster is frozen.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<GetSchedulingResponse>> GetSchedulingAsync(
         GetSchedulingRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
@@ -141,7 +143,7 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Ends a freeze; sent with an idempotency key.</summary>
+    /// <summary>Unfreezes the cluster; sent with an idempotency key.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<LeaveFreezeResponse>> LeaveFreezeAsync(
         LeaveFreezeRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>

@@ -9,10 +9,10 @@ namespace Vectron.PlacementDriver.Client;
 /// <content>Restores a backup into a new cluster.</content>
 public sealed partial class PlacementDriverAdmin
 {
-    // Every node decodes the whole state before the call is answered.
+    // A long timeout, because every node decodes the whole state before the call returns.
     private static readonly PlacementCallOptions Patient = new() { Timeout = TimeSpan.FromMinutes(10) };
 
-    // More than the version needs, with which a backup begins.
+    // Enough bytes to read the version at the start of a backup.
     private const int StartBytes = 64;
 
     /// <summary>Checks whether a backup could be restored into this cluster, and identifies the cluster. Changes nothing.</summary>
@@ -21,8 +21,10 @@ public sealed partial class PlacementDriverAdmin
         PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
         BeginRestoreAsync(new BeginRestoreRequest { DryRun = true }, call, cancellationToken);
 
-    /// <summary>Does the same for a backup of a certain version, which the cluster may be too old for.</summary>
-    /// <param name="version">The version that the backup's first line names.</param>
+    /// <summary>
+    /// Checks whether a backup of a given version could be restored. The cluster may be too old for it.
+    /// </summary>
+    /// <param name="version">The version in the backup's first line.</param>
     /// <param name="call">Options of the call.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
@@ -32,7 +34,7 @@ public sealed partial class PlacementDriverAdmin
         var answer = await BeginRestoreAsync(
             new BeginRestoreRequest { DryRun = true, Version = (uint)version }, call, cancellationToken).ConfigureAwait(false);
 
-        // Nodes of the first release know neither versions nor levels. They would refuse the backup only once they have all of it.
+        // Nodes of the first release ignore the version, and would refuse the backup only after the whole upload.
         if (version > 1 && (await GetClusterStatusAsync(call, cancellationToken).ConfigureAwait(false)).Value.FeatureLevel == 0)
         {
             var reason = string.Create(
@@ -46,15 +48,15 @@ public sealed partial class PlacementDriverAdmin
     }
 
     /// <summary>
-    /// Restores a backup into a new cluster that never held data of its own. Parts are retried at any serving node, so
-    /// the restore survives node failures. If it fails or the caller cancels, the cluster is asked to discard the parts
-    /// received.
+    /// Restores a backup into a new, unused cluster. Each part is retried on any available node, so the restore
+    /// survives node failures. If the restore fails or is cancelled, the cluster is asked to discard the uploaded
+    /// parts.
     /// </summary>
     /// <param name="backup">The file written by <see cref="TakeBackupAsync"/>; read to its end.</param>
     /// <param name="reason">Recorded in the history; may be empty.</param>
-    /// <param name="progress">Repeatedly receives the number of file bytes that the cluster has; null for no progress reports.</param>
+    /// <param name="progress">Receives the number of bytes uploaded so far, before compression. May be null.</param>
     /// <param name="cancellationToken">Cancels the restore.</param>
-    /// <returns>The new state, which stays frozen until the freeze is left.</returns>
+    /// <returns>A description of the restored cluster, which stays frozen until an operator unfreezes it.</returns>
     /// <exception cref="PlacementDriverException">The cluster refused, or no node answered in time.</exception>
     /// <exception cref="IOException"><paramref name="backup"/> cannot be read.</exception>
     public async Task<FinishRestoreResponse> RestoreBackupAsync(

@@ -30,7 +30,7 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Retires the id of a worker whose disk is gone for good; sent with an idempotency key.</summary>
+    /// <summary>Retires the id of a worker whose disk is permanently lost; sent with an idempotency key.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<DeclareDiskLostResponse>> DeclareDiskLostAsync(
         DeclareDiskLostRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
@@ -78,7 +78,7 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Declares the present copies of a worker complete, after a scrub; sent with an idempotency key.</summary>
+    /// <summary>Marks a worker's current copies as complete after a scrub; sent with an idempotency key.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<ConfirmCopiesResponse>> ConfirmCopiesAsync(
         ConfirmCopiesRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>

@@ -19,7 +19,7 @@ public sealed partial class PlacementDriverAdmin
 
     internal PlacementDriverAdmin(CallRunner runner) => this.runner = runner;
 
-    /// <summary>The cluster's nodes and counts.</summary>
+    /// <summary>Returns the cluster's nodes and summary counts.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<GetClusterStatusResponse>> GetClusterStatusAsync(
         PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
@@ -31,7 +31,7 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Every setting with its bounds.</summary>
+    /// <summary>Returns every setting with its allowed range.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<GetSettingsResponse>> GetSettingsAsync(
         PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
@@ -43,7 +43,7 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Changes settings, all or none; sent with an idempotency key.</summary>
+    /// <summary>Changes settings atomically; sent with an idempotency key.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<UpdateSettingsResponse>> UpdateSettingsAsync(
         UpdateSettingsRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
@@ -68,17 +68,17 @@ public sealed partial class PlacementDriverAdmin
             cancellationToken);
 
     /// <summary>
-    /// Takes a backup: the state at one log index, including every write acknowledged before. Never retried: after a
-    /// failure, the output is useless.
+    /// Takes a backup of the state at one log index, including every write acknowledged before the call. The backup is
+    /// never retried. If it fails, discard the output.
     /// </summary>
-    /// <param name="output">Receives the file's bytes; neither flushed nor closed.</param>
+    /// <param name="output">Receives the backup file. The stream is neither flushed nor closed.</param>
     /// <param name="cancellationToken">Cancels the backup.</param>
     /// <returns>The description of the backup.</returns>
     /// <exception cref="PlacementDriverException">The node that was asked failed or refused.</exception>
     /// <exception cref="IOException"><paramref name="output"/> cannot be written.</exception>
     public async Task<BackupDescription> TakeBackupAsync(Stream output, CancellationToken cancellationToken = default)
     {
-        // Use a cheap call to find a node that serves.
+        // Use a cheap call to find an available node.
         await GetSettingsAsync(null, cancellationToken).ConfigureAwait(false);
         var node = runner.Nodes.Current;
         var description = new BackupDescription();

@@ -34,7 +34,7 @@ public sealed partial class PlacementDriverClient
             call,
             cancellationToken);
 
-    /// <summary>Every registered reranker, in order of id.</summary>
+    /// <summary>Lists all registered rerankers, ordered by id.</summary>
     /// <inheritdoc cref="PlacementDriverClient" path="/exception"/>
     public Task<PlacementAnswer<ListRerankersResponse>> ListRerankersAsync(
         ListRerankersRequest request,
@@ -48,7 +48,7 @@ public sealed partial class PlacementDriverClient
             call,
             cancellationToken);
 
-    /// <summary>Returns the healthy rerankers in turn, one per call.</summary>
+    /// <summary>Returns a healthy reranker, chosen round-robin.</summary>
     /// <inheritdoc cref="PlacementDriverClient" path="/exception"/>
     public Task<PlacementAnswer<GetRerankerResponse>> GetRerankerAsync(
         GetRerankerRequest request,

@@ -7,15 +7,15 @@ namespace Vectron.PlacementDriver.Client;
 public sealed partial class PlacementDriverClient
 {
     /// <summary>
-    /// Watches the cluster until cancelled: first a snapshot, then every change in order and exactly once. When a node
-    /// fails, goes silent or cannot confirm that it is up to date, the next one continues from the same revision. If
-    /// changes had to be skipped, a new snapshot follows.
+    /// Watches the cluster until cancelled. The stream starts with a snapshot, and then delivers every change in order
+    /// and exactly once. If a node fails, goes silent or cannot confirm that it is up to date, the watch resumes on the
+    /// next node at the same revision. If changes had to be skipped, a new snapshot is sent.
     /// </summary>
-    /// <param name="request">What to watch. A revision in it is where the caller left off.</param>
+    /// <param name="request">What to watch. Set a revision to resume an earlier watch.</param>
     /// <param name="cancellationToken">Ends the watch.</param>
     /// <returns>An endless stream.</returns>
-    /// <exception cref="PlacementDriverException">The driver refuses what is asked for.</exception>
-    /// <exception cref="OperationCanceledException">Cancelled.</exception>
+    /// <exception cref="PlacementDriverException">The driver refused the request.</exception>
+    /// <exception cref="OperationCanceledException">The caller cancelled.</exception>
     public IAsyncEnumerable<WatchResponse> WatchAsync(WatchRequest request, CancellationToken cancellationToken = default) =>
         new WatchStream(runner.Nodes, options, Time).RunAsync(request, cancellationToken);
 

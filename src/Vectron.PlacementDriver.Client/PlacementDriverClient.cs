@@ -5,10 +5,10 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Client;
 
 /// <summary>
-/// Calls the placement driver through any of its nodes. When a node does not answer, or answers UNAVAILABLE or
-/// INTERNAL, the call is retried at the next one, with exponential backoff and jitter, until it times out. Reads and
-/// heartbeats can always be retried; other writes carry an idempotency key, so that a retry is not applied twice. Safe
-/// for any number of concurrent callers, who share a few connections; dispose it once.
+/// Calls the placement driver through any of its nodes. If a node does not answer, or returns UNAVAILABLE or INTERNAL,
+/// the call is retried on the next node until it times out. Retries use exponential backoff with jitter. Reads and
+/// heartbeats are always safe to retry, and other writes carry an idempotency key so that they are applied only once.
+/// The client is thread-safe, and all callers share a few connections. Dispose it once.
 /// </summary>
 /// <exception cref="PlacementDriverException">The driver refused the call, or no node answered in time.</exception>
 /// <exception cref="OperationCanceledException">The caller cancelled.</exception>
@@ -35,7 +35,9 @@ public sealed partial class PlacementDriverClient : IAsyncDisposable
     /// <summary>Calls for operators, over the same connections.</summary>
     public PlacementDriverAdmin Admin { get; }
 
-    /// <summary>The worker to ask for a vector or, without a vector id, for the collection's lowest shard.</summary>
+    /// <summary>
+    /// Returns the worker that serves a vector. Without a vector id, uses the collection's lowest shard.
+    /// </summary>
     /// <inheritdoc cref="PlacementDriverClient" path="/exception"/>
     public Task<PlacementAnswer<GetWorkerResponse>> GetWorkerAsync(
         GetWorkerRequest request,
@@ -64,8 +66,8 @@ public sealed partial class PlacementDriverClient : IAsyncDisposable
             cancellationToken);
 
     /// <summary>
-    /// Reports that a worker is alive and what it runs, and fetches its assignments. An unknown worker gets <c>ok =
-    /// false</c>, not an exception.
+    /// Sends a worker's heartbeat and fetches its assignments. An unknown worker gets <c>ok = false</c>, not an
+    /// exception.
     /// </summary>
     /// <inheritdoc cref="PlacementDriverClient" path="/exception"/>
     public Task<PlacementAnswer<HeartbeatResponse>> HeartbeatAsync(
@@ -80,7 +82,7 @@ public sealed partial class PlacementDriverClient : IAsyncDisposable
             call,
             cancellationToken);
 
-    /// <summary>Every registered worker, in order of id.</summary>
+    /// <summary>Lists all registered workers, ordered by id.</summary>
     /// <inheritdoc cref="PlacementDriverClient" path="/exception"/>
     public Task<PlacementAnswer<ListWorkersResponse>> ListWorkersAsync(
         ListWorkersRequest request,
@@ -122,7 +124,7 @@ public sealed partial class PlacementDriverClient : IAsyncDisposable
             call,
             cancellationToken);
 
-    /// <summary>The names of all collections.</summary>
+    /// <summary>Lists the names of all collections.</summary>
     /// <inheritdoc cref="PlacementDriverClient" path="/exception"/>
     public Task<PlacementAnswer<ListCollectionsResponse>> ListCollectionsAsync(
         ListCollectionsRequest request,
@@ -150,7 +152,7 @@ public sealed partial class PlacementDriverClient : IAsyncDisposable
             call,
             cancellationToken);
 
-    /// <summary>A collection's definition and the state of each shard.</summary>
+    /// <summary>Returns a collection's definition and the state of each shard.</summary>
     /// <inheritdoc cref="PlacementDriverClient" path="/exception"/>
     public Task<PlacementAnswer<GetCollectionStatusResponse>> GetCollectionStatusAsync(
         GetCollectionStatusRequest request,
@@ -164,7 +166,7 @@ public sealed partial class PlacementDriverClient : IAsyncDisposable
             call,
             cancellationToken);
 
-    /// <summary>The gRPC address of the node that leads.</summary>
+    /// <summary>Returns the gRPC address of the driver's leader.</summary>
     /// <inheritdoc cref="PlacementDriverClient" path="/exception"/>
     public Task<PlacementAnswer<GetLeaderResponse>> GetLeaderAsync(
         GetLeaderRequest request,
@@ -178,7 +180,7 @@ public sealed partial class PlacementDriverClient : IAsyncDisposable
             call,
             cancellationToken);
 
-    /// <summary>The gRPC addresses of all workers that hold a replica of a collection.</summary>
+    /// <summary>Returns the gRPC addresses of the healthy workers that serve a collection.</summary>
     /// <inheritdoc cref="PlacementDriverClient" path="/exception"/>
     public Task<PlacementAnswer<ListWorkersForCollectionResponse>> ListWorkersForCollectionAsync(
         ListWorkersForCollectionRequest request,
@@ -247,7 +249,7 @@ public sealed partial class PlacementDriverClient : IAsyncDisposable
         }
     }
 
-    /// <summary>Closes the connections; calls still under way fail.</summary>
+    /// <summary>Closes the connections. Calls in progress fail.</summary>
     public ValueTask DisposeAsync()
     {
         runner.Dispose();

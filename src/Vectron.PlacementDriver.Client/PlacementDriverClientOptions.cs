@@ -9,44 +9,52 @@ namespace Vectron.PlacementDriver.Client;
 public sealed record PlacementDriverClientOptions
 {
     /// <summary>
-    /// The driver's nodes as <c>host:port</c> (https with <see cref="Security"/>, else http), <c>http://host:port</c> or
-    /// <c>https://host:port</c>; at least one, none twice. The first is asked until it fails, then the next: every node serves every call.
+    /// The driver's nodes, as <c>host:port</c>, <c>http://host:port</c> or <c>https://host:port</c>. Without a scheme,
+    /// https is used if <see cref="Security"/> is set. At least one address is required, and duplicates are not
+    /// allowed. Any node can serve any call, so the client uses the first until it fails, and then the next.
     /// </summary>
     public ImmutableArray<string> Addresses { get; init; } = [];
 
     /// <summary>
-    /// How long a call may take including all attempts: more than 0, at most an hour. Each attempt carries the deadline.
+    /// The timeout of a call, including all retries. Must be positive and at most one hour. No attempt runs past this
+    /// deadline.
     /// </summary>
     public TimeSpan CallTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// How long one node may take before the next one is asked: more than 0. A node that hangs, without closing its
-    /// connections, costs a call this long.
+    /// The timeout of one attempt, after which the next node is tried. Must be positive. A node that hangs without
+    /// closing its connections delays a call by this much.
     /// </summary>
     public TimeSpan AttemptTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>The approximate delay before the first retry: at least 1 ms. It doubles with each retry, with jitter.</summary>
+    /// <summary>
+    /// The approximate delay before the first retry, at least 1 ms. It doubles with each retry, with jitter.
+    /// </summary>
     public TimeSpan InitialBackoff { get; init; } = TimeSpan.FromMilliseconds(25);
 
-    /// <summary>The longest wait between two attempts: at least <see cref="InitialBackoff"/>.</summary>
+    /// <summary>The maximum delay between two attempts. Must be at least <see cref="InitialBackoff"/>.</summary>
     public TimeSpan MaxBackoff { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long it may take to connect to a node: more than 0.</summary>
+    /// <summary>The timeout for connecting to a node. Must be positive.</summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>Silence on a connection after which a ping is sent: at least 1 s.</summary>
+    /// <summary>The idle time after which a keep-alive ping is sent. At least 1 s.</summary>
     public TimeSpan KeepAlivePingDelay { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long a ping's answer may take before the connection is given up: at least 1 s.</summary>
+    /// <summary>How long to wait for the answer to a ping before closing the connection. At least 1 s.</summary>
     public TimeSpan KeepAlivePingTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>The consistency of reads, unless a call overrides it.</summary>
     public Consistency Consistency { get; init; } = Consistency.Linearizable;
 
-    /// <summary>TLS and the client's identity. Null for no identity, and TLS only where an address says https.</summary>
+    /// <summary>
+    /// TLS settings and the client's identity. If null, the client is anonymous and uses TLS only for https addresses.
+    /// </summary>
     public ClientSecurity? Security { get; init; }
 
     /// <summary>Validates options as a new client would, without creating one.</summary>
-    /// <exception cref="ArgumentException">Names every wrong option, its value and what is allowed.</exception>
+    /// <exception cref="ArgumentException">
+    /// Some options are invalid. The message lists each with its value and the allowed values.
+    /// </exception>
     public static void Validate(PlacementDriverClientOptions options) => ClientOptionsValidator.ThrowIfWrong(options);
 }

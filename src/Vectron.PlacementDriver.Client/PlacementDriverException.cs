@@ -13,21 +13,21 @@ public sealed class PlacementDriverException : Exception
     }
 
     /// <summary>
-    /// The status of the last attempt. UNAVAILABLE, INTERNAL and DEADLINE_EXCEEDED mean that every attempt within the
-    /// call's time failed; any other is the driver's own refusal.
+    /// The status of the last attempt. UNAVAILABLE, INTERNAL and DEADLINE_EXCEEDED mean that all attempts failed until
+    /// the call timed out. Any other status means that the driver refused the call.
     /// </summary>
     public StatusCode StatusCode { get; }
 
     /// <summary>The driver's own message, without the client's additions.</summary>
     public string Detail { get; }
 
-    /// <summary>The address that failed last; empty when none was asked.</summary>
+    /// <summary>The address of the last node that failed; empty if no node was called.</summary>
     public string Node { get; internal init; } = "";
 
     /// <summary>How often the call was sent.</summary>
     public int Attempts { get; internal init; }
 
-    /// <summary>Joins what failed, the status and its detail. A deadline that passed has no detail.</summary>
+    /// <summary>Builds the message from the failure, its status and the detail. A timeout has no detail.</summary>
     internal static string Format(string what, StatusCode status, string detail) => detail.Length == 0 ? $"{what}: {status}" : $"{what}: {status}: {detail}";
 
     /// <summary>Whether the call was a write that may have been applied although no answer came.</summary>

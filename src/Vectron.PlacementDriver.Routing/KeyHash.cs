@@ -12,7 +12,7 @@ public static class KeyHash
     private const int StackLimit = 512;
 
     /// <summary>Hashes a vector id: FNV-1a 64 of its UTF-8 bytes.</summary>
-    /// <param name="vectorId">Any text; the empty one hashes to the offset basis.</param>
+    /// <param name="vectorId">Any text. The empty string hashes to the FNV offset basis.</param>
     public static ulong Of(ReadOnlySpan<char> vectorId)
     {
         var size = Encoding.UTF8.GetMaxByteCount(vectorId.Length);

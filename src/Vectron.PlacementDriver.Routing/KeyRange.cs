@@ -9,8 +9,8 @@ public readonly record struct KeyRange(ulong Start, ulong End)
     public bool Contains(ulong hash) => hash >= Start && hash <= End;
 
     /// <summary>
-    /// Splits the whole key space into ranges of equal size, in ascending order: no gap, no overlap, the first starts at
-    /// 0 and the last ends at <see cref="ulong.MaxValue"/>. Sizes differ by at most one.
+    /// Splits the whole key space, from 0 to <see cref="ulong.MaxValue"/>, into adjacent ranges in ascending order.
+    /// Their sizes differ by at most one.
     /// </summary>
     /// <param name="count">How many ranges, at least 1.</param>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="count"/> is below 1.</exception>

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Vectron.PlacementDriver.Routing;
 
-/// <summary>Which shard of one collection owns which part of the key space. Immutable.</summary>
+/// <summary>An immutable map from key ranges to the shards of one collection.</summary>
 public sealed class RouteTable
 {
     private readonly ulong[] starts;
@@ -15,7 +15,7 @@ public sealed class RouteTable
         LowestShardId = shardIds.Min();
     }
 
-    /// <summary>The lowest shard id: the answer to a request without a vector id.</summary>
+    /// <summary>The lowest shard id. Requests without a vector id go to this shard.</summary>
     public ulong LowestShardId { get; }
 
     /// <summary>Shard ids in ascending order of their key ranges.</summary>
@@ -23,7 +23,7 @@ public sealed class RouteTable
 
     /// <summary>Builds the table of a collection.</summary>
     /// <param name="routes">Each shard's id and range, in any order; together they cover the key space exactly.</param>
-    /// <exception cref="ArgumentException">The ranges leave a gap, overlap, or there are none.</exception>
+    /// <exception cref="ArgumentException">The ranges have a gap or an overlap, or the list is empty.</exception>
     public static RouteTable Create(IEnumerable<(ulong ShardId, KeyRange Range)> routes)
     {
         var sorted = routes.OrderBy(route => route.Range.Start).ToArray();
@@ -31,7 +31,7 @@ public sealed class RouteTable
         for (var i = 0; i < sorted.Length; i++)
         {
             var (shardId, range) = sorted[i];
-            // Past the last key the expected start wraps around to 0, where only the first range may start.
+            // After the last key, the expected start wraps around to 0. Only the first range may start at 0.
             if (range.Start != expected || range.End < range.Start || (i > 0 && expected == 0))
             {
                 throw new ArgumentException(

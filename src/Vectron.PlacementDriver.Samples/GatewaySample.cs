@@ -6,8 +6,8 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Samples;
 
 /// <summary>
-/// A gateway that routes without calling the driver, with a table that a watch keeps up to date. Measures the speed, and compares
-/// some of the answers with the driver's own.
+/// A gateway that routes locally, using a table that a watch keeps up to date. It measures the lookup speed, and
+/// compares some of the results with the driver's answers.
 /// </summary>
 internal static class GatewaySample
 {

@@ -2,10 +2,13 @@ using System.Text.Json;
 
 namespace Vectron.PlacementDriver.Client.Backups;
 
-/// <summary>The beginning of a backup.</summary>
+/// <summary>Reads the header of a backup file.</summary>
 internal static class BackupHeader
 {
-    /// <summary>Reads the version, with which the first line begins; 0 when there is none, for the cluster to say what is wrong.</summary>
+    /// <summary>
+    /// Reads the version at the start of the first line. Returns 0 if there is none, and leaves it to the cluster to
+    /// report the error.
+    /// </summary>
     public static uint ReadVersion(ReadOnlySpan<byte> start)
     {
         var reader = new Utf8JsonReader(start, isFinalBlock: false, default);

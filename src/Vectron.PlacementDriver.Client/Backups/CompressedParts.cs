@@ -18,8 +18,8 @@ internal sealed class CompressedParts : IAsyncDisposable
     private int taken;
     private bool ended;
 
-    /// <summary>Reads a file to its end; does not close it.</summary>
-    /// <param name="start">What has been read of the file.</param>
+    /// <summary>Prepares to compress a file. The input stream is read to its end but not closed.</summary>
+    /// <param name="start">The bytes that were already read from the file.</param>
     /// <param name="input">The rest of the file.</param>
     /// <param name="partBytes">The maximum size of a part in bytes.</param>
     public CompressedParts(ReadOnlySpan<byte> start, Stream input, int partBytes)
@@ -30,7 +30,7 @@ internal sealed class CompressedParts : IAsyncDisposable
         PlainBytes = start.Length;
     }
 
-    /// <summary>Parts taken so far.</summary>
+    /// <summary>The number of parts returned so far.</summary>
     public int Count { get; private set; }
 
     /// <summary>Bytes of the file read so far.</summary>
@@ -62,7 +62,7 @@ internal sealed class CompressedParts : IAsyncDisposable
         return part;
     }
 
-    /// <summary>The SHA-256 of all parts taken so far, in lower-case hex.</summary>
+    /// <summary>The SHA-256 of all parts returned so far, in lower-case hex.</summary>
     public string Sha256() => Convert.ToHexStringLower(hash.GetCurrentHash());
 
     /// <inheritdoc/>
@@ -75,7 +75,7 @@ internal sealed class CompressedParts : IAsyncDisposable
 
     private async ValueTask CompressAsync(CancellationToken cancellationToken)
     {
-        // Drop the bytes already taken to make room for new ones.
+        // Drop the bytes that were already returned, to make room for new ones.
         if (taken > 0)
         {
             var rest = compressed.GetBuffer().AsMemory(taken, (int)compressed.Length - taken);

@@ -3,12 +3,14 @@ namespace Vectron.PlacementDriver.Client.Calls;
 /// <summary>Whether a call can safely be sent twice.</summary>
 internal enum CallKind
 {
-    /// <summary>Changes nothing: may be sent again at any time.</summary>
+    /// <summary>A read-only call. It can always be retried.</summary>
     Read,
 
-    /// <summary>Idempotent by itself: may be sent again at any time.</summary>
+    /// <summary>An idempotent call, such as a heartbeat. It can always be retried.</summary>
     Report,
 
-    /// <summary>Changes state: may be sent again under its idempotency key, or when nothing was written.</summary>
+    /// <summary>
+    /// A call that changes state. It can be retried with its idempotency key, or if nothing was written.
+    /// </summary>
     Write,
 }

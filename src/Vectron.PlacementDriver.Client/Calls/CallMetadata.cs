@@ -3,7 +3,7 @@ using Grpc.Core;
 
 namespace Vectron.PlacementDriver.Client.Calls;
 
-/// <summary>The gRPC metadata that the driver reads and returns; see the service's description.</summary>
+/// <summary>The gRPC headers and trailers that the driver uses. They are documented in placementdriver.proto.</summary>
 internal static class CallMetadata
 {
     private const string ConsistencyHeader = "consistency";
@@ -32,14 +32,15 @@ internal static class CallMetadata
     }
 
     /// <summary>
-    /// Whether an UNAVAILABLE with these trailers means that nothing was written: a driver node set them and does not
-    /// call the outcome unknown.
+    /// Whether the trailers of an UNAVAILABLE response prove that nothing was written. They do if they come from a
+    /// driver node and do not mark the outcome as unknown.
     /// </summary>
     public static bool DeniesWrite(Metadata trailers) =>
         trailers.GetValue(RoleTrailer) is not null && trailers.GetValue(OutcomeTrailer) != UnknownOutcome;
 
     /// <summary>
-    /// The leader's address, given by a node that did nothing because only the leader serves this call; null when there is none.
+    /// The leader's address from a redirect, or null. A follower redirects calls that only the leader serves, without
+    /// running them.
     /// </summary>
     public static string? LeaderIn(Metadata trailers) => trailers.GetValue(LeaderTrailer);
 

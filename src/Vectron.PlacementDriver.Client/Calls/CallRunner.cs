@@ -24,7 +24,8 @@ internal sealed class CallRunner : IDisposable
         retries = new ResiliencePipelineBuilder { TimeProvider = time }
             .AddRetry(new RetryStrategyOptions
             {
-                // The call's timeout limits the retries, not a count: a short election must not use up all attempts.
+                // Retries are limited by the call's timeout instead of a count, so that a short election cannot use
+                // them up.
                 MaxRetryAttempts = int.MaxValue,
                 BackoffType = DelayBackoffType.Exponential,
                 UseJitter = true,

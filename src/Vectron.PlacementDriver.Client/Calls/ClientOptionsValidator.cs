@@ -7,7 +7,9 @@ internal static class ClientOptionsValidator
     private static readonly TimeSpan ShortestBackoff = TimeSpan.FromMilliseconds(1);
     private static readonly TimeSpan ShortestPing = TimeSpan.FromSeconds(1);
 
-    /// <exception cref="ArgumentException">Names every wrong option, its value and what is allowed.</exception>
+    /// <exception cref="ArgumentException">
+    /// Some options are invalid. The message lists each with its value and the allowed values.
+    /// </exception>
     public static void ThrowIfWrong(PlacementDriverClientOptions options)
     {
         var problems = Problems(options).ToArray();

@@ -4,14 +4,16 @@ using Grpc.Core;
 
 namespace Vectron.PlacementDriver.Client.Calls;
 
-/// <summary>Explains failed connections, and recognizes those that last until somebody fixes their cause.</summary>
+/// <summary>Explains connection failures, and detects those that retrying cannot fix.</summary>
 internal static class ConnectionFault
 {
     // Error codes of HTTP/2: RFC 9113, section 7.
     private const long InadequateSecurity = 0xc;
     private const long Http11Required = 0xd;
 
-    /// <summary>Describes the fault as the end of a sentence about the node; null for any other failure.</summary>
+    /// <summary>
+    /// Describes a connection failure, for use after the node's address. Returns null for other failures.
+    /// </summary>
     public static string? Describe(RpcException failure) =>
         IsUnknownHost(failure) ? "its host name cannot be resolved"
         : IsRefused(failure) ? "nothing listens there: is the node running?"
@@ -22,8 +24,7 @@ internal static class ConnectionFault
         : RefusalIn(failure);
 
     /// <summary>
-    /// Whether retrying does not help: one side speaks TLS and the other plain text, or this client does not accept the
-    /// node's certificate.
+    /// Whether the failure is permanent: only one side uses TLS, or this client rejects the node's certificate.
     /// </summary>
     public static bool IsLasting(RpcException failure) =>
         MeetsPlainText(failure) || Ends(failure, InadequateSecurity) || RefusalIn(failure) is not null;
@@ -35,11 +36,11 @@ internal static class ConnectionFault
     private static bool MeetsHttp1(RpcException failure) => Ends(failure, Http11Required) || Causes(failure).Any(
         cause => cause.Message.Contains("no application protocol", StringComparison.Ordinal));
 
-    // A stopping node does this too, or a proxy in front of a node that is down.
+    // This also happens when a node is shutting down, or when a proxy's backend node is down.
     private static bool EndsWithoutAnswer(RpcException failure) =>
         failure.Status.DebugException is HttpRequestException { HttpRequestError: HttpRequestError.InvalidResponse or HttpRequestError.ResponseEnded };
 
-    // Why this client did not accept the node's certificate, without the messages of the libraries that wrapped it.
+    // Returns the reason why this client rejected the node's certificate, without the wrapping exceptions' messages.
     private static string? RefusalIn(RpcException failure) =>
         Causes(failure).FirstOrDefault(cause => cause is AuthenticationException { InnerException: null })?.Message;
 

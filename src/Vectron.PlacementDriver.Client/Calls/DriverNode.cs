@@ -71,8 +71,8 @@ internal sealed class DriverNode : IDisposable
 
     public void Dispose() => channel.Dispose();
 
-    // With a custom callback, the channel leaves connecting to the handler. Without one, it would track the state of
-    // each address and, after failures, not retry for up to two minutes, even if the node is back.
+    // This callback turns off the gRPC channel's own connection management. After failures, that would back off for up
+    // to two minutes, even if the node is already back.
     private static async ValueTask<Stream> ConnectAsync(
         SocketsHttpConnectionContext context, CancellationToken cancellationToken)
     {

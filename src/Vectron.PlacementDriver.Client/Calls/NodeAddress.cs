@@ -2,7 +2,9 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Vectron.PlacementDriver.Client.Calls;
 
-/// <summary>Parses addresses: a URI, or host:port, which means plain text unless security is configured.</summary>
+/// <summary>
+/// Parses a node address, given as a URI or as host:port. The latter uses TLS only if security is configured.
+/// </summary>
 internal static class NodeAddress
 {
     private const string PlainText = "http://";

@@ -9,7 +9,7 @@ internal sealed class NodeRing(IEnumerable<string> addresses, Func<string, Drive
 {
     private readonly DriverNode[] nodes = [.. addresses.Select(connect)];
 
-    // Leaders named by other nodes, by address. These addresses are not in the client's options.
+    // Connections to leaders that we were redirected to and that are not in the client's options, by address.
     private readonly ConcurrentDictionary<string, Lazy<DriverNode>> leaders = new(StringComparer.OrdinalIgnoreCase);
 
     private int position;
@@ -17,15 +17,16 @@ internal sealed class NodeRing(IEnumerable<string> addresses, Func<string, Drive
     public DriverNode Current => nodes[Volatile.Read(ref position)];
 
     /// <summary>
-    /// The node at an address that another node named as the leader's. Use it for one call only: this client may be unable to reach it.
+    /// Returns the node that a redirect points to. Use it for that call only, because this client may be unable to
+    /// reach it.
     /// </summary>
     public DriverNode At(string address) =>
         Array.Find(nodes, node => node.Address.Equals(address, StringComparison.OrdinalIgnoreCase))
         ?? leaders.GetOrAdd(address, unknown => new Lazy<DriverNode>(() => connect(unknown))).Value;
 
     /// <summary>
-    /// Moves on to the next node, unless another call with the same failure already did: many calls that fail together
-    /// must not chase each other around the ring.
+    /// Advances to the next node, unless another call has already moved on from the failed one. This way, many calls
+    /// that fail together advance the position only once.
     /// </summary>
     public void MoveOnFrom(DriverNode failed)
     {

@@ -12,7 +12,7 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
 
     public int Attempts { get; private set; }
 
-    /// <summary>The leader's address, if the last node named it because only the leader serves this call; otherwise null.</summary>
+    /// <summary>The leader's address if the last attempt was redirected; otherwise null.</summary>
     public string? Leader { get; private set; }
 
     public void Starts(DriverNode node)
@@ -27,9 +27,9 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
     {
         Leader = CallMetadata.LeaderIn(failure.Trailers);
 
-        // Some failures must not hide an earlier, more telling one: CANCELLED or DEADLINE_EXCEEDED from the call's own
-        // timeout, a node that only names the leader (hides the leader's answer, or its silence), and an unreachable
-        // node (hides what another node answered).
+        // Keep the most informative failure for the error message. An earlier failure is not replaced by the call's own
+        // timeout (CANCELLED or DEADLINE_EXCEEDED) or by a redirect to the leader. A node's answer is not replaced by a
+        // later connection failure.
         var hides = failure.StatusCode == StatusCode.Cancelled
             || (failure.StatusCode == StatusCode.DeadlineExceeded && lastFailure is not null)
             || (NeverArrived(failure) && lastFailure is { Status.Detail.Length: > 0 } said && !NeverArrived(said))
@@ -49,7 +49,9 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
         return true;
     }
 
-    /// <summary>Whether to retry the call after this failure. Retrying is pointless when no node can be used before somebody corrects a setting.</summary>
+    /// <summary>
+    /// Whether to retry after this failure. Retries stop once every node has failed with a configuration error.
+    /// </summary>
     public bool MayBeRepeated(Exception? failure) =>
         failure is RpcException rpc
         && IsOfNode(rpc)
@@ -64,8 +66,8 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
     public PlacementDriverException OutOfTime(TimeSpan timeout) =>
         Describe($"{method} got no answer within {timeout.TotalSeconds:0.###} s and {Attempts} attempt(s)");
 
-    // Any other status is the driver's deliberate answer, and every node would give the same. CANCELLED counts only
-    // when the transport caused it, not the caller.
+    // Whether the failure is specific to this node. Any other status is the driver's decision, and every node would
+    // return it. CANCELLED counts only if the transport caused it, not the caller.
     private bool IsOfNode(RpcException failure) =>
         failure.StatusCode is StatusCode.Unavailable or StatusCode.Internal or StatusCode.DeadlineExceeded
         || (failure.StatusCode == StatusCode.Cancelled && !caller.IsCancellationRequested)

@@ -6,7 +6,7 @@ using Grpc.Core;
 
 namespace Vectron.PlacementDriver.Client.Calls;
 
-/// <summary>Sets up TLS and tokens for a client's connections, from files that may change.</summary>
+/// <summary>Sets up TLS and tokens for a client's connections. The files may be replaced at run time.</summary>
 internal sealed class SecureConnections(ClientSecurity security, TimeProvider time)
 {
     private static readonly TimeSpan TokenLife = TimeSpan.FromSeconds(5);
@@ -25,7 +25,7 @@ internal sealed class SecureConnections(ClientSecurity security, TimeProvider ti
             return Task.CompletedTask;
         }));
 
-    /// <summary>Makes a handler present the client's certificate and verify the driver's, as the files say.</summary>
+    /// <summary>Configures a handler to present the client's certificate and verify the driver's.</summary>
     public void Secure(SocketsHttpHandler handler) => handler.SslOptions = new SslClientAuthenticationOptions
     {
         EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
@@ -34,7 +34,7 @@ internal sealed class SecureConnections(ClientSecurity security, TimeProvider ti
         RemoteCertificateValidationCallback = (_, presented, chain, errors) => IsDriver(presented, chain, errors),
     };
 
-    /// <summary>Reads all files once, so that a wrong one is noticed before the first call.</summary>
+    /// <summary>Reads all files once, so that errors are reported before the first call.</summary>
     /// <exception cref="ArgumentException">A file cannot be used; the message names it.</exception>
     public void Check()
     {
@@ -48,7 +48,7 @@ internal sealed class SecureConnections(ClientSecurity security, TimeProvider ti
         _ = security.TokenFile is null ? "" : Usable(Token, $"{security.TokenFile} is no token");
     }
 
-    // System messages name a file that cannot be opened, but not one whose content is unusable.
+    // I/O errors already name the file. Parse errors do not, so they get a prefix that names it.
     private static T Usable<T>(Func<T> read, string otherwise)
     {
         try

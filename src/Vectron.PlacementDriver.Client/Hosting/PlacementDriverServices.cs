@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Client.Hosting;
 using Vectron.PlacementDriver.Client.Routes;
 using Vectron.PlacementDriver.Client.Workers;
 
-#pragma warning disable IDE0130 // Callers find service extensions in the namespace of the service collection.
+#pragma warning disable IDE0130 // By convention, these extensions use the namespace of IServiceCollection.
 namespace Microsoft.Extensions.DependencyInjection;
 #pragma warning restore IDE0130
 
@@ -13,7 +13,7 @@ public static class PlacementDriverServices
 {
     /// <summary>Registers one shared <see cref="PlacementDriverClient"/>.</summary>
     /// <param name="services">The program's services.</param>
-    /// <param name="options">Where the driver is.</param>
+    /// <param name="options">The driver's addresses and the client's settings.</param>
     /// <exception cref="ArgumentException">Some options are invalid; the message names each.</exception>
     public static IServiceCollection AddPlacementDriverClient(
         this IServiceCollection services, PlacementDriverClientOptions options)
@@ -29,7 +29,7 @@ public static class PlacementDriverServices
     /// <see cref="AddPlacementDriverClient"/>.
     /// </summary>
     /// <param name="services">The program's services.</param>
-    /// <param name="options">What to keep; null for all collections.</param>
+    /// <param name="options">The cache's options; null for the defaults, which cover all collections.</param>
     public static IServiceCollection AddPlacementRoutes(this IServiceCollection services, RouteCacheOptions? options = null)
     {
         services.TryAddSingleton(provider => new RouteCache(provider.GetRequiredService<PlacementDriverClient>(), options));

@@ -6,8 +6,8 @@ using Vectron.PlacementDriver.Routing;
 namespace Vectron.PlacementDriver.Client.Routes;
 
 /// <summary>
-/// Where a collection's vectors live, according to one answer of the driver. Lookups need no further calls. Immutable:
-/// fetch new routes now and then (gateways keep theirs for 30 s) and when a worker refuses a shard epoch.
+/// An immutable routing table for one collection, built from one answer of the driver. Lookups need no further calls.
+/// Fetch new routes periodically (gateways do so every 30 s), and whenever a worker refuses a shard epoch.
 /// </summary>
 public sealed class CollectionRoutes
 {
@@ -45,7 +45,7 @@ public sealed class CollectionRoutes
     /// <param name="vectorId">Any text.</param>
     public CollectionShard ShardOf(string vectorId) => Shards[table.PositionOf(KeyHash.Of(vectorId))];
 
-    // The driver chooses the workers. Earlier versions send only the members.
+    // Use the route that the driver chose. Older drivers send no route, so fall back to the replicas.
     private static CollectionShard Describe(ShardView shard, IReadOnlyDictionary<ulong, WorkerView> workers)
     {
         var replicas = (shard.RouteWorkerIds.Count > 0 ? shard.RouteWorkerIds : shard.Replicas)

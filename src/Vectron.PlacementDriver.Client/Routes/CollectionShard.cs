@@ -6,18 +6,18 @@ namespace Vectron.PlacementDriver.Client.Routes;
 /// <summary>One shard of a collection as the driver described it.</summary>
 /// <param name="Id">The shard's id.</param>
 /// <param name="Range">The vector hashes that belong to the shard.</param>
-/// <param name="Epoch">Workers require it with each read and write of vectors.</param>
+/// <param name="Epoch">The shard's epoch. Workers require it with every read and write.</param>
 /// <param name="LeaderAddress">The shard leader's gRPC address; empty while there is none.</param>
 /// <param name="ReplicaAddresses">
-/// The gRPC addresses to search, including the leader's. Silent and incomplete replicas, and those in maintenance, are left out while
-/// better ones exist.
+/// The gRPC addresses that searches may use, including the leader's. Replicas that are silent, incomplete or in
+/// maintenance are omitted if better ones exist.
 /// </param>
 public sealed record CollectionShard(
     ulong Id, KeyRange Range, ulong Epoch, string LeaderAddress, ImmutableArray<string> ReplicaAddresses)
 {
     /// <summary>
-    /// The address to ask: the leader's if it serves, otherwise that of the first serving replica, if the source
-    /// reports their health. Empty when there is none.
+    /// The address to send requests to; empty if there is none. This is the leader if it is serving. Routes that come
+    /// from a watch include worker health, and fall back to the first serving replica.
     /// </summary>
     public string ServingAddress { get; init; } = "";
 }

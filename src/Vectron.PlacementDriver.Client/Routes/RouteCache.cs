@@ -18,7 +18,7 @@ public sealed class RouteCache : IAsyncDisposable
 
     /// <summary>Starts watching.</summary>
     /// <param name="client">The client to watch with; must outlive this cache.</param>
-    /// <param name="options">What to keep; null for all collections.</param>
+    /// <param name="options">The cache's options; null for the defaults, which cover all collections.</param>
     /// <exception cref="ArgumentException">An option is out of range.</exception>
     public RouteCache(PlacementDriverClient client, RouteCacheOptions? options = null)
     {
@@ -36,18 +36,20 @@ public sealed class RouteCache : IAsyncDisposable
     }
 
     /// <summary>
-    /// How long ago a node last confirmed that the table includes every acknowledged write, not counting the time that
-    /// the confirmation took to arrive. Null before the first snapshot. Grows while no node can confirm it.
+    /// The time since a node last confirmed that the table includes every acknowledged write. Network delay is not
+    /// included. Null before the first snapshot. It keeps growing while no node is up to date.
     /// </summary>
     public TimeSpan? Staleness => current is null ? null : client.Time.GetElapsedTime(Volatile.Read(ref confirmedAt));
 
     /// <summary>The newest table.</summary>
-    /// <exception cref="StaleRoutesException">It is older than <see cref="RouteCacheOptions.MaxStaleness"/>.</exception>
+    /// <exception cref="StaleRoutesException">
+    /// The table is older than <see cref="RouteCacheOptions.MaxStaleness"/>.
+    /// </exception>
     public RoutingTable Table => current is { } table && Staleness <= options.MaxStaleness
         ? table
         : throw new StaleRoutesException(Staleness, options.MaxStaleness);
 
-    /// <summary>The shard that owns a vector, by the newest table.</summary>
+    /// <summary>Finds the shard that owns a vector, using the newest table.</summary>
     /// <param name="collection">The collection's name.</param>
     /// <param name="vectorId">Any text.</param>
     /// <returns>Null if there is no such collection.</returns>
@@ -55,8 +57,8 @@ public sealed class RouteCache : IAsyncDisposable
     public CollectionShard? Find(string collection, string vectorId) =>
         Table.TryFind(collection, vectorId, out var shard) ? shard : null;
 
-    /// <summary>Completes once there is a table.</summary>
-    /// <exception cref="PlacementDriverException">The driver refuses to be watched.</exception>
+    /// <summary>Waits until the first table has arrived.</summary>
+    /// <exception cref="PlacementDriverException">The driver refused the watch.</exception>
     public Task WaitUntilReadyAsync(CancellationToken cancellationToken = default) => ready.Task.WaitAsync(cancellationToken);
 
     /// <summary>Completes once the table has reached a revision, for example that of the caller's own write.</summary>
@@ -106,7 +108,7 @@ public sealed class RouteCache : IAsyncDisposable
         {
             ready.TrySetCanceled();
         }
-#pragma warning disable CA1031 // The watch is over: callers that wait get the exception, and the routes become stale.
+#pragma warning disable CA1031 // The watch has failed. Waiting callers get the exception, and the routes go stale.
         catch (Exception exception)
 #pragma warning restore CA1031
         {

@@ -4,12 +4,12 @@ using System.Diagnostics.CodeAnalysis;
 namespace Vectron.PlacementDriver.Client.Routes;
 
 /// <summary>
-/// Where the vectors of every watched collection live, at one revision of the cluster. Immutable: keep one reference
-/// for any number of lookups, without calls or waiting.
+/// The routes of all watched collections at one cluster revision. The table is immutable, and lookups never block or
+/// call the driver.
 /// </summary>
 /// <param name="Revision">The cluster revision that all lookups reflect.</param>
 /// <param name="ClusterUid">The cluster's random id.</param>
-/// <param name="Collections">The routes of each collection, by name, ordinal.</param>
+/// <param name="Collections">The routes of each collection by name. Names are compared ordinally.</param>
 public sealed record RoutingTable(
     long Revision, string ClusterUid, FrozenDictionary<string, CollectionRoutes> Collections)
 {

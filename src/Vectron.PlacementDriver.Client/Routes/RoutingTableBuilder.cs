@@ -62,7 +62,8 @@ internal sealed class RoutingTableBuilder
 
         if (changes.Workers.Count + changes.RemovedWorkerIds.Count > 0)
         {
-            // A worker's address or health changed. This is rare, and any collection may have a shard there.
+            // A worker's address or health changed. This is rare, so rebuild all collections: any of them may use the
+            // worker.
             affected.UnionWith(collections.Keys);
         }
 

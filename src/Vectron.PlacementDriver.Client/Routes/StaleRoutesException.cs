@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Client.Routes;
 
-/// <summary>No node has confirmed the routes for longer than is allowed.</summary>
+/// <summary>Thrown when no node has confirmed the routes within the allowed time.</summary>
 public sealed class StaleRoutesException : Exception
 {
     internal StaleRoutesException(TimeSpan? staleness, TimeSpan limit)

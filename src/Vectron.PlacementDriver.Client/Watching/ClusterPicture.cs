@@ -20,11 +20,11 @@ public sealed record ClusterPicture
     /// <summary>The cluster's clock as last reported by the node, in Unix milliseconds.</summary>
     public long ClockUnixMs { get; private init; }
 
-    /// <summary>Workers by id. Their load is only updated when something else about them changes.</summary>
+    /// <summary>Workers by id. A worker's load is updated only when another of its properties changes.</summary>
     public ImmutableSortedDictionary<ulong, WorkerView> Workers { get; private init; } =
         ImmutableSortedDictionary<ulong, WorkerView>.Empty;
 
-    /// <summary>Collections by name, ordinal.</summary>
+    /// <summary>Collections by name, in ordinal order.</summary>
     public ImmutableSortedDictionary<string, CollectionView> Collections { get; private init; } =
         ImmutableSortedDictionary.Create<string, CollectionView>(StringComparer.Ordinal);
 
@@ -36,7 +36,7 @@ public sealed record ClusterPicture
     public ImmutableSortedDictionary<ulong, NodeView> Nodes { get; private init; } =
         ImmutableSortedDictionary<ulong, NodeView>.Empty;
 
-    /// <summary>Settings by name, ordinal.</summary>
+    /// <summary>Settings by name, in ordinal order.</summary>
     public ImmutableSortedDictionary<string, long> Settings { get; private init; } =
         ImmutableSortedDictionary.Create<string, long>(StringComparer.Ordinal);
 

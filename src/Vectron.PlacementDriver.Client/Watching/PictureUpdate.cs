@@ -3,10 +3,12 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Client.Watching;
 
-/// <summary>A snapshot of the cluster and what led to it.</summary>
+/// <summary>A snapshot of the cluster, with the changes since the previous one.</summary>
 /// <param name="Step">Whether this is a new snapshot, changes to the previous one, or a confirmation that nothing is missing.</param>
 /// <param name="Picture">The cluster now.</param>
-/// <param name="Changes">What changed: everything for a new snapshot, nothing for a confirmation.</param>
+/// <param name="Changes">
+/// The changes. They contain the whole state for a new snapshot, and are empty for a confirmation.
+/// </param>
 public sealed record PictureUpdate(WatchStep Step, ClusterPicture Picture, StateView Changes)
 {
     private static readonly StateView Nothing = new();

@@ -66,7 +66,7 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
         };
     }
 
-    // Silence is a failure too: the node must report progress at regular intervals.
+    // Silence counts as a failure, because the node must report progress at regular intervals.
     private async Task<WatchResponse?> NextAsync(
         AsyncServerStreamingCall<WatchResponse> call, CancellationTokenSource silence, CancellationToken cancellationToken)
     {

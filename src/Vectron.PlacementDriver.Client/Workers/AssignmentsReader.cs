@@ -5,7 +5,9 @@ using Vectron.PlacementDriver.Routing;
 
 namespace Vectron.PlacementDriver.Client.Workers;
 
-/// <summary>Reads the assignment list in a heartbeat response. Unknown fields are ignored, missing ones are empty.</summary>
+/// <summary>
+/// Reads the assignment list in a heartbeat response. Unknown fields are ignored, and missing ones get default values.
+/// </summary>
 internal static class AssignmentsReader
 {
     /// <exception cref="InvalidDataException">The text is not an assignment list.</exception>

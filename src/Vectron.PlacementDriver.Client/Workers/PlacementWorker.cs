@@ -5,9 +5,9 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Client.Workers;
 
 /// <summary>
-/// The part of a worker process that talks to the driver: it registers, sends heartbeats and has assignments applied.
-/// Between heartbeats it watches for changes, which trigger the next heartbeat at once. Only heartbeat responses are
-/// applied.
+/// The part of a worker process that talks to the driver. It registers, sends heartbeats and passes assignments to the
+/// callbacks. It also watches the driver, and sends a heartbeat early when its assignments change. Assignments are
+/// taken only from heartbeat responses, never from the watch.
 /// </summary>
 public sealed class PlacementWorker
 {
@@ -34,9 +34,11 @@ public sealed class PlacementWorker
     /// <summary>The id that the driver assigned; 0 before the registration.</summary>
     public ulong WorkerId { get; private set; }
 
-    /// <summary>Registers and sends heartbeats until cancelled. Keeps trying while the driver fails.</summary>
+    /// <summary>
+    /// Registers and sends heartbeats until cancelled. Keeps retrying while the driver is unavailable.
+    /// </summary>
     /// <exception cref="PlacementDriverException">The driver refuses the registration as invalid.</exception>
-    /// <exception cref="OperationCanceledException">Cancelled.</exception>
+    /// <exception cref="OperationCanceledException">The caller cancelled.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         await RegisterAsync(cancellationToken).ConfigureAwait(false);
@@ -98,7 +100,7 @@ public sealed class PlacementWorker
             return;
         }
 
-        // Ignore answers from an older state than one already seen, and empty lists.
+        // Ignore outdated responses. Empty and unchanged lists are skipped below.
         if (answer.AssignmentsEpoch < newestEpoch)
         {
             return;
@@ -119,7 +121,7 @@ public sealed class PlacementWorker
             await callbacks.Apply(list, cancellationToken).ConfigureAwait(false);
             applied = text;
         }
-#pragma warning disable CA1031 // The worker must keep sending heartbeats, or it would count as dead; the list comes again.
+#pragma warning disable CA1031 // Heartbeats must continue, or the worker would be considered dead. The list is retried.
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
 #pragma warning restore CA1031
         {
@@ -136,7 +138,7 @@ public sealed class PlacementWorker
         cancellationToken.ThrowIfCancellationRequested();
     }
 
-    // Only triggers the next heartbeat early.
+    // The watch only triggers an early heartbeat. Its content is not used.
     private async Task WatchAsync(SemaphoreSlim news, CancellationToken cancellationToken)
     {
         try

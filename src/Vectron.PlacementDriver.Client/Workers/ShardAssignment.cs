@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Client.Workers;
 /// <param name="Collection">Its collection.</param>
 /// <param name="Range">The vector hashes that belong to the shard.</param>
 /// <param name="Epoch">The epoch that reads and writes of vectors must carry.</param>
-/// <param name="Dimension">Components of each vector.</param>
+/// <param name="Dimension">The number of components in each vector.</param>
 /// <param name="Distance">cosine, euclidean or dot.</param>
 /// <param name="Replicas">The ids of the workers that should form the shard's Raft group.</param>
 /// <param name="LeaderId">The leader as far as the driver knows; 0 for none.</param>

@@ -3,19 +3,19 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Client.Workers;
 
-/// <summary>What a worker reports to the driver, and how it handles the answers.</summary>
+/// <summary>The callbacks through which a worker reports to the driver and receives its answers.</summary>
 public sealed record WorkerCallbacks
 {
     /// <summary>Describes this worker: addresses, capabilities, resources, location. Called before each registration.</summary>
     public required Func<RegisterWorkerRequest> Describe { get; init; }
 
-    /// <summary>Reports load and shards. The worker's id is filled in. Called before each heartbeat.</summary>
+    /// <summary>Reports load and shards before each heartbeat. The library fills in the worker's id.</summary>
     public required Func<HeartbeatRequest> Report { get; init; }
 
     /// <summary>
-    /// Applies an assignment list: starts new replicas and stops missing ones. Never called concurrently. Lists are
-    /// complete, never empty and never older than the one before. If this throws, the same list comes again with the
-    /// next heartbeat.
+    /// Applies an assignment list. It should start the new replicas and stop those that are no longer listed. Calls
+    /// never overlap. Each list is complete, non-empty and at least as new as the previous one. If the callback throws,
+    /// the list is delivered again with the next heartbeat.
     /// </summary>
     public required Func<ImmutableArray<ShardAssignment>, CancellationToken, Task> Apply { get; init; }
 
