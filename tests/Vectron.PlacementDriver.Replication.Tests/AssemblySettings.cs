@@ -1,2 +1,2 @@
-// Most of their time these tests wait, for timers and for each other's nodes.
+// These tests spend most of their time waiting for timers and nodes, so run several in parallel.
 [assembly: CollectionBehavior(MaxParallelThreads = 4)]

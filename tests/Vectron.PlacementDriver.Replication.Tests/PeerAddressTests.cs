@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Replication.Tests;
 
-/// <summary>An address has one form.</summary>
+/// <summary>Addresses are parsed into one canonical form.</summary>
 public sealed class PeerAddressTests
 {
     [Theory]

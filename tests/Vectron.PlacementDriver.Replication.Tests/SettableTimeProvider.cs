@@ -2,7 +2,9 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Vectron.PlacementDriver.Replication.Tests;
 
-/// <summary>A clock that tests move, whose wall clock can be set without anything else noticing, as on a real machine.</summary>
+/// <summary>
+/// A fake clock whose wall time can be changed without affecting its timestamps, as on a real machine.
+/// </summary>
 public sealed class SettableTimeProvider(DateTimeOffset start) : FakeTimeProvider(start)
 {
     private TimeSpan ahead;

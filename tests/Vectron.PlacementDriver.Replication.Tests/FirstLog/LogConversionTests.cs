@@ -9,7 +9,10 @@ using Vectron.PlacementDriver.Replication.Wal;
 
 namespace Vectron.PlacementDriver.Replication.Tests.FirstLog;
 
-/// <summary>A node converts its log, whatever an earlier start has left, and serves without that when the disk has no room.</summary>
+/// <summary>
+/// A node converts its old log regardless of leftovers from earlier starts. If the disk has no room, it keeps using the
+/// old log.
+/// </summary>
 public sealed class LogConversionTests : IDisposable
 {
     private readonly TestFolder folder = new();
@@ -22,7 +25,7 @@ public sealed class LogConversionTests : IDisposable
 
     public void Dispose() => folder.Dispose();
 
-    // A sparse file stands for a log that is larger than what is free.
+    // A sparse file simulates a log that is larger than the free space.
     [Fact]
     public async Task Open_WithoutRoomForBothLogs_KeepsTheFirstUntilThereIs()
     {
@@ -43,7 +46,8 @@ public sealed class LogConversionTests : IDisposable
         await RequireConversionAsync(entries: 2);
     }
 
-    // The process was killed during its first start, and the next one was told to keep the first release's format.
+    // The process was killed during its first start, and the next start was configured to use the first release's
+    // format.
     [Fact]
     public async Task Open_AfterALogWasNeverBegun_Converts()
     {
@@ -54,7 +58,7 @@ public sealed class LogConversionTests : IDisposable
         await RequireConversionAsync(entries: 1);
     }
 
-    // Before the node looks whether the disk is full.
+    // The cleanup must happen before the node checks whether the disk is full.
     [Fact]
     public async Task OpenDirectory_AfterAnInterruptedConversion_RemovesWhatItHasWritten()
     {
@@ -68,7 +72,7 @@ public sealed class LogConversionTests : IDisposable
         await RequireConversionAsync(entries: 1);
     }
 
-    // It would otherwise take the missing files for lost ones, and advise to empty the directory.
+    // Otherwise the first release would report the old log's files as lost, and advise emptying the directory.
     [Fact]
     public async Task Open_WithAConvertedLog_TellsTheFirstReleaseThatItIsNewer()
     {
@@ -84,7 +88,8 @@ public sealed class LogConversionTests : IDisposable
         await RequireConversionAsync(entries: 1);
     }
 
-    // Then the converted log is one frame with the node's vote, and nothing but the snapshot tells that there was one.
+    // The converted log is then a single frame with the node's vote. Only the snapshot shows that this frame must
+    // exist.
     [Fact]
     public async Task Open_WithDamageInAConvertedLogWithoutEntries_IsRefused()
     {
@@ -101,7 +106,7 @@ public sealed class LogConversionTests : IDisposable
         (await open.Should().ThrowAsync<DataDirectoryException>()).Which.Message.Should().Contain(segment);
     }
 
-    // Each frame waits for the disk, and a node does not serve meanwhile.
+    // Each frame costs a synchronous write, and the node does not serve during the conversion.
     [Fact]
     public async Task Open_WithManySmallEntriesAndSomeLarge_WritesFewFrames()
     {

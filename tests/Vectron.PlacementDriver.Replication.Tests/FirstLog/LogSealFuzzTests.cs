@@ -4,7 +4,9 @@ using Xunit.Abstractions;
 
 namespace Vectron.PlacementDriver.Replication.Tests.FirstLog;
 
-/// <summary>A changed seal is no seal. What is read behind a right checksum is a fuzz target's.</summary>
+/// <summary>
+/// A modified seal record fails its checksum. The fuzzing project covers records with a valid checksum.
+/// </summary>
 public sealed class LogSealFuzzTests(ITestOutputHelper output)
 {
     [Fact]

@@ -6,7 +6,9 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.FirstLog;
 
-/// <summary>The second account of the log's end and vote survives what it must, and mends or refuses what it covers.</summary>
+/// <summary>
+/// The seal survives torn writes, and the log's files are repaired or refused when they contradict it.
+/// </summary>
 public sealed class LogSealTests : IDisposable
 {
     private readonly TestFolder folder = new();
@@ -100,7 +102,7 @@ public sealed class LogSealTests : IDisposable
         seal.Current.Should().BeEquivalentTo(new { LastIndex = 3, CommitIndex = 1, Term = 2 });
     }
 
-    // What a power failure forgets cannot be seen here, but whether the file is written through can: proc_pid_fdinfo(5).
+    // A test cannot cut the power, so check that the file is opened for write-through; see proc_pid_fdinfo(5).
     [SkippableFact]
     public void Replacement_IsWrittenThrough()
     {
@@ -147,7 +149,8 @@ public sealed class LogSealTests : IDisposable
         ReadCheckpoint().Should().Be((3, 5));
     }
 
-    // Both records may still carry the mark when the power fails: the first release does not wait for the disk when it writes them.
+    // Both records may still have the IsReplacing flag after a power failure, because the first release does not flush
+    // them.
     [Fact]
     public void Run_WhenTheFirstReleaseWentOnAfterAReplacement_KeepsItsEntries()
     {

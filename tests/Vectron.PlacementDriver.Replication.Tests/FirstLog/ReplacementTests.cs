@@ -8,7 +8,7 @@ using Vectron.PlacementDriver.Replication.Tests.Storage;
 
 namespace Vectron.PlacementDriver.Replication.Tests.FirstLog;
 
-/// <summary>A leader's entries replace others: what a power failure in the middle leaves, and what it must not.</summary>
+/// <summary>Entries that a new leader has replaced must not reappear after a power failure.</summary>
 public sealed class ReplacementTests : IDisposable
 {
     private readonly TestFolder folder = new();
@@ -19,7 +19,7 @@ public sealed class ReplacementTests : IDisposable
 
     public void Dispose() => folder.Dispose();
 
-    // The log's files as they are at the moment of the acknowledgement: closing the log would write more.
+    // Copy the log's files right after the acknowledgement, because closing the log would write more.
     [Fact]
     public async Task Append_OverOtherEntries_HasReplacedAllThatFollowWhenItReturns()
     {
@@ -39,7 +39,7 @@ public sealed class ReplacementTests : IDisposable
         (await again.ReadTermsAsync()).Should().Equal(1, 2, 2);
     }
 
-    // The log writes the new entries to disk before it writes where it ends. The power fails in between.
+    // The log writes the new entries first and its new end afterwards. The power fails between the two.
     [Fact]
     public async Task Open_AfterAPowerFailureWhileEntriesWereReplaced_BringsNoneOfThemBack()
     {
@@ -70,7 +70,8 @@ public sealed class ReplacementTests : IDisposable
         }
     }
 
-    // A call that is given up has begun to replace entries. What the node appends afterwards as leader must not be cut off.
+    // A cancelled call has started a replacement. Entries that the node later appends as the leader must not be cut
+    // off.
     [Fact]
     public async Task Append_AfterAReplacementThatWasGivenUp_IsKept()
     {
@@ -90,7 +91,7 @@ public sealed class ReplacementTests : IDisposable
         await using var again = await OpenedLog.OpenAsync(folder.Path, FeatureLevels.First);
         (await again.ReadTermsAsync()).Should().Equal(1, 2, 3);
 
-        // The first wait comes before the replacement, the second ends it.
+        // The first flush comes before the replacement, and the second ends it.
         Task GiveUpOnceAsync(CancellationToken cancellationToken) =>
             waits > 0 && ++waits == 3 ? Task.FromCanceled(new CancellationToken(canceled: true)) : Task.CompletedTask;
     }

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Heartbeats;
 
-/// <summary>A leader without Raft, to whom nobody objects.</summary>
+/// <summary>A fake consensus that is always the leader.</summary>
 internal sealed class LoneLeader : IConsensus
 {
     public bool IsLeader => true;

@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.Replication.Proposals;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Heartbeats;
 
-/// <summary>Which heartbeats the leader answers without a log entry.</summary>
+/// <summary>Tests which heartbeats the leader answers without a log entry.</summary>
 public sealed class SteadyHeartbeatsTests
 {
     private const long HeardUnixMs = 1_000_000;
@@ -22,7 +22,7 @@ public sealed class SteadyHeartbeatsTests
         _ = machine.Apply(new CommandBatch(HeardUnixMs, [new Domain.Proposal(Guid.Empty, registration), new Domain.Proposal(Guid.Empty, heartbeat)]), 1);
     }
 
-    // The leader may have found it silent just now, and the entry that says so may not be applied yet.
+    // The leader may just have marked the worker as silent, in an entry that is not applied yet.
     [Theory]
     [InlineData(29_999, true)]
     [InlineData(30_000, false)]

@@ -7,16 +7,18 @@ using static Vectron.PlacementDriver.Replication.Tests.Nodes.LoneFollower;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Integrity;
 
-/// <summary>A node has committed three entries of term 2, and then meets a leader that has lost them.</summary>
+/// <summary>
+/// In each test, a node has committed three entries of term 2 and then meets a leader that has lost them.
+/// </summary>
 public sealed class HistoryConflictTests
 {
     [Theory]
     [InlineData(1, 2, new long[] { 3 })] // The leader's log is shorter.
     [InlineData(2, 3, new long[0])]
-    [InlineData(3, 3, new long[0])] // It is as long.
-    [InlineData(1, 2, new long[] { 3, 3, 3, 3 })] // It is longer.
-    [InlineData(3, 1, new long[] { 3 })] // It has entries of an earlier term.
-    [InlineData(1, 2, new long[] { 2 })] // A second leader of the same term has written another entry.
+    [InlineData(3, 3, new long[0])] // The leader's log has the same length.
+    [InlineData(1, 2, new long[] { 3, 3, 3, 3 })] // The leader's log is longer.
+    [InlineData(3, 1, new long[] { 3 })] // The leader has entries of an earlier term.
+    [InlineData(1, 2, new long[] { 2 })] // A second leader in the same term wrote a different entry.
     public async Task Append_ThatContradictsACommittedEntry_TakesTheNodeOutOfTheClusterForGood(long prevIndex, long prevTerm, long[] terms)
     {
         await using var follower = await StartCommittedAsync();

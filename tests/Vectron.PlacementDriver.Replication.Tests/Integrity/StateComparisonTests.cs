@@ -9,7 +9,9 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Integrity;
 
-/// <summary>A node whose state differs from the majority's is found, named and taken out of service; the others go on.</summary>
+/// <summary>
+/// A node whose state differs from the majority's is reported and stops serving. The other nodes keep working.
+/// </summary>
 public sealed class StateComparisonTests : IAsyncLifetime
 {
     private readonly string folder = Directory.CreateTempSubdirectory("vectron-replication-").FullName;
@@ -25,7 +27,7 @@ public sealed class StateComparisonTests : IAsyncLifetime
         _ = await ProposeAsync(new InitializeCluster(identity, ClusterSettings.Default));
         await IsLevelAsync();
 
-        // The last thing that applying the first command does: from here on the states are at rest.
+        // Writing this file is the last step of applying the first command. After that, the states no longer change.
         await Until.True(() => nodes.All(node => File.Exists(Path.Combine(folder, $"node-{node.NodeId}", "cluster.json"))));
     }
 
@@ -120,7 +122,7 @@ public sealed class StateComparisonTests : IAsyncLifetime
     private static RegisterWorker Registration(int number) => new(
         $"localhost:{6200 + number}", $"localhost:{7200 + number}", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), "");
 
-    // What a flipped bit in memory, or a command that two programs carry out differently, would do.
+    // Simulates a flipped bit in memory, or a command that two versions apply differently.
     private static void Corrupt(HostNode node) => Change(node, state => state with { NextWorkerId = state.NextWorkerId + 1 });
 
     private static void Change(HostNode node, Func<PlacementSnapshot, PlacementSnapshot> change)

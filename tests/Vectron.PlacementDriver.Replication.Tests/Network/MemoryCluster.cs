@@ -10,7 +10,7 @@ internal sealed class MemoryCluster : IAsyncDisposable
     private readonly TestCluster cluster;
     private readonly ConcurrentDictionary<ulong, TimeSpan> writeTimes = new();
 
-    // A slow write takes its time, unless the test ends first.
+    // Cuts slow writes short when the test ends.
     private readonly ManualResetEventSlim ending = new();
 
     // A slow write blocks its thread, and here the nodes share one pool.
@@ -52,7 +52,7 @@ internal sealed class MemoryCluster : IAsyncDisposable
 
     public void Cut(TestNode from, TestNode to) => Network.Cut(from.Options.Address.Port, to.Options.Address.Port);
 
-    /// <summary>Makes a node look suspended to the others: nothing arrives, and nothing is refused.</summary>
+    /// <summary>Makes a node look suspended: its traffic is held back, but its connections are not refused.</summary>
     public void Isolate(TestNode node)
     {
         foreach (var other in Nodes)
@@ -62,7 +62,10 @@ internal sealed class MemoryCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Writes a key through whichever of some nodes leads, until that is acknowledged; returns that node.</summary>
+    /// <summary>
+    /// Writes a key through the current leader among these nodes, retrying until it is acknowledged. Returns that
+    /// leader.
+    /// </summary>
     /// <exception cref="TimeoutException">Nothing was acknowledged within <see cref="Until.Limit"/>.</exception>
     public async Task<TestNode> CommitAsync(IReadOnlyCollection<TestNode> among, string key)
     {

@@ -8,8 +8,8 @@ using Microsoft.AspNetCore.Connections;
 namespace Vectron.PlacementDriver.Replication.Tests.Network;
 
 /// <summary>
-/// Connects the nodes of a test through pipes instead of sockets, below HTTP/2 and gRPC. Nodes are known by their ports. As with TCP,
-/// bytes arrive in order, a cut holds them back, and a loss ends the connection.
+/// Connects a test's nodes through pipes instead of sockets, below HTTP/2 and gRPC. Nodes are identified by their
+/// ports. As with TCP, bytes arrive in order, a partition delays them, and a loss ends the connection.
 /// </summary>
 internal sealed class MemoryNetwork(int seed = 0) : IConnectionListenerFactory
 {
@@ -19,10 +19,10 @@ internal sealed class MemoryNetwork(int seed = 0) : IConnectionListenerFactory
     private readonly ConcurrentDictionary<int, Listener> listeners = new();
     private readonly ConcurrentDictionary<(int From, int To), bool> cuts = new();
 
-    /// <summary>How long bytes take at least.</summary>
+    /// <summary>The minimum one-way latency.</summary>
     public TimeSpan Delay { get; set; }
 
-    /// <summary>How much longer they may take.</summary>
+    /// <summary>The maximum random latency that is added to it.</summary>
     public TimeSpan Jitter { get; set; }
 
     /// <summary>How long it takes to resolve a name and connect.</summary>
@@ -31,10 +31,10 @@ internal sealed class MemoryNetwork(int seed = 0) : IConnectionListenerFactory
     /// <summary>The share of writes that are lost, together with their connection.</summary>
     public double Loss { get; set; }
 
-    /// <summary>Holds back what one node sends to another.</summary>
+    /// <summary>Blocks the traffic from one node to another.</summary>
     public void Cut(int from, int to) => cuts[(from, to)] = true;
 
-    /// <summary>Ends all cuts.</summary>
+    /// <summary>Removes all partitions.</summary>
     public void Heal() => cuts.Clear();
 
     public async ValueTask<Stream> DialAsync(int from, int to, CancellationToken cancellationToken)

@@ -8,8 +8,9 @@ using Xunit.Abstractions;
 namespace Vectron.PlacementDriver.Replication.Tests.Network;
 
 /// <summary>
-/// The real library under seeded delays, losses, cuts, slow disks and restarts. The seed fixes the faults, but not the threads or the
-/// library's timers. VECTRON_NETWORK_RUNS says how many seeds the long run has, VECTRON_SEED where to begin.
+/// Runs the real DotNext under seeded delays, losses, partitions, slow disks and restarts. The seed determines the
+/// faults, but not thread scheduling or DotNext's timers. VECTRON_NETWORK_RUNS sets the number of seeds in the long
+/// run, and VECTRON_SEED the first seed.
 /// </summary>
 public sealed class RandomFaultTests(ITestOutputHelper output)
 {
@@ -74,7 +75,7 @@ public sealed class RandomFaultTests(ITestOutputHelper output)
         await Task.WhenAll(cluster.Nodes.Where(node => !node.Runs).Select(node => node.StartAsync()));
     }
 
-    // Does not wait for the answers: a leader that is cut off gives none.
+    // Do not await each write, because a partitioned leader never answers.
     private static async Task WriteAsync(MemoryCluster cluster, ConcurrentQueue<string> acknowledged, CancellationToken end)
     {
         var writes = new List<Task>();
@@ -120,11 +121,11 @@ public sealed class RandomFaultTests(ITestOutputHelper output)
         var writing = WriteAsync(cluster, acknowledged, end.Token);
         for (var step = 0; step < Steps; step++)
         {
-            await Task.Delay(random.Next(1_200)); // How long the faults so far last.
+            await Task.Delay(random.Next(1_200)); // Let the current faults last for a while.
             await HarmAsync(cluster, random);
         }
 
-        // A bare majority remains, in every second run on slow disks. Each of the others is stopped or hangs.
+        // Leave only a bare majority, on slow disks in every second run. The other nodes are stopped or hang.
         await end.CancelAsync();
         await HealAsync(cluster, TimeSpan.FromMilliseconds(seed % 2 * 250));
         var nodes = cluster.Nodes.ToArray();
@@ -140,7 +141,7 @@ public sealed class RandomFaultTests(ITestOutputHelper output)
         _ = await cluster.CommitAsync(majority, "last");
         output.WriteLine($"committed after {TimeProvider.System.GetElapsedTime(began).TotalSeconds:F1} s; {acknowledged.Count} writes before");
 
-        // The writer's final write may follow that one.
+        // The background writer's last write may come after that one.
         await writing;
         _ = await cluster.CommitAsync(majority, "end");
         await Until.True(() => majority.All(node => node.State.Values.ContainsKey("end")));

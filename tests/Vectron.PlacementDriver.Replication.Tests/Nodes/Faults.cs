@@ -5,19 +5,19 @@ using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Nodes;
 
-/// <summary>Stands between the network and a node: may hold back or drop what reaches it.</summary>
+/// <summary>A server interceptor that lets a test delay or drop the calls to a node.</summary>
 internal sealed class Faults : Interceptor
 {
     /// <summary>Awaited with the method's name before each call is answered.</summary>
     public Func<string, Task>? Before { get; set; }
 
-    /// <summary>Sees each answer to an append in a stream.</summary>
+    /// <summary>Called with each answer to a streamed append.</summary>
     public Action<AppendEntriesResponse>? Answered { get; set; }
 
-    /// <summary>Drops everything from now on, or lets it through again.</summary>
+    /// <summary>Whether to drop all calls.</summary>
     public bool CutOff { get; set; }
 
-    /// <summary>Drops the calls of this node from now on; 0 for none.</summary>
+    /// <summary>The id of a node whose calls are dropped; 0 for none.</summary>
     public ulong CutOffFrom { get; set; }
 
     public override async Task<TResponse> UnaryServerHandler<TRequest, TResponse>(
@@ -34,7 +34,7 @@ internal sealed class Faults : Interceptor
         return await continuation(requestStream, context);
     }
 
-    /// <summary>Each append of a stream passes as one that comes alone.</summary>
+    /// <summary>Treats each append in a stream like a separate call.</summary>
     public override Task DuplexStreamingServerHandler<TRequest, TResponse>(
         IAsyncStreamReader<TRequest> requestStream, IServerStreamWriter<TResponse> responseStream, ServerCallContext context,
         DuplexStreamingServerMethod<TRequest, TResponse> continuation) =>

@@ -8,7 +8,9 @@ using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Nodes;
 
-/// <summary>A whole replica in this process: placement state, proposals and reads, with a real listener on loopback.</summary>
+/// <summary>
+/// A complete in-process node with placement state, proposals, reads and a real listener on loopback.
+/// </summary>
 internal sealed class HostNode(ReplicationOptions options) : IAsyncDisposable
 {
     private WebApplication? listener;
@@ -42,7 +44,7 @@ internal sealed class HostNode(ReplicationOptions options) : IAsyncDisposable
         }
     }
 
-    /// <summary>Three of them, started, with the first command carried out.</summary>
+    /// <summary>Creates and starts three nodes.</summary>
     public static async Task<ImmutableArray<HostNode>> StartThreeAsync(string folder)
     {
         var nodes = PlanThree(folder);
@@ -50,7 +52,7 @@ internal sealed class HostNode(ReplicationOptions options) : IAsyncDisposable
         return nodes;
     }
 
-    /// <summary>Three of them that have yet to be started.</summary>
+    /// <summary>Creates three nodes without starting them.</summary>
     public static ImmutableArray<HostNode> PlanThree(string folder)
     {
         var members = TestCluster.NewMembers(3);

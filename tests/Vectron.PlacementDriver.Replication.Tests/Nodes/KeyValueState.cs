@@ -8,7 +8,7 @@ using Vectron.PlacementDriver.Replication.Raft;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Nodes;
 
-/// <summary>The smallest state worth replicating: keys and values, set by entries of the form <c>key=value</c>.</summary>
+/// <summary>A minimal replicated state: keys and values, set by entries of the form <c>key=value</c>.</summary>
 internal sealed class KeyValueState : IReplicatedState
 {
     public const string Poison = "poison";
@@ -18,20 +18,20 @@ internal sealed class KeyValueState : IReplicatedState
 
     public ImmutableSortedDictionary<string, string> Values => Volatile.Read(ref values);
 
-    /// <summary>Index and term of every entry applied in this life, in order.</summary>
+    /// <summary>The index and term of every entry applied since the node started, in order.</summary>
     public ImmutableList<(long Index, long Term)> Applied => Volatile.Read(ref applied);
 
     public int FeatureLevel { get; set; } = FeatureLevels.Newest;
 
     public int Restores { get; private set; }
 
-    /// <summary>Awaited by a capture's writer, to hold a snapshot back.</summary>
+    /// <summary>Awaited before a snapshot is written, so that a test can delay it.</summary>
     public Func<Task>? BeforeWrite { get; set; }
 
-    /// <summary>Awaited by a restore, to hold it back.</summary>
+    /// <summary>Awaited before a snapshot is restored, so that a test can delay it.</summary>
     public Func<Task>? BeforeRestore { get; set; }
 
-    /// <summary>Sees each entry once it is applied.</summary>
+    /// <summary>Called after each entry is applied.</summary>
     public Action<AppliedEntry>? OnApplied { get; set; }
 
     public string Hash => Convert.ToHexString(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(Values)));

@@ -9,7 +9,7 @@ using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Nodes;
 
-/// <summary>The second of three nodes, alone, with the test in the part of its leader.</summary>
+/// <summary>Runs only the second node of a three-node cluster. The test acts as its leader.</summary>
 internal sealed class LoneFollower : IAsyncDisposable
 {
     private readonly TestCluster cluster = new(3);
@@ -33,7 +33,7 @@ internal sealed class LoneFollower : IAsyncDisposable
 
     public static LogEntry Entry(long term, string text) => new() { Term = term, Data = ByteString.CopyFromUtf8(text) };
 
-    /// <summary>The next append of the leader.</summary>
+    /// <summary>Builds the leader's next append request.</summary>
     public AppendEntriesRequest Request(long term, long prevIndex, long prevTerm, long commit, params LogEntry[] entries) => new()
     {
         Term = term,
@@ -50,7 +50,7 @@ internal sealed class LoneFollower : IAsyncDisposable
     public Task<AppendEntriesResponse> AppendAsync(long term, long prevIndex, long prevTerm, long commit, params LogEntry[] entries) =>
         SendAsync(Request(term, prevIndex, prevTerm, commit, entries));
 
-    /// <summary>A sound snapshot file of a state with one key.</summary>
+    /// <summary>Builds a valid snapshot file with one key.</summary>
     public byte[] Snapshot(long index, long term, string key, string value)
     {
         var path = Path.Combine(Node.Options.DataDirectory, Guid.NewGuid().ToString("N"));
@@ -94,7 +94,7 @@ internal sealed class LoneFollower : IAsyncDisposable
         }
         catch (Exception e) when (e is RpcException or InvalidOperationException)
         {
-            // The server may refuse before the last part is sent; its answer says why.
+            // The server may refuse before the last part is sent. Its response contains the reason.
         }
 
         return await call.ResponseAsync.WaitAsync(Until.Limit);

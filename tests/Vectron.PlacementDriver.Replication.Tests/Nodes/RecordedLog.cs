@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Nodes;
 
-/// <summary>Keeps what was logged.</summary>
+/// <summary>A logger that records its lines for assertions.</summary>
 internal sealed class RecordedLog : ILoggerFactory, ILogger
 {
     private readonly ConcurrentQueue<string> lines = new();

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Replication.Tests.Nodes;
 
-/// <summary>The system's time, but for what the test makes pass at once.</summary>
+/// <summary>The system clock, plus any time that the test skips.</summary>
 internal sealed class SkippingTime : TimeProvider
 {
     private long skipped;

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Replication.Tests.Nodes;
 
-/// <summary>A place where something waits until the test lets it go on.</summary>
+/// <summary>Blocks the code under test until the test releases it.</summary>
 internal sealed class Stall
 {
     private readonly TaskCompletionSource entered = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -5,10 +5,11 @@ using Vectron.PlacementDriver.Protocol.Peer.V1;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Nodes;
 
-/// <summary>Nodes of one cluster, each with a folder and a port of its own.</summary>
+/// <summary>An in-process cluster. Each node has its own folder and port.</summary>
 internal sealed class TestCluster : IAsyncDisposable
 {
-    // Long enough for a busy machine: a leader that has one follower left steps down when a single append is late.
+    // Generous timeouts for slow machines. A leader with only one follower left steps down when a single append is
+    // late.
     public static readonly RaftTimings Timings = new()
     {
         ElectionTimeoutMin = TimeSpan.FromMilliseconds(2000),
@@ -48,7 +49,9 @@ internal sealed class TestCluster : IAsyncDisposable
         return cluster;
     }
 
-    /// <summary>Has the first node stand for election now, instead of when somebody's timer runs out, and waits until it leads.</summary>
+    /// <summary>
+    /// Makes the first node start an election now instead of waiting for a timeout, and waits for a leader.
+    /// </summary>
     public async Task ElectAsync()
     {
         if (Nodes.Length > 1)
@@ -61,7 +64,9 @@ internal sealed class TestCluster : IAsyncDisposable
         await HasLeaderAsync();
     }
 
-    /// <summary>Ends when one node leads, all that run follow it, and the first member list is in everyone's log.</summary>
+    /// <summary>
+    /// Waits until all running nodes agree on one leader and have the initial member list from the log.
+    /// </summary>
     public async Task HasLeaderAsync() => await Until.True(() =>
     {
         var running = Nodes.Where(node => node.Runs).ToList();
@@ -80,7 +85,7 @@ internal sealed class TestCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends when every running node has applied what the leader has committed.</summary>
+    /// <summary>Waits until every running node has applied everything that the leader has committed.</summary>
     public async Task IsLevelAsync() => await Until.True(() =>
         Nodes.Where(node => node.Runs).Select(node => (node.Raft.AppliedIndex, node.Raft.CommitIndex, node.State.Hash)).Distinct().Count() == 1
         && Leader.Raft.AppliedIndex == Leader.Raft.LastIndex);
@@ -97,7 +102,9 @@ internal sealed class TestCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Writes until a condition holds, for what happens only when an entry is applied.</summary>
+    /// <summary>
+    /// Keeps writing until a condition holds. Use it for effects that only an applied entry triggers.
+    /// </summary>
     public async Task PutUntilAsync(Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string what = "")
     {
         using var limit = new CancellationTokenSource(Until.Limit);

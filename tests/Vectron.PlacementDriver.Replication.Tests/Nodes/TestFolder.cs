@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Replication.Tests.Nodes;
 
-/// <summary>A folder that goes with the test.</summary>
+/// <summary>A temporary folder that is deleted on disposal.</summary>
 internal sealed class TestFolder : IDisposable
 {
     public string Path { get; } = Directory.CreateTempSubdirectory("vectron-replication-").FullName;

@@ -35,10 +35,10 @@ internal sealed class TestNode : IAsyncDisposable
 
     public Func<CancellationToken, Task>? BeforeFlush { get; set; }
 
-    /// <summary>The node that every caller's certificate is to prove; null for callers without.</summary>
+    /// <summary>The node id in every caller's simulated certificate; null for callers without a certificate.</summary>
     public ulong? ProvenCaller { get; set; }
 
-    /// <summary>Replaces the sockets that it listens on; null for loopback.</summary>
+    /// <summary>Replaces the listening sockets; null to listen on loopback.</summary>
     public IConnectionListenerFactory? Listeners { get; set; }
 
     public string Folder => Path.Combine(Options.DataDirectory, $"node-{Options.NodeId}");
@@ -67,7 +67,9 @@ internal sealed class TestNode : IAsyncDisposable
         }
     }
 
-    /// <summary>Stops as a crash would, as far as a process can crash alone: nothing is handed over.</summary>
+    /// <summary>
+    /// Stops the node without transferring leadership, which is as close to a crash as an in-process node gets.
+    /// </summary>
     public async Task StopAsync()
     {
         if (Interlocked.Exchange(ref listener, null) is { } running)
@@ -84,7 +86,7 @@ internal sealed class TestNode : IAsyncDisposable
         await StartAsync();
     }
 
-    /// <summary>Has it listen for its peers elsewhere from its next start on.</summary>
+    /// <summary>Changes the port on which the node listens after its next start.</summary>
     public void MoveTo(int port) => Options = Options with
     {
         InitialMembers =
@@ -103,7 +105,7 @@ internal sealed class TestNode : IAsyncDisposable
         return outcome is ReplicationOutcome.IndexApplied ? proposal.Place : null;
     }
 
-    /// <summary>A peer's client to this node, with the metadata of whoever the test wants to be.</summary>
+    /// <summary>Creates a peer client for this node. The test supplies the caller's metadata with each call.</summary>
     public PeerService.PeerServiceClient Connect() =>
         new(PeerConnection.Open(Options.NodeId, Options.Address, Options.Timings, Options.SecureConnection));
 

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Nodes;
 
-/// <summary>Waits for what must come; the limit only ends a test that has failed.</summary>
+/// <summary>Polls until a condition holds. The timeout is generous and only matters when a test fails.</summary>
 internal static class Until
 {
     public static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);

@@ -13,7 +13,7 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Proposals;
 
-/// <summary>Which heartbeats a follower sends to the leader together.</summary>
+/// <summary>Tests how a follower batches the heartbeats that it forwards to the leader.</summary>
 public sealed class FollowersHeartbeatsTests : IAsyncDisposable
 {
     private readonly Channel<Batch> batches = Channel.CreateUnbounded<Batch>();
@@ -105,7 +105,7 @@ public sealed class FollowersHeartbeatsTests : IAsyncDisposable
 
     private PendingProposal Enqueue(Command command) => queue.Enqueue(new Domain.Proposal(Guid.NewGuid(), command), CancellationToken.None);
 
-    /// <summary>A batch that the leader got and may answer.</summary>
+    /// <summary>A batch that the leader has received. The test decides when to answer it.</summary>
     private sealed record Batch(ImmutableArray<Domain.Proposal> Proposals)
     {
         private readonly TaskCompletionSource<ProposeResponse> response = new(TaskCreationOptions.RunContinuationsAsynchronously);

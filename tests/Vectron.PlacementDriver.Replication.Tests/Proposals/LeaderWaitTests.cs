@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Proposals;
 
-/// <summary>Whoever waits for a leader hears why there is none before he goes: afterwards nobody is there to be told.</summary>
+/// <summary>A caller that waits for a leader gets the reason for the failure before its own deadline expires.</summary>
 public sealed class LeaderWaitTests : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
@@ -108,7 +108,7 @@ public sealed class LeaderWaitTests : IDisposable
         return pump;
     }
 
-    /// <summary>So slow that within the test only a deadline ends a wait.</summary>
+    /// <summary>A clock so slow that only a caller's deadline can end a wait during the test.</summary>
     private sealed class SlowStopwatch : TimeProvider
     {
         public override long GetTimestamp() => base.GetTimestamp() / 100;

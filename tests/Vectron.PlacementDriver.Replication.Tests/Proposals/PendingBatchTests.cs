@@ -9,7 +9,7 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Proposals;
 
-/// <summary>A proposer believes only what was applied for its own entry.</summary>
+/// <summary>A proposer accepts only the outcomes of its own entry.</summary>
 public sealed class PendingBatchTests
 {
     private static readonly ImmutableArray<CommandOutcome> Outcomes = [CommandOutcome.Accepted(5)];
@@ -46,8 +46,8 @@ public sealed class PendingBatchTests
     }
 
     /// <summary>
-    /// The library keeps what a proposer passed along by index: when another leader's entry takes that index, it gets the
-    /// old proposer's ticket.
+    /// DotNext stores a proposer's context by log index. If another leader's entry replaces that index, it is applied
+    /// with the old proposer's context.
     /// </summary>
     [Fact]
     public async Task Ticket_WhoseEntryWasReplacedByAnotherLeaders_StaysEmpty()
@@ -63,7 +63,8 @@ public sealed class PendingBatchTests
 
         cluster.SetIsolated(old, isolated: true);
         using var limit = new CancellationTokenSource(Until.Limit);
-        // The next leader begins with an entry that the state never sees; the one after it meets the ticket's.
+        // The next leader's first entry is empty and never reaches the state. Add a filler, so that its second entry
+        // replaces ours.
         var before = old.Raft.ReplicateAsync("before=1"u8.ToArray(), old.Raft.LeadershipTerm, context: null, limit.Token);
         await Until.True(() => old.Raft.LastIndex == last + 1);
         var proposed = old.Raft.ReplicateAsync("lost=1"u8.ToArray(), old.Raft.LeadershipTerm, ticket, limit.Token);

@@ -4,13 +4,13 @@ using Vectron.PlacementDriver.Replication.Raft;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Proposals;
 
-/// <summary>Whoever waits for a batch hears what became of it.</summary>
+/// <summary>Every caller in a batch gets an outcome, even if sending fails.</summary>
 public sealed class ProposalBatcherTests
 {
     [Fact]
     public async Task Send_ThatFailsUnexpectedly_TellsEveryCallerThatTheOutcomeIsUnknown()
     {
-        // The connection to the leader was closed under the follower.
+        // The follower's connection to the leader has already been disposed.
         var node = new ForwardingFollower(_ => throw new ObjectDisposedException("the channel"));
         using var leaders = new LeaderWatch();
         var queue = new ProposalQueue(10, TimeProvider.System);

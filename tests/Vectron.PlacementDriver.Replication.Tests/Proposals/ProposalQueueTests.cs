@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Replication.Proposals;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Proposals;
 
-/// <summary>Who finds a place when more writes come than can be carried out.</summary>
+/// <summary>Tests which proposals the queue accepts under overload.</summary>
 public sealed class ProposalQueueTests
 {
     private const int Capacity = 4;

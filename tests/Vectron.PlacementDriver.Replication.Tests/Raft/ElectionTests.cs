@@ -5,7 +5,7 @@ using static Vectron.PlacementDriver.Replication.Tests.Nodes.LoneFollower;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 
-/// <summary>Elections that the library alone would lose or delay.</summary>
+/// <summary>Elections that would fail or be slow with unmodified DotNext.</summary>
 public sealed class ElectionTests
 {
     [Fact]

@@ -43,7 +43,8 @@ public sealed class FiveNodesTests
 
         var result = await leader.Engine.AuditTrail.ReadAsync(round, before + 1, leader.LastIndex, CancellationToken.None);
 
-        // The library takes the median of the first three answers, so two of five would commit what this one lacks.
+        // DotNext commits the median index of the first three answers. If it counted this partial answer, it could
+        // commit entries that only two of five nodes have.
         round.Sent.Should().BeLessThan(5_000);
         result.Should().Be(HeartbeatResult.Replicated);
     }
@@ -189,7 +190,7 @@ public sealed class FiveNodesTests
         ],
     });
 
-    /// <summary>Sends a member what the log hands out, as a round of the library does.</summary>
+    /// <summary>Sends entries from the log to a member, like one of DotNext's replication rounds.</summary>
     private sealed class Round(PeerMember member, long term, long previous) : ILogEntryConsumer<IRaftLogEntry, HeartbeatResult>
     {
         public int Sent { get; private set; }

@@ -10,7 +10,7 @@ using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 
-/// <summary>A member whose answers the test gives, one after the other.</summary>
+/// <summary>A fake member whose requests the test answers one by one.</summary>
 internal sealed class HeldMember : IElector, IPeerCalls
 {
     private readonly List<(AppendEntriesRequest Request, TaskCompletionSource<AppendEntriesResponse> Answer)> asked = [];
@@ -33,7 +33,7 @@ internal sealed class HeldMember : IElector, IPeerCalls
 
     public AppendSender Sender { get; }
 
-    /// <summary>Each request as "previous index/its term: entries".</summary>
+    /// <summary>The requests so far, each formatted as "prevIndex/prevTerm: entries".</summary>
     public IEnumerable<string> Requests => asked.Select(each => Describe(each.Request));
 
     public Task<AppendEntriesResponse> AppendEntriesAsync(AppendEntriesRequest request, CancellationToken cancellationToken)
@@ -43,13 +43,13 @@ internal sealed class HeldMember : IElector, IPeerCalls
         return answer.Task;
     }
 
-    /// <summary>A round of the library, that waits for its answer.</summary>
+    /// <summary>Sends entries like one of DotNext's rounds, and waits for the answer.</summary>
     public Task<Result<ReplicationStatus>> RoundAsync(long term, long prevIndex, long prevTerm, params (long Term, string Text)[] entries) =>
         Sender.SendAsync<BinaryLogEntry, BinaryLogEntry[]>(
             term, [.. entries.Select(each => new BinaryLogEntry { Term = each.Term, Content = Encoding.UTF8.GetBytes(each.Text) })],
             prevIndex, prevTerm, commitIndex: 0, CancellationToken.None);
 
-    /// <summary>Answers the oldest request that has no answer.</summary>
+    /// <summary>Answers the oldest unanswered request.</summary>
     public void Answer(AppendOutcome outcome = AppendOutcome.ReplicatedWithLeaderTerm) =>
         asked[answered].Answer.SetResult(new AppendEntriesResponse { Outcome = outcome, Term = asked[answered++].Request.Term });
 

@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 
-/// <summary>A leader's log in memory, of which the test says who leads and what is in it.</summary>
+/// <summary>A fake Raft engine with an in-memory log. The test controls its term and entries.</summary>
 internal sealed class LeadersLog : IRaftEngine
 {
     private readonly List<LogEntry> entries = [];
@@ -36,10 +36,10 @@ internal sealed class LeadersLog : IRaftEngine
     /// <summary>Awaited before entries are read.</summary>
     public Func<Task>? BeforeRead { get; set; }
 
-    /// <summary>What another thread does just before the commit index is read.</summary>
+    /// <summary>Simulates another thread that runs just before the commit index is read.</summary>
     public Action? BeforeCommitIsRead { get; set; }
 
-    /// <summary>Whether a snapshot stands where entries are asked for.</summary>
+    /// <summary>Makes reads report that a snapshot has replaced the entries.</summary>
     public bool IsCompacted { get; set; }
 
     public void Append(long term, string text) =>

@@ -8,10 +8,12 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 
-/// <summary>Leadership goes to a chosen node at once, and no write is lost sight of.</summary>
+/// <summary>
+/// Leadership moves to the successor without an election timeout, and every write gets a definite outcome.
+/// </summary>
 public sealed class LeadershipTransferTests
 {
-    // Nobody stands by itself in less than this, and no test hands over in more.
+    // These timeouts are longer than any transfer in the tests, so no node starts an election by itself.
     private static readonly RaftTimings Patient = TestCluster.Timings with
     {
         ElectionTimeoutMin = TimeSpan.FromSeconds(8),
@@ -161,11 +163,11 @@ public sealed class LeadershipTransferTests
             return Task.CompletedTask;
         };
 
-        // As after a snapshot that could not be written: nobody else ends the wait.
+        // Use the node's lifetime token, as after a failed snapshot, so that no caller cancels the wait.
         var transferred = await old.Raft.LeadershipTransfer.TransferAsync(old.Raft.Lifetime).WaitAsync(Until.Limit);
 
         transferred.Should().BeFalse();
-        late.Faults.Before = null; // Any earlier, an append that is still on its way could give it every entry.
+        late.Faults.Before = null; // Not earlier: an append in flight could still bring this node up to date.
         await Until.True(() => old.Raft.IsLeader);
         await cluster.PutAsync(1, "after");
     }

@@ -3,10 +3,10 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 
-/// <summary>A node that cannot reach others must not fill a disk with its log.</summary>
+/// <summary>A node that cannot reach the others must not flood its log output.</summary>
 public sealed class LibraryLogTests
 {
-    // Nobody is left whom a short timer could disturb.
+    // Short timeouts are safe here, because no other node is running.
     private static readonly RaftTimings Impatient = TestCluster.Timings with
     {
         ElectionTimeoutMin = TimeSpan.FromMilliseconds(100),
@@ -45,7 +45,7 @@ public sealed class LibraryLogTests
 
     private static int Told(TestNode node) => node.Log.Lines.Count(line => !line.StartsWith(nameof(LogLevel.Debug), StringComparison.Ordinal));
 
-    // The library tells each of them, as a detail.
+    // DotNext logs each election at debug level, so count those lines.
     private static async Task ElectionsAsync(TestNode node, int count)
     {
         var before = Votes();

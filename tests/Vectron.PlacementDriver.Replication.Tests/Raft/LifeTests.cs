@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 
-/// <summary>Nodes start, agree, lose one another, and come back.</summary>
+/// <summary>Basic life cycle of a cluster: starting, writing, losing a node and restarting.</summary>
 public sealed class LifeTests
 {
     [Fact]

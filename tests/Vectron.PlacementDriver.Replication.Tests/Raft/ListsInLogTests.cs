@@ -8,7 +8,7 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 
-/// <summary>Which members a node counts that was killed while the cluster grew.</summary>
+/// <summary>Tests which member list a node uses if it was killed while members were being added.</summary>
 public sealed class ListsInLogTests
 {
     [Theory]
@@ -30,7 +30,7 @@ public sealed class ListsInLogTests
         })]);
         await follower.Node.RestartAsync();
 
-        // With an older list, it and another one of the first three could elect a leader beside that of the other nodes.
+        // With an older list, this node and one other original member could elect a second leader.
         follower.Node.Raft.Local.Members.Count.Should().Be(members);
         follower.Node.Raft.Engine.Members.Should().HaveCount(members);
     }

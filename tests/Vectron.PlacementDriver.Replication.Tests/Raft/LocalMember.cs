@@ -2,7 +2,7 @@ using Vectron.PlacementDriver.Replication.Raft;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 
-/// <summary>The node itself among the members.</summary>
+/// <summary>The local node as a fake voting member.</summary>
 internal sealed class LocalMember : IElector
 {
     public ulong NodeId => 1;

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 
-/// <summary>What the removal of a member means for it and for the leader.</summary>
+/// <summary>Tests how a member's removal affects that member and the leader.</summary>
 public sealed class MemberRemovalTests
 {
     [Fact]

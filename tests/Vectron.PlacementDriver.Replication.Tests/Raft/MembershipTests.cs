@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 
-/// <summary>Who counts, and what a leader can prove.</summary>
+/// <summary>Tests membership changes and proofs of leadership.</summary>
 public sealed class MembershipTests
 {
     [Fact]
@@ -25,7 +25,8 @@ public sealed class MembershipTests
         await second.StartAsync();
         using var limit = new CancellationTokenSource(Until.Limit);
 
-        // Up to date it is at the entry before the last but one; the list, which is the last, a lone node commits alone.
+        // Let the new node catch up, but drop the next entry, which is the member list. A single node commits that by
+        // itself.
         var last = first.Raft.LastIndex;
         second.Faults.Before = method => method == "AppendEntries" && first.Raft.LastIndex > last + 1
             ? throw new RpcException(new Status(StatusCode.Unavailable, "lost on the way")) : Task.CompletedTask;
@@ -53,7 +54,8 @@ public sealed class MembershipTests
         await fourth.StartAsync();
         using var limit = new CancellationTokenSource(Until.Limit);
 
-        // The addition's third entry is the list. It is in the leader's log alone when the caller gives up.
+        // Adding a member writes three entries, and the last is the list. The caller cancels while only the leader has
+        // it.
         var (list, stall) = (leader.Raft.LastIndex + 3, new Stall());
         foreach (var follower in cluster.Followers)
         {

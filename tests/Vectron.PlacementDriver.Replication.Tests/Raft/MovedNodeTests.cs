@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 
-/// <summary>Members that start where the others do not look for them.</summary>
+/// <summary>Tests members that restart at a different address.</summary>
 public sealed class MovedNodeTests
 {
     [Fact]
@@ -48,13 +48,13 @@ public sealed class MovedNodeTests
         await using var cluster = await TestCluster.StartAsync(3);
         await cluster.IsLevelAsync();
 
-        // The leader stops last: nobody leads after it, so it lacks nothing.
+        // Stop the leader last, so that no other leader is elected and its log stays complete.
         var (moved, other, third) = (cluster.Leader, cluster.Followers.First(), cluster.Followers.Last());
         await Task.WhenAll(other.StopAsync(), third.StopAsync());
         await moved.StopAsync();
         moved.MoveTo(FreePorts.Take());
 
-        // Whom nobody calls can be elected all the same; the other calls it in vain.
+        // The moved node can still be elected, because it can call the others. Their calls to its old address fail.
         await Task.WhenAll(moved.StartAsync(), other.StartAsync());
         await Until.True(() => moved.Raft.IsLeader && other.Raft.Local.Members.Find(moved.Options.NodeId) == moved.Raft.Local.Identity);
         await third.StartAsync();

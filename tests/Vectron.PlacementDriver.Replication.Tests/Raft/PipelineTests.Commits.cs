@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 
-/// <content>What counts as committed, and who hears of it.</content>
+/// <content>Tests when entries are committed and how members learn the commit index.</content>
 public sealed partial class PipelineTests
 {
     [Fact]
@@ -63,7 +63,7 @@ public sealed partial class PipelineTests
     {
         await IsLevelAsync(first);
         Append("b");
-        log.Term = 6; // This node has voted for another, by a log that may not have had the entry.
+        log.Term = 6; // This node has voted for another candidate, possibly before its log had the entry.
 
         first.Answer();
 

@@ -5,7 +5,9 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 
-/// <summary>What a leader sends ahead of the library's rounds, and what it takes for committed by the answers.</summary>
+/// <summary>
+/// Tests which entries the leader sends without waiting for DotNext's rounds, and when it sends them.
+/// </summary>
 public sealed partial class PipelineTests
 {
     private readonly FakeTimeProvider time = new();
@@ -171,7 +173,7 @@ public sealed partial class PipelineTests
     public async Task Commit_OfALaterLeaderThatComesMeanwhile_IsNotToldAsThisOnes()
     {
         await IsLevelAsync(first);
-        log.BeforeCommitIsRead = () => log.Term = 6; // A later leader's entry takes the place of "b" and is committed.
+        log.BeforeCommitIsRead = () => log.Term = 6; // A later leader's entry replaces "b" and is committed.
 
         Append("b");
 
@@ -235,7 +237,7 @@ public sealed partial class PipelineTests
         first.Requests.Should().Equal("0/0: a/5");
     }
 
-    // What a leadership begins with: a round of the library that brings its first entry.
+    // Simulates the start of a leader's term: a DotNext round replicates its first entry.
     private async Task IsLevelAsync(HeldMember member)
     {
         if (log.LastIndex == 0)

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Reads;
 
-/// <summary>A node that is no member any more says so, and at once: another node would answer.</summary>
+/// <summary>A removed node refuses calls at once, so that the caller can try another node.</summary>
 public sealed class RemovedNodeTests
 {
     [Fact]
@@ -13,7 +13,7 @@ public sealed class RemovedNodeTests
         var nodes = await HostNode.StartThreeAsync(folder.Path);
         try
         {
-            // A member is removed only while enough others serve.
+            // A member can be removed only while enough of the others are serving.
             await Until.True(() => nodes.All(node => node.Host.Status.WaitingFor.Length == 0)
                 && nodes.Count(node => node.Host.Status.Role == ReplicaRole.Leader) == 1);
             var leader = nodes.Single(node => node.Host.Status.Role == ReplicaRole.Leader);

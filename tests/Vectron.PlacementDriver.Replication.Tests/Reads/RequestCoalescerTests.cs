@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Replication.Reads;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Reads;
 
-/// <summary>Who shares which round.</summary>
+/// <summary>Tests which round each caller joins.</summary>
 public sealed class RequestCoalescerTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);

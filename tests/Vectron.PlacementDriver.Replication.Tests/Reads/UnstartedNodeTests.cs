@@ -3,7 +3,9 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Reads;
 
-/// <summary>A worker that starts has 5 s for all nodes, so a node that waits for others does not keep it waiting.</summary>
+/// <summary>
+/// A starting worker has only 5 s to try all nodes, so a node that has not joined its cluster must fail fast.
+/// </summary>
 public sealed class UnstartedNodeTests
 {
     [Fact]

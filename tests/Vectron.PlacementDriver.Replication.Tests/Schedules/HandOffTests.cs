@@ -8,7 +8,7 @@ using Proposal = Vectron.PlacementDriver.Domain.Proposal;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Schedules;
 
-/// <summary>The hand-offs between callers, pump, applier and readers, whatever comes first.</summary>
+/// <summary>Race tests for the hand-offs between callers, the batcher, the state machine and readers.</summary>
 public sealed class HandOffTests
 {
     private const int Times = 3_000;

@@ -2,18 +2,20 @@ using System.Diagnostics;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Schedules;
 
-/// <summary>Threads that begin at one moment, each after a wait of its own that differs from time to time.</summary>
+/// <summary>Starts several threads at the same moment, each after a short random spin, to provoke races.</summary>
 internal static class Race
 {
     private const int LongestSpin = 400;
     private const int LeastTimes = 100;
 
-    // Where threads have to wait for a processor, a race takes a thousand times as long.
+    // Limit the time, because a race takes a thousand times as long when threads have to wait for a processor.
     private static readonly TimeSpan Enough = TimeSpan.FromSeconds(1);
 
     /// <summary>Runs a race many times.</summary>
-    /// <param name="times">How often; less often where it takes long.</param>
-    /// <param name="prepare">Makes what is raced for; gives the threads' work and what must hold once all have ended.</param>
+    /// <param name="times">The number of repetitions. A slow machine runs fewer.</param>
+    /// <param name="prepare">
+    /// Creates the shared state, and returns each thread's action and the check to run after all have finished.
+    /// </param>
     public static void Run(int times, Func<(Action[] Threads, Action Check)> prepare)
     {
         var random = new Random(1);
@@ -37,7 +39,7 @@ internal static class Race
                     Thread.SpinWait(spins[i]);
                     racers[i]();
                 }
-#pragma warning disable CA1031 // Told on the test's own thread.
+#pragma warning disable CA1031 // The test's own thread reports the failure.
                 catch (Exception e)
 #pragma warning restore CA1031
                 {
@@ -62,7 +64,7 @@ internal static class Race
             {
                 check();
             }
-#pragma warning disable CA1031 // The threads are let go first.
+#pragma warning disable CA1031 // The threads must be released before the failure is reported.
             catch (Exception e)
 #pragma warning restore CA1031
             {

@@ -3,11 +3,10 @@ using System.Diagnostics;
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
 /// <summary>
-/// Everything that happens in a simulation, one thing after the other: an event at its virtual time, then whatever it set
-/// going on the thread pool until nothing is left there, then the next event. The pool must have a single thread, so that
-/// the same seed takes the same way each time.
+/// Runs a simulation's events one at a time, in virtual time. After each event, it lets the thread pool drain before it
+/// starts the next. The pool must have a single thread, so that a seed always gives the same run.
 /// </summary>
-#pragma warning disable CA1001 // It ends with the simulation, and holds nothing of the system.
+#pragma warning disable CA1001 // It holds no system resources and lives as long as the simulation.
 internal sealed class EventLoop(int seed) : IThreadPoolWorkItem
 {
     private const ulong FnvBasis = 14695981039346656037;
@@ -17,31 +16,31 @@ internal sealed class EventLoop(int seed) : IThreadPoolWorkItem
     private readonly ManualResetEventSlim ended = new();
     private bool preempting;
 
-    /// <summary>The only source of chance.</summary>
+    /// <summary>The only source of randomness.</summary>
     public Random Random { get; } = new(seed);
 
     /// <summary>Ticks of 100 ns since the start.</summary>
     public long Now { get; private set; }
 
-    /// <summary>Events so far.</summary>
+    /// <summary>The number of events so far.</summary>
     public long Count { get; private set; }
 
-    /// <summary>Hash of all that happened, in order.</summary>
+    /// <summary>A hash of all events so far, in order.</summary>
     public ulong Trace { get; private set; } = FnvBasis;
 
-    /// <summary>Gets every event as a line; null for nobody.</summary>
+    /// <summary>Receives a line of text for every event; may be null.</summary>
     public Action<string>? Narrator { get; init; }
 
-    /// <summary>What went wrong; it ends the loop.</summary>
+    /// <summary>The first failure. It ends the loop.</summary>
     public Exception? Failure { get; private set; }
 
-    /// <summary>Whether anything that the seed decides comes out true.</summary>
+    /// <summary>Returns true with the given probability.</summary>
     public bool Chance(double probability) => Random.NextDouble() < probability;
 
-    /// <summary>A time between two bounds, in milliseconds, that the seed decides.</summary>
+    /// <summary>Returns a random duration between two bounds, which are in milliseconds.</summary>
     public TimeSpan Between(double from, double to) => TimeSpan.FromMilliseconds(from + (Random.NextDouble() * (to - from)));
 
-    /// <summary>Has something happen later. Of things that happen at one moment the seed decides the order.</summary>
+    /// <summary>Schedules an event. Events with the same time run in a seeded random order.</summary>
     public SimulatedEvent Schedule(TimeSpan delay, SimulatedProcess? owner, string what, long detail, Action action)
     {
         var later = new SimulatedEvent(owner, what, detail, action);
@@ -49,7 +48,7 @@ internal sealed class EventLoop(int seed) : IThreadPoolWorkItem
         return later;
     }
 
-    /// <summary>A delay of virtual time outside of any process.</summary>
+    /// <summary>Waits in virtual time, independently of any simulated process.</summary>
     public Task Delay(TimeSpan delay)
     {
         var over = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -57,7 +56,7 @@ internal sealed class EventLoop(int seed) : IThreadPoolWorkItem
         return over.Task;
     }
 
-    /// <summary>Runs until nothing is left to happen, or something failed. Called from outside of the pool.</summary>
+    /// <summary>Runs until no events are left or something fails. Do not call it from a pool thread.</summary>
     public void Run()
     {
         Debug.Assert(!Thread.CurrentThread.IsThreadPoolThread, "the pool's only thread is needed");
@@ -65,18 +64,17 @@ internal sealed class EventLoop(int seed) : IThreadPoolWorkItem
         ended.Wait();
     }
 
-    /// <summary>Goes on beside the rest; a failure of it is one of the simulation.</summary>
+    /// <summary>Lets a task run in the background, and fails the simulation if it throws.</summary>
     public void Watch(Task task) => _ = WatchAsync(task);
 
-    /// <summary>Ends the loop: nothing more happens.</summary>
+    /// <summary>Ends the loop by discarding all pending events.</summary>
     public void Stop() => events.Clear();
 
     /// <summary>Ends the loop with a failure.</summary>
     public void Fail(Exception failure) => Failure ??= failure;
 
     /// <summary>
-    /// Where another thread may come between two looks at the same thing: now and then something that was about to happen
-    /// in this process happens here.
+    /// Simulates a thread switch: with a small probability, this process's next event runs right now.
     /// </summary>
     public void Preempt(SimulatedProcess process)
     {
@@ -104,7 +102,7 @@ internal sealed class EventLoop(int seed) : IThreadPoolWorkItem
             Happen(next, place.Time);
         }
 
-        // Behind all that waits.
+        // Continue after the work that is already queued.
         _ = ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
     }
 
@@ -114,7 +112,7 @@ internal sealed class EventLoop(int seed) : IThreadPoolWorkItem
         {
             await task;
         }
-#pragma warning disable CA1031 // Whatever fails fails the simulation.
+#pragma warning disable CA1031 // Any exception fails the simulation.
         catch (Exception failure) when (failure is not OperationCanceledException)
 #pragma warning restore CA1031
         {
@@ -141,7 +139,7 @@ internal sealed class EventLoop(int seed) : IThreadPoolWorkItem
         {
             next.Action();
         }
-#pragma warning disable CA1031 // Whatever fails fails the simulation.
+#pragma warning disable CA1031 // Any exception fails the simulation.
         catch (Exception failure)
 #pragma warning restore CA1031
         {

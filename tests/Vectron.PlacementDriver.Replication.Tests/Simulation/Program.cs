@@ -4,8 +4,8 @@ using System.Globalization;
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
 /// <summary>
-/// <c>simulate NODES FIRST LAST</c> plays these seeds, <c>trace NODES SEED</c> tells every event of one. Starts itself again with one
-/// processor, which is how few threads a pool can have.
+/// <c>simulate NODES FIRST LAST</c> runs a range of seeds, and <c>trace NODES SEED</c> prints every event of one seed.
+/// The program restarts itself with a processor count of 1, because the thread pool cannot be smaller than that count.
 /// </summary>
 internal static class Program
 {

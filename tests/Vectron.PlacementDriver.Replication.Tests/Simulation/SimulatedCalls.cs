@@ -12,8 +12,8 @@ internal sealed class SimulatedCalls(SimulatedNetwork network, SimulatedProcess 
     private Task? last;
 
     /// <summary>
-    /// As on a stream: an append is taken when the one before was, and none is once one has failed; the next begins another
-    /// stream. What is on its way then may come late all the same.
+    /// Behaves like a stream: appends are handled in order, and after a failure the next append opens a new stream.
+    /// Requests from the old stream may still arrive late.
     /// </summary>
     public async Task<AppendEntriesResponse> AppendEntriesAsync(AppendEntriesRequest request, CancellationToken cancellationToken)
     {

@@ -5,8 +5,9 @@ using Vectron.PlacementDriver.Replication.Proposals;
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
 /// <summary>
-/// Writes and reads through nodes that the seed chooses, sometimes in bursts, sometimes without patience. A worker that it
-/// registered it sometimes removes again, under one key until it hears an answer: that answer must be the first one's.
+/// Sends writes and reads to random nodes, sometimes in bursts and sometimes with a short timeout. It removes some of
+/// the workers that it registered, and retries each removal with the same idempotency key. A retry must return the
+/// first attempt's outcome.
 /// </summary>
 internal sealed class SimulatedClient(EventLoop loop, SimulatedCluster cluster, SimulationAudit audit, int number)
 {
@@ -14,7 +15,7 @@ internal sealed class SimulatedClient(EventLoop loop, SimulatedCluster cluster, 
 
     private int written;
 
-    /// <summary>Whether to begin nothing more.</summary>
+    /// <summary>Set this to stop the client after its current requests.</summary>
     public bool IsDone { get; set; }
 
     public async Task RunAsync()
@@ -28,7 +29,7 @@ internal sealed class SimulatedClient(EventLoop loop, SimulatedCluster cluster, 
         }
     }
 
-    /// <summary>Whether one of several patient writes is acknowledged.</summary>
+    /// <summary>Tries a write several times, and returns whether it was acknowledged.</summary>
     public async Task<bool> WriteSoonAsync()
     {
         for (var attempt = 0; attempt < 6; attempt++)
@@ -70,7 +71,7 @@ internal sealed class SimulatedClient(EventLoop loop, SimulatedCluster cluster, 
         return new RegisterWorker($"{name}:1", $"{name}:2", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), "");
     }
 
-    // The outcome; null when there is none, or none that is known.
+    // Returns null if the write was refused or its outcome is unknown.
     private async Task<AppliedProposal?> ProposeAsync(Command command, IdempotencyKey? key)
     {
         if (cluster.Any() is not { } node)

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
-/// <summary>The nodes, their disks, and what a simulation may do to them.</summary>
+/// <summary>The simulated nodes and their disks, with methods to inject faults.</summary>
 internal sealed class SimulatedCluster
 {
     private readonly EventLoop loop;
@@ -24,15 +24,15 @@ internal sealed class SimulatedCluster
 
     public SimulatedNetwork Network { get; }
 
-    /// <summary>Those whose processes live.</summary>
+    /// <summary>The running nodes.</summary>
     public IReadOnlyCollection<SimulatedNode> Nodes => nodes.Values;
 
-    /// <summary>A node that the seed chooses; null when it is dead.</summary>
+    /// <summary>Returns a random node, or null if that node is down.</summary>
     public SimulatedNode? Any() => nodes.GetValueOrDefault(AnyMember());
 
     public ulong AnyMember() => members[loop.Random.Next(members.Length)];
 
-    /// <summary>The node that leads, or another when none does.</summary>
+    /// <summary>Returns the leader, or a random node if there is none.</summary>
     public ulong LeaderOrAny() => nodes.Values.FirstOrDefault(node => node.Raft.IsLeading)?.Process.NodeId ?? AnyMember();
 
     public SimulatedDisk DiskOf(ulong node) => disks[node];
@@ -50,7 +50,7 @@ internal sealed class SimulatedCluster
         }
     }
 
-    /// <summary>Asks a node to stop; what it says until then counts.</summary>
+    /// <summary>Stops a node gracefully. Its answers count until it has stopped.</summary>
     public async Task StopAsync(ulong member, TimeSpan patience)
     {
         if (nodes.TryGetValue(member, out var node))
@@ -72,7 +72,7 @@ internal sealed class SimulatedCluster
         }
     }
 
-    /// <summary>Ends all harm.</summary>
+    /// <summary>Ends all faults.</summary>
     public void Heal()
     {
         Network.Heal();

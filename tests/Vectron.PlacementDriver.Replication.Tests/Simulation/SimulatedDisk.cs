@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
-/// <summary>What a node has on disk: all that outlives its process.</summary>
+/// <summary>A node's persistent state, which survives the death of its process.</summary>
 internal sealed class SimulatedDisk(EventLoop loop)
 {
     private readonly TimeSpan slowest = loop.Between(0.5, 30);
@@ -10,19 +10,19 @@ internal sealed class SimulatedDisk(EventLoop loop)
 
     public ulong VotedFor { get; set; }
 
-    /// <summary>Entry n at place n - 1; what follows <see cref="Flushed"/> is in the process' memory only.</summary>
+    /// <summary>Entry n is at position n - 1. Entries after <see cref="Flushed"/> are only in memory.</summary>
     public List<SimulatedEntry> Log { get; } = [];
 
     /// <summary>The last entry that is on disk.</summary>
     public int Flushed { get; set; }
 
-    /// <summary>The last entry known on disk to be committed.</summary>
+    /// <summary>The commit index that is stored on disk.</summary>
     public int Commit { get; set; }
 
-    /// <summary>Until when no flush ends.</summary>
+    /// <summary>No flush completes before this time.</summary>
     public long StalledUntil { get; set; }
 
-    /// <summary>Writes from <paramref name="first"/> on, in place of whatever was there.</summary>
+    /// <summary>Writes entries from index <paramref name="first"/> on, replacing any existing ones.</summary>
     public void Write(int first, IEnumerable<SimulatedEntry> entries)
     {
         truncations += first <= Log.Count ? 1 : 0;
@@ -31,7 +31,7 @@ internal sealed class SimulatedDisk(EventLoop loop)
         Flushed = Math.Min(Flushed, first - 1);
     }
 
-    /// <summary>Ends when all that is in the log now is on disk; never when the process dies before.</summary>
+    /// <summary>Completes when the current log is on disk. Never completes if the process dies first.</summary>
     public Task FlushAsync(SimulatedProcess process, int commit)
     {
         var (end, version) = (Log.Count, truncations);
@@ -50,7 +50,7 @@ internal sealed class SimulatedDisk(EventLoop loop)
         return over.Task;
     }
 
-    /// <summary>The process died: what no flush had ended for is gone.</summary>
+    /// <summary>Discards the unflushed entries, as a crash does.</summary>
     public void Lose()
     {
         Log.RemoveRange(Flushed, Log.Count - Flushed);

@@ -3,8 +3,8 @@ using Grpc.Core;
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
 /// <summary>
-/// Changes leaders by Raft's plain vote, so that proposals and reads meet new terms. It is no model of the library's elections:
-/// <see cref="Network.RandomFaultTests"/> runs those.
+/// Elects leaders with plain Raft votes, so that proposals and reads are tested across terms. It does not model
+/// DotNext's elections; <see cref="Network.RandomFaultTests"/> covers those.
 /// </summary>
 internal sealed class SimulatedElections
 {
@@ -24,10 +24,10 @@ internal sealed class SimulatedElections
         Wait();
     }
 
-    /// <summary>A leader lives.</summary>
+    /// <summary>Resets the election timer.</summary>
     public void HeardFromLeader() => Wait();
 
-    /// <summary>Votes for another, or does not.</summary>
+    /// <summary>Handles a vote request.</summary>
     public (long Term, bool Granted) Vote(ulong candidate, long term, long lastIndex, long lastTerm)
     {
         if (term > raft.Term)

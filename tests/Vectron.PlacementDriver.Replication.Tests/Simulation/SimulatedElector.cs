@@ -4,7 +4,10 @@ using Vectron.PlacementDriver.Replication.Reads;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
-/// <summary>A member that is asked for its term as <see cref="Replication.Transport.PeerMember"/> asks: whoever waits shares a question.</summary>
+/// <summary>
+/// A simulated voting member. As in <see cref="Replication.Transport.PeerMember"/>, concurrent callers share one
+/// request for its term.
+/// </summary>
 internal sealed class SimulatedElector : IElector
 {
     private readonly SimulatedCalls? calls;

@@ -1,10 +1,10 @@
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
-/// <summary>Something that is to happen at a moment of virtual time.</summary>
-/// <param name="owner">The process that it happens in; null for what needs none.</param>
-/// <param name="what">What it is, in the trace.</param>
-/// <param name="detail">Tells it from others of its kind, in the trace.</param>
-/// <param name="action">What happens.</param>
+/// <summary>An action that is scheduled for a point in virtual time.</summary>
+/// <param name="owner">The process in which it runs; null if it belongs to none.</param>
+/// <param name="what">The event's name in the trace.</param>
+/// <param name="detail">A number that distinguishes events with the same name in the trace.</param>
+/// <param name="action">The action to run.</param>
 internal sealed class SimulatedEvent(SimulatedProcess? owner, string what, long detail, Action action)
 {
     public SimulatedProcess? Owner => owner;
@@ -15,7 +15,7 @@ internal sealed class SimulatedEvent(SimulatedProcess? owner, string what, long 
 
     public Action Action => action;
 
-    /// <summary>Whether it is not to happen any more.</summary>
+    /// <summary>Whether the event was cancelled.</summary>
     public bool IsCancelled { get; private set; }
 
     public void Cancel() => IsCancelled = true;

@@ -1,9 +1,9 @@
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
-/// <summary>Does harm to the nodes, one thing after the other, some of it at once, as the seed has it.</summary>
+/// <summary>Injects seeded random faults into the cluster. Faults may overlap.</summary>
 internal sealed class SimulatedHarm(EventLoop loop, SimulatedCluster cluster)
 {
-    /// <summary>Goes on until it is told to end, then heals everything.</summary>
+    /// <summary>Injects faults for the given duration, then heals the cluster.</summary>
     public async Task RunAsync(TimeSpan duration)
     {
         var end = loop.Now + duration.Ticks;
@@ -48,7 +48,7 @@ internal sealed class SimulatedHarm(EventLoop loop, SimulatedCluster cluster)
                 cluster.DiskOf(node).StalledUntil = until;
                 break;
             case 5 when cluster.Find(node) is { } wrong:
-                // Less than how long idempotency keys are kept, by the cluster's clock.
+                // Keep the clock error below the retention time of idempotency keys.
                 wrong.Time.Error = loop.Between(-120_000, 120_000);
                 break;
             case 6:

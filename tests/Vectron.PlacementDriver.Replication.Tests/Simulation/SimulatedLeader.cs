@@ -4,8 +4,8 @@ using Grpc.Core;
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
 /// <summary>
-/// One leadership: flushes, then sends to every peer that has answered the call before, and counts. A leader that a
-/// majority has not answered for long gives up.
+/// The leader's loop for one term: it flushes, sends to every peer that has no request in flight, and commits what a
+/// majority has. It steps down if a majority stays silent for too long.
 /// </summary>
 internal sealed class SimulatedLeader(EventLoop loop, SimulatedProcess process, SimulatedRaft raft, SimulatedPeers peers)
 {
@@ -20,15 +20,15 @@ internal sealed class SimulatedLeader(EventLoop loop, SimulatedProcess process, 
     private TaskCompletionSource wake = NewWake();
     private bool stopped;
 
-    /// <summary>Whether an entry of its own is committed.</summary>
+    /// <summary>Whether an entry of this leader's term is committed.</summary>
     public bool HasCommitted => raft.CommitIndex >= firstIndex && raft.LeadershipTerm == term;
 
     public void Start() => loop.Watch(RunAsync());
 
-    /// <summary>There is something to send.</summary>
+    /// <summary>Signals that there is something to send.</summary>
     public void Wake() => wake.TrySetResult();
 
-    /// <summary>Does nothing more; false when that was so before.</summary>
+    /// <summary>Stops the loop. Returns false if it was already stopped.</summary>
     public bool Stop() => !Interlocked.Exchange(ref stopped, true);
 
     private bool Goes => !stopped && raft.Term == term && process.IsAlive;
@@ -39,7 +39,7 @@ internal sealed class SimulatedLeader(EventLoop loop, SimulatedProcess process, 
     {
         while (Goes)
         {
-            // As the library does: a stalled disk of the leader holds up its signs of life too.
+            // As in DotNext, a stalled disk on the leader also delays its heartbeats.
             await raft.Disk.FlushAsync(process, (int)raft.CommitIndex);
             if (!Goes)
             {
@@ -86,7 +86,7 @@ internal sealed class SimulatedLeader(EventLoop loop, SimulatedProcess process, 
         }
         catch (RpcException)
         {
-            // Tried again with the next sign of life.
+            // The next heartbeat retries.
         }
         finally
         {

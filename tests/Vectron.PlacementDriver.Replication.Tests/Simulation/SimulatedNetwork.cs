@@ -4,8 +4,9 @@ using Grpc.Core;
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
 /// <summary>
-/// Calls between nodes as gRPC makes them: each way takes its time, may be cut or slow, and a caller who gives up does not
-/// undo what arrives. A call to a dead process is refused; one whose process dies is reset; all else ends by its deadline.
+/// Simulates gRPC calls between nodes. Each direction has a latency and may be slow or cut. Cancelling a call does not
+/// undo its effects. A call to a dead process is refused, a call whose process dies is reset, and a lost call ends at
+/// its deadline.
 /// </summary>
 internal sealed class SimulatedNetwork(EventLoop loop, Func<ulong, SimulatedNode?> find)
 {
@@ -15,10 +16,10 @@ internal sealed class SimulatedNetwork(EventLoop loop, Func<ulong, SimulatedNode
     private readonly TimeSpan slowest = loop.Between(1, 20);
     private readonly double late = loop.Random.NextDouble() * 0.03;
 
-    /// <summary>Cuts one direction, or joins it again.</summary>
+    /// <summary>Cuts or restores one direction of a link.</summary>
     public void SetCut(ulong from, ulong to, bool isCut) => _ = isCut ? cut.Add((from, to)) : cut.Remove((from, to));
 
-    /// <summary>Joins everything.</summary>
+    /// <summary>Restores all links.</summary>
     public void Heal() => cut.Clear();
 
     /// <summary>Makes a call.</summary>
@@ -36,7 +37,7 @@ internal sealed class SimulatedNetwork(EventLoop loop, Func<ulong, SimulatedNode
     private static RpcException Failure(StatusCode code, string detail, Exception? cause = null) =>
         new(new Status(code, detail, cause));
 
-#pragma warning disable CA1001 // It ends with the simulation, and holds nothing of the system.
+#pragma warning disable CA1001 // It holds no system resources and lives as long as the simulation.
     private sealed class Call<T>(
         SimulatedNetwork network, SimulatedProcess from, ulong to, string what, Func<SimulatedNode, CancellationToken, Task<T>> serve)
     {
@@ -61,7 +62,7 @@ internal sealed class SimulatedNetwork(EventLoop loop, Func<ulong, SimulatedNode
         {
             if (network.cut.Contains((from.NodeId, to)))
             {
-                return; // Swallowed.
+                return; // The request is lost.
             }
 
             if (network.find(to) is not { } node)
@@ -98,7 +99,7 @@ internal sealed class SimulatedNetwork(EventLoop loop, Func<ulong, SimulatedNode
             }
         }
 
-        // A failure of the caller's own code in a call is told as gRPC tells it; one of the simulation is not.
+        // gRPC errors and cancellations go back to the caller. Any other exception is a bug and fails the simulation.
         private async Task<T> RunAsync(SimulatedNode node)
         {
             try

@@ -8,10 +8,10 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
 /// <summary>
-/// One life of a node: everything above Raft is the real thing, put together as <see cref="ReplicationHost"/> does it.
-/// Between two looks at Raft the seed lets other things happen, as other threads would.
+/// A node from its start to its death. Everything above Raft is production code, assembled as in
+/// <see cref="ReplicationHost"/>. Other events may run between two reads of the Raft state, to simulate other threads.
 /// </summary>
-#pragma warning disable CA1001 // It ends with the simulation, and holds nothing of the system.
+#pragma warning disable CA1001 // It holds no system resources and lives as long as the simulation.
 internal sealed class SimulatedNode : IConsensus
 {
     private const int QueueCapacity = 64;
@@ -48,7 +48,7 @@ internal sealed class SimulatedNode : IConsensus
         Raft.Applying += Apply;
     }
 
-    /// <summary>Told of each entry that a node applies, and the state before and after it.</summary>
+    /// <summary>Raised after the node has applied an entry.</summary>
     public event Action<SimulatedNode, AppliedEntry>? Applied;
 
     public SimulatedProcess Process { get; }
@@ -83,14 +83,14 @@ internal sealed class SimulatedNode : IConsensus
         pump.Start();
     }
 
-    /// <summary>Stops as a node does that is asked to: finishes what waits, or refuses it once the patience is over.</summary>
+    /// <summary>Stops gracefully: it finishes the queued proposals, and refuses the rest after the timeout.</summary>
     public async Task StopAsync(TimeSpan patience)
     {
         using var over = new CancellationTokenSource(patience, Time);
         await pump.StopAsync(over.Token);
     }
 
-    /// <summary>Kills the process. What it would still say reaches nobody.</summary>
+    /// <summary>Kills the process. Its pending answers are lost.</summary>
     public void Kill()
     {
         Process.Die();

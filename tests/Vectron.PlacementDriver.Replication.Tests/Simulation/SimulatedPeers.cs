@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
-/// <summary>A node's ways to the others, and the members as proofs of leadership see them.</summary>
+/// <summary>A node's connections to its peers, and its list of voting members.</summary>
 internal sealed class SimulatedPeers
 {
     private readonly SimulatedElector[] electors;
@@ -34,7 +34,7 @@ internal sealed class SimulatedPeers
 
     public IReadOnlyCollection<IElector> Electors => electors;
 
-    /// <summary>Has this node's entries go to the others ahead of the rounds, as <see cref="PeerMember"/> does.</summary>
+    /// <summary>Sets up the replication pipeline to the peers, as <see cref="PeerMember"/> does.</summary>
     public void Connect(IRaftEngine engine, Pipeline pipeline, TimeProvider time)
     {
         foreach (var elector in electors.Where(elector => elector.IsRemote))

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
-/// <summary>One life of a node's process: it runs, may be stopped for a while, and dies once.</summary>
+/// <summary>A node's process. It can be paused, and it dies once. A restart creates a new one.</summary>
 internal sealed class SimulatedProcess(ulong nodeId)
 {
     private readonly TaskCompletionSource death = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -9,10 +9,10 @@ internal sealed class SimulatedProcess(ulong nodeId)
 
     public bool IsAlive { get; private set; } = true;
 
-    /// <summary>Until when nothing happens in it, in ticks.</summary>
+    /// <summary>The process is paused until this time, in ticks.</summary>
     public long PausedUntil { get; set; }
 
-    /// <summary>Ends when the process dies.</summary>
+    /// <summary>Completes when the process dies.</summary>
     public Task Death => death.Task;
 
     public void Die()

@@ -8,13 +8,13 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
 /// <summary>
-/// A model of DotNext's Raft with <see cref="INodeLog"/> under it, on virtual time, with the habits that the guards exist
-/// for: it writes what it is given and cuts off what follows; the log's term is a later leader's before this leadership has
-/// ended, and entries are taken until then; what a proposer passed along stays at its index, whoever's entry is applied
-/// there; who waits for an index is told once it is applied, or some time after leadership was lost. Of the own storage it
-/// keeps the promises: flushed before acknowledged, no entry of an earlier term than the last.
+/// A model of DotNext's Raft on top of <see cref="INodeLog"/>, in virtual time. It reproduces the behaviour that our
+/// guards protect against. (1) An append truncates everything after it. (2) The log's term can advance before
+/// leadership ends, and entries are still accepted until then. (3) A proposer's context stays at its index, even if
+/// another entry replaces it. (4) A wait for an index ends when it is applied, or some time after leadership is lost.
+/// Like our own log, the model flushes before it acknowledges, and refuses an entry with an older term than the last.
 /// </summary>
-#pragma warning disable CA1001 // It ends with the simulation, and holds nothing of the system.
+#pragma warning disable CA1001 // It holds no system resources and lives as long as the simulation.
 internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, SimulatedDisk disk, SimulatedPeers peers) : IRaftEngine
 {
     private static readonly CancellationToken Ended = new(canceled: true);
@@ -28,10 +28,10 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
     private int commit = disk.Commit;
     private bool applying;
 
-    /// <summary>Another node leads, or none.</summary>
+    /// <summary>Raised when the leader changes or is lost.</summary>
     public event Action? LeadershipChanged;
 
-    /// <summary>A committed entry is to be applied.</summary>
+    /// <summary>Raised to apply a committed entry.</summary>
     public event Action<AppliedEntry>? Applying;
 
     public CancellationToken LeadershipToken => leader is { HasCommitted: true } ? leadership!.Token : Ended;
@@ -48,7 +48,7 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
 
     public CancellationToken Lifetime => CancellationToken.None;
 
-    // Between two looks from outside another thread may come.
+    // Simulate another thread running between two reads.
     long IRaftEngine.LastIndex => Interrupted(LastIndex);
 
     long IRaftEngine.Term => Interrupted(Term);
@@ -56,14 +56,14 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
     /// <summary>The last entry that the state contains.</summary>
     public int AppliedIndex { get; private set; }
 
-    /// <summary>Who leads, as far as is known; 0 for nobody.</summary>
+    /// <summary>The known leader's id; 0 if there is none.</summary>
     public ulong LeaderId { get; private set; }
 
     public bool IsLeading => leader is not null;
 
     public SimulatedDisk Disk => disk;
 
-    /// <summary>Takes part.</summary>
+    /// <summary>Starts elections and replication.</summary>
     public void Start(TimeProvider time)
     {
         pipeline = new Pipeline(this);
@@ -125,7 +125,9 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
         Commit((int)index);
     }
 
-    /// <summary>Ends when the index is applied; fails some time after this node stopped to lead.</summary>
+    /// <summary>
+    /// Completes when the index is applied. A leader's wait fails some time after it loses leadership.
+    /// </summary>
     public Task WaitForApplyAsync(int index, CancellationToken cancellationToken, bool asLeader = true)
     {
         if (AppliedIndex >= index)
@@ -171,7 +173,7 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
     public ValueTask<Result<HeartbeatResult>> TakeSnapshotAsync(
         PeerCaller caller, SnapshotHeader header, ReceivedSnapshot snapshot) => throw new NotSupportedException();
 
-    /// <summary>A later term was seen, or leadership is given up: it ends a moment later.</summary>
+    /// <summary>Steps down, for example after seeing a later term. Leadership ends after a short delay.</summary>
     public void StepDown(long term)
     {
         if (term > disk.Term)
@@ -189,7 +191,7 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
         }
     }
 
-    /// <summary>This node was elected in the log's term.</summary>
+    /// <summary>Makes this node the leader in the current term.</summary>
     public void Lead()
     {
         leadership = new CancellationTokenSource();
@@ -200,7 +202,7 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
         leader.Start();
     }
 
-    /// <summary>Entries up to here are committed.</summary>
+    /// <summary>Commits the entries up to this index.</summary>
     public void Commit(int index)
     {
         if (index > commit)
@@ -216,7 +218,7 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
         return seen;
     }
 
-    // What a dead process was about to do is never done: the disk is its successor's.
+    // Blocks a dead process forever, so that it cannot touch the disk that its successor now uses.
     private Task NobodyIsDeadAsync() => process.IsAlive ? Task.CompletedTask : new TaskCompletionSource().Task;
 
     private Result<ReplicationStatus> Answer(HeartbeatResult result) => new()

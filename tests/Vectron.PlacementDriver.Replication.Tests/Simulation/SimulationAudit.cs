@@ -8,8 +8,8 @@ using Vectron.PlacementDriver.Replication.Raft;
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
 /// <summary>
-/// What was told to whom, held against what was committed. Every state is that of a place in the log, so an answer is
-/// right when its place is not before one that was answered earlier.
+/// Checks the clients' answers against the committed log. Every state corresponds to a log index, so an answer is
+/// linearizable if its index is not below that of any answer given before its request.
 /// </summary>
 internal sealed class SimulationAudit(EventLoop loop)
 {
@@ -17,7 +17,7 @@ internal sealed class SimulationAudit(EventLoop loop)
     private readonly List<(Guid Id, AppliedProposal Applied)> acknowledged = [];
     private readonly HashSet<Guid> refused = [];
 
-    /// <summary>The last place in the log of which anybody was told.</summary>
+    /// <summary>The highest log index that any client has seen.</summary>
     public long Floor { get; private set; }
 
     public int Writes => acknowledged.Count;
@@ -37,7 +37,7 @@ internal sealed class SimulationAudit(EventLoop loop)
         return new Guid(bytes);
     }
 
-    /// <summary>A node applied an entry: all must apply the same ones.</summary>
+    /// <summary>Checks that all nodes apply the same entry at each index.</summary>
     public void Applied(SimulatedNode node, AppliedEntry entry)
     {
         var data = ByteString.CopyFrom(entry.Payload.FirstSpan);
@@ -80,11 +80,13 @@ internal sealed class SimulationAudit(EventLoop loop)
         }
     }
 
-    /// <summary>Whether every node has applied all that any did.</summary>
+    /// <summary>Whether every node has applied all committed entries.</summary>
     public bool IsLevel(IReadOnlyCollection<SimulatedNode> nodes) =>
         nodes.All(node => node.Raft.AppliedIndex == committed.Keys.LastOrDefault());
 
-    /// <summary>After all is healed and quiet: holds every answer against the log, and the states against each other.</summary>
+    /// <summary>
+    /// Checks every answer and every node's state against the log. Call it after the cluster has recovered.
+    /// </summary>
     public void Conclude(IReadOnlyCollection<SimulatedNode> nodes)
     {
         var outcomes = Replay(out var state);

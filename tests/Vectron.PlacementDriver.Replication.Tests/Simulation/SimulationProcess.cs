@@ -2,10 +2,10 @@ using System.Diagnostics;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
-/// <summary>Starts simulations in a process of their own.</summary>
+/// <summary>Runs simulations in a separate process.</summary>
 internal static class SimulationProcess
 {
-    /// <summary>This assembly as a program, on one processor.</summary>
+    /// <summary>Builds the command that runs this assembly with a processor count of 1.</summary>
     public static ProcessStartInfo StartInfo(string[] arguments)
     {
         var start = new ProcessStartInfo("dotnet", ["exec", typeof(SimulationProcess).Assembly.Location, .. arguments]);
@@ -14,7 +14,7 @@ internal static class SimulationProcess
         return start;
     }
 
-    /// <summary>Plays seeds with a number of nodes and gives back what was printed, line by line.</summary>
+    /// <summary>Runs a range of seeds and returns the exit code and the output lines.</summary>
     public static async Task<(int ExitCode, string[] Lines)> PlayAsync(int nodes, int first, int last)
     {
         var start = StartInfo(["simulate", $"{nodes}", $"{first}", $"{last}"]);

@@ -2,10 +2,10 @@ using System.Globalization;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
-/// <summary>How a seed's simulation went.</summary>
+/// <summary>The result of simulating one seed.</summary>
 internal sealed class SimulationResult(int seed, EventLoop loop, SimulationAudit audit)
 {
-    /// <summary>What was violated; null for nothing.</summary>
+    /// <summary>The violated invariant; null if the run passed.</summary>
     public string? Violation => loop.Failure is InvalidOperationException violation ? violation.Message : loop.Failure?.ToString();
 
     public ulong Trace => loop.Trace;

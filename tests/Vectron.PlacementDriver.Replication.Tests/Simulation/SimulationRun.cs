@@ -1,15 +1,17 @@
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
-/// <summary>One seed's simulation, from an empty cluster through harm to quiet.</summary>
+/// <summary>
+/// Simulates one seed: it starts an empty cluster, injects faults under load, and checks the result after recovery.
+/// </summary>
 internal static class SimulationRun
 {
     private const int MaxClients = 6;
     private const int LongestCatchUp = 10;
 
-    /// <summary>Plays a seed.</summary>
-    /// <param name="seed">Decides everything else.</param>
+    /// <summary>Runs the simulation.</summary>
+    /// <param name="seed">Determines every random choice.</param>
     /// <param name="nodes">The size of the cluster.</param>
-    /// <param name="narrator">Gets every event as a line; null for nobody.</param>
+    /// <param name="narrator">Receives a line of text for every event; may be null.</param>
     public static SimulationResult Play(int seed, int nodes, Action<string>? narrator = null)
     {
         var loop = new EventLoop(seed) { Narrator = narrator };
@@ -29,7 +31,7 @@ internal static class SimulationRun
         clients.ForEach(client => client.IsDone = true);
         await Task.WhenAll(running);
 
-        // Stalls and calls that began before are over by now; then the cluster must serve again.
+        // Wait for earlier stalls and calls to end. After that, the cluster must serve again.
         await loop.Delay(TimeSpan.FromSeconds(5));
         audit.Require(await clients[0].WriteSoonAsync(), "5 s after all was healed a write on each node in turn fails");
         for (var waited = 0; waited < LongestCatchUp && !audit.IsLevel(cluster.Nodes); waited++)

@@ -6,7 +6,7 @@ public sealed class SimulationTests
 {
     private const int Few = 100;
 
-    // Set for longer runs: how many seeds, and the first of them.
+    // For longer runs, these variables set the number of seeds and the first seed.
     private static readonly int Seeds = Number("VECTRON_SIMULATIONS", 1_000);
     private static readonly int First = Number("VECTRON_SEED", 1);
 
@@ -31,7 +31,7 @@ public sealed class SimulationTests
 
     private static async Task PlayAsync(int nodes, int seeds)
     {
-        // One process plays on one processor.
+        // Each process uses one processor, so split the seeds between two.
         var half = seeds / 2;
         var played = await Task.WhenAll(
             SimulationProcess.PlayAsync(nodes, First, First + half - 1),

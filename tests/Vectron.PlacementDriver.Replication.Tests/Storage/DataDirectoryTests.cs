@@ -4,7 +4,9 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Storage;
 
-/// <summary>A data directory is used by its own node only, alone, and only when it is whole.</summary>
+/// <summary>
+/// A data directory opens only for its own node, in one process at a time, and only if it is complete.
+/// </summary>
 public sealed class DataDirectoryTests : IDisposable
 {
     private readonly TestFolder folder = new();

@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Storage;
 
-/// <summary>A node refuses to start on a directory that lost something, and names what.</summary>
+/// <summary>A node refuses to start if a file is missing or damaged, and names that file.</summary>
 public sealed class LossAndDamageTests
 {
     [Theory]
@@ -142,7 +142,7 @@ public sealed class LossAndDamageTests
         node.State.Values.Should().HaveCount(3);
     }
 
-    // Its log has more files than the present one.
+    // The first release's log has more files to lose than the current one.
     private static ReplicationOptions OfFirstRelease(ReplicationOptions options) => options with { MaxFeatureLevel = FeatureLevels.First };
 
     private static async Task<string> Refusal(TestNode node)

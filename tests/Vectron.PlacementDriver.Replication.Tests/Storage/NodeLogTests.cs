@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Storage;
 
-/// <summary>What the log itself refuses.</summary>
+/// <summary>Tests the guarantees that both log formats give.</summary>
 public sealed class NodeLogTests
 {
     [Theory]

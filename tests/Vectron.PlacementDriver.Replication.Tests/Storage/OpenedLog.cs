@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Storage;
 
-/// <summary>A log in a folder of its own, with all that it stands on.</summary>
+/// <summary>An open log with its data directory and state machine.</summary>
 internal sealed class OpenedLog : IAsyncDisposable
 {
     private readonly TestFolder? own;
@@ -47,9 +47,9 @@ internal sealed class OpenedLog : IAsyncDisposable
     public ReplicatedStateMachine Machine { get; }
 
     /// <summary>Opens the log.</summary>
-    /// <param name="path">Where it is; null for a new folder, which goes with the log.</param>
-    /// <param name="featureLevel">The cluster's level, which decides on the kind of log.</param>
-    /// <param name="beforeFlush">Awaited before each wait for the disk.</param>
+    /// <param name="path">The folder to use; null for a temporary one that is deleted on disposal.</param>
+    /// <param name="featureLevel">The cluster's feature level, which selects the log format.</param>
+    /// <param name="beforeFlush">Awaited before each flush.</param>
     /// <param name="nodeId">The node whose log it is.</param>
     public static async Task<OpenedLog> OpenAsync(
         string? path = null, int featureLevel = FeatureLevels.Newest, Func<CancellationToken, Task>? beforeFlush = null, ulong nodeId = 1)

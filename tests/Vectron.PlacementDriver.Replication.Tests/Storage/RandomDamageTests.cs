@@ -6,8 +6,8 @@ using Xunit.Abstractions;
 namespace Vectron.PlacementDriver.Replication.Tests.Storage;
 
 /// <summary>
-/// A data directory in which something random was flipped, cut off or blanked either gives the state that was acknowledged,
-/// or is refused by name. VECTRON_DAMAGES says how many, VECTRON_SEED where to begin.
+/// After random bytes are flipped, truncated or zeroed, a node must either start with the acknowledged state or refuse
+/// to start and name the file. VECTRON_DAMAGES sets the number of runs, and VECTRON_SEED the first seed.
 /// </summary>
 public sealed class RandomDamageTests(ITestOutputHelper output)
 {
@@ -65,7 +65,7 @@ public sealed class RandomDamageTests(ITestOutputHelper output)
         (refused > 0 && started > 0).Should().BeTrue("both must occur, or the damage is not what it seems");
     }
 
-    // An entry is found to be damaged by its hash, wherever in the log's pages it lies.
+    // A damaged entry is detected by its hash, so the error names the log's folder instead of a page file.
     private static string NameFor(Change damage) =>
         Path.GetFileName(Path.GetDirectoryName(damage.Path)) is "metadata" or "data"
             ? Path.GetDirectoryName(Path.GetDirectoryName(damage.Path))!
@@ -80,7 +80,7 @@ public sealed class RandomDamageTests(ITestOutputHelper output)
         var path = files[random.Next(files.Length)];
         var bytes = File.ReadAllBytes(path);
 
-        // Pages are mostly empty: half of the damage goes where something is written.
+        // Pages are mostly empty, so aim half of the damage at the written part.
         var end = random.Next(2) == 0 ? bytes.Length : Math.Max(1, bytes.AsSpan().LastIndexOfAnyExcept((byte)0) + 1);
         var place = random.Next(end);
         switch (random.Next(4))

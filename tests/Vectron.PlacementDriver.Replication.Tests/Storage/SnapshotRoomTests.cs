@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Storage;
 
-/// <summary>A node ends when its log has no room left, so a snapshot must not take that room.</summary>
+/// <summary>A node exits when its log runs out of space, so a snapshot must leave that space free.</summary>
 public sealed class SnapshotRoomTests : IDisposable
 {
     private const int MiB = 1 << 20;

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Storage;
 
-/// <summary>Snapshots are written while the node goes on, and stand in for the log that they replace.</summary>
+/// <summary>Snapshots are written in the background and replace the log up to their index.</summary>
 public sealed class SnapshotTests
 {
     [Fact]

@@ -6,7 +6,7 @@ using static Vectron.PlacementDriver.Replication.Tests.Nodes.LoneFollower;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Transport;
 
-/// <summary>Appends that follow one another without waiting for answers.</summary>
+/// <summary>Tests appends that are sent without waiting for earlier answers.</summary>
 public sealed class AppendStreamTests
 {
     [Fact]
@@ -157,11 +157,11 @@ public sealed class AppendStreamTests
 
     [Theory]
     [InlineData(1, 2, 1, 2, true)]
-    [InlineData(2, 2, 1, 2, false)] // another term
-    [InlineData(1, 3, 1, 2, false)] // a gap
-    [InlineData(1, 1, 1, 2, false)] // an overlap
-    [InlineData(1, 2, 0, 2, false)] // another term before it
-    [InlineData(1, 2, 1, 1, false)] // an older one
+    [InlineData(2, 2, 1, 2, false)] // A different term.
+    [InlineData(1, 3, 1, 2, false)] // A gap.
+    [InlineData(1, 1, 1, 2, false)] // An overlap.
+    [InlineData(1, 2, 0, 2, false)] // A different previous term.
+    [InlineData(1, 2, 1, 1, false)] // An old sequence number.
     public void TryJoin_OfTwoRequests_JoinsThoseThatFollowOneAnother(long term, long prevIndex, long prevTerm, long sequence, bool joins)
     {
         var request = new AppendEntriesRequest
@@ -213,7 +213,7 @@ public sealed class AppendStreamTests
         public Task<bool> MoveNext(CancellationToken cancellationToken) => Task.FromResult(++taken <= requests.Length);
     }
 
-    /// <summary>One request, and then none until the reader gives up.</summary>
+    /// <summary>Returns one request, then blocks until the read is cancelled.</summary>
     private sealed class Endless(AppendEntriesRequest only) : IAsyncStreamReader<AppendEntriesRequest>
     {
         public Task<bool> Reading { get; private set; } = Task.FromResult(false);

@@ -5,7 +5,7 @@ using static Vectron.PlacementDriver.Replication.Tests.Nodes.LoneFollower;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Transport;
 
-/// <summary>What a follower takes from its leader, in which order, and when it says so.</summary>
+/// <summary>Tests which entries a follower accepts, in which order, and when it acknowledges them.</summary>
 public sealed class AppendTests
 {
     [Fact]
@@ -58,7 +58,7 @@ public sealed class AppendTests
         await using var follower = await LoneFollower.StartAsync();
         _ = await follower.AppendAsync(1, 0, 0, 0, Entry(1, "a=1"), Entry(1, "b=2"), Entry(1, "c=never acknowledged"));
 
-        // The first of several requests: what else the leader has committed comes with the next.
+        // This is the first of several requests. The leader's third committed entry comes with the next one.
         _ = await follower.AppendAsync(2, 0, 0, 3, Entry(1, "a=1"), Entry(1, "b=2"));
         follower.Node.Raft.CommitIndex.Should().Be(2);
         _ = await follower.AppendAsync(2, 2, 1, 3, Entry(2, "c=3"));

@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Transport;
 
-/// <summary>Who may be counted when a cluster starts for the first time, and who may not.</summary>
+/// <summary>Tests which members are accepted when a cluster starts for the first time.</summary>
 public sealed class FirstStartTests
 {
     [Fact]

@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Transport;
 
-/// <summary>A call counts only between the two data directories that it means.</summary>
+/// <summary>A call is accepted only if both nodes have the identities that its metadata names.</summary>
 public sealed class IdentityTests
 {
     [Fact]

@@ -7,7 +7,7 @@ using static Vectron.PlacementDriver.Replication.Tests.Nodes.LoneFollower;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Transport;
 
-/// <summary>What no sound peer sends is refused by name and changes nothing.</summary>
+/// <summary>A malformed request changes nothing, and the error names the invalid field.</summary>
 public sealed class MalformedRequestTests
 {
     public static TheoryData<string, Action<AppendEntriesRequest>> Appends => new()

@@ -11,7 +11,7 @@ using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Transport;
 
-/// <summary>What the connections between nodes do when the other end hangs or bytes change under a call.</summary>
+/// <summary>Tests the connections between nodes when the peer hangs or a buffer changes during a call.</summary>
 public sealed class PeerConnectionTests
 {
     [Fact]
@@ -54,7 +54,7 @@ public sealed class PeerConnectionTests
         full.Start(backlog: 0);
         var address = (IPEndPoint)full.LocalEndpoint;
         using var waiting = new TcpClient();
-        await waiting.ConnectAsync(address); // Takes the only place in the queue.
+        await waiting.ConnectAsync(address); // Fills the listener's backlog.
         var peer = new PeerIdentity(2, Guid.NewGuid(), PeerAddress.Parse($"127.0.0.1:{address.Port}"));
         using var channel = new PeerChannel(peer, cluster.Leader.Raft.Local, TestCluster.Timings, TimeProvider.System);
 
@@ -73,7 +73,7 @@ public sealed class PeerConnectionTests
         door.Start();
         var closing = Task.Run(async () =>
         {
-            // As a proxy does whose target is down.
+            // Close each connection at once, like a proxy whose target is down.
             for (var i = 0; i < 5_000; i++)
             {
                 (await door.AcceptTcpClientAsync()).Dispose();
@@ -121,7 +121,7 @@ public sealed class PeerConnectionTests
 
         var sending = sender.SendAsync<BinaryLogEntry, BinaryLogEntry[]>(
             1, [new BinaryLogEntry { Content = bytes, Term = 1 }], 0, 0, 1, CancellationToken.None);
-        bytes.AsSpan().Clear(); // As the log does when it lets go of a page.
+        bytes.AsSpan().Clear(); // Simulates the log releasing the page.
         _ = await sending;
 
         await Until.True(() => follower.Node.Raft.AppliedIndex == 1);

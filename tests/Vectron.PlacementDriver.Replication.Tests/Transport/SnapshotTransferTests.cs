@@ -7,7 +7,7 @@ using static Vectron.PlacementDriver.Replication.Tests.Nodes.LoneFollower;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Transport;
 
-/// <summary>Snapshots on their way from leader to follower.</summary>
+/// <summary>Tests the transfer of snapshots from the leader to a follower.</summary>
 public sealed class SnapshotTransferTests
 {
     [Fact]
@@ -142,7 +142,7 @@ public sealed class SnapshotTransferTests
         var transfers = 0;
         late.Faults.Before = async method =>
         {
-            // As many writes during each transfer as make the next snapshot due.
+            // During each transfer, write enough entries to trigger the next snapshot.
             if (method == "InstallSnapshot" && Interlocked.Increment(ref transfers) < 10)
             {
                 await cluster.PutAsync(25, $"during{transfers}-");
@@ -187,7 +187,7 @@ public sealed class SnapshotTransferTests
         late.State.Values.Should().HaveCount(40);
     }
 
-    /// <summary>Takes its time before each chunk.</summary>
+    /// <summary>Calls an action before each chunk, so that a test can advance the clock.</summary>
     private sealed class SlowStream(byte[] content, Action beforeChunk) : MemoryStream(content)
     {
         public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)

@@ -5,7 +5,9 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Transport;
 
-/// <summary>A node of another cluster that calls by mistake is not taken for a member that lost its data directory.</summary>
+/// <summary>
+/// A misconfigured node of another cluster is not mistaken for a member that lost its data directory.
+/// </summary>
 public sealed class UnknownCallersTests : IDisposable
 {
     private const string From = "ipv4:10.0.0.9:41000";

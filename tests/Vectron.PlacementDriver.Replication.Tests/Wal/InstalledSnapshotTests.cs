@@ -7,7 +7,9 @@ using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Wal;
 
-/// <summary>A leader's snapshot replaces state and log together, or the node does not go on.</summary>
+/// <summary>
+/// A leader's snapshot must replace both the state and the log. If it replaces only the state, the node stops.
+/// </summary>
 public sealed class InstalledSnapshotTests : IDisposable
 {
     private readonly TestFolder folder = new();
@@ -18,7 +20,8 @@ public sealed class InstalledSnapshotTests : IDisposable
 
     public void Dispose() => folder.Dispose();
 
-    // The state is already the snapshot's when the file gets its name. A folder at that name makes this fail, as a broken disk does.
+    // The state is restored before the file is renamed. A folder with the target name makes the rename fail, like a
+    // broken disk.
     [Fact]
     public async Task Install_ThatCannotKeepTheFile_AppliesNoEntryToTheNewState()
     {

@@ -7,7 +7,9 @@ using Vectron.PlacementDriver.Replication.Tests.Storage;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Wal;
 
-/// <summary>What a start finds counts as written from then on, so it has to be on disk.</summary>
+/// <summary>
+/// Entries that are found at startup count as durable, so the log must make sure that they are on disk.
+/// </summary>
 public sealed class LogRestartTests : IDisposable
 {
     private readonly TestFolder folder = new();
@@ -18,7 +20,8 @@ public sealed class LogRestartTests : IDisposable
 
     public void Dispose() => folder.Dispose();
 
-    // The kernel goes on showing a write that the disk has refused, until the next boot. Only a new file is certain to get it to disk.
+    // After a failed write, the kernel keeps serving the data from its cache until the next boot. Only writing a new
+    // file makes sure that it reaches the disk.
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -48,7 +51,8 @@ public sealed class LogRestartTests : IDisposable
         (await third.ReadTermsAsync()).Should().Equal(1, 1, 1);
     }
 
-    // Once a snapshot has replaced all entries, the log may be one short file. It has the only record of the node's vote.
+    // After a snapshot has replaced all entries, the log may be one short file that holds the only record of the node's
+    // vote.
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -10,7 +10,7 @@ public sealed class LongLogTests
 {
     private const int Many = 5_000;
 
-    // At every heartbeat the library reads all that a follower lacks, also while that one is down.
+    // On every heartbeat, DotNext reads all entries that a follower lacks, even while the follower is down.
     [Fact]
     public async Task Read_OfManyEntries_GivesOnlyAsManyAsCanBeSentAtOnce()
     {
@@ -21,7 +21,7 @@ public sealed class LongLogTests
         (await opened.Log.ReadAsync(new Counter(), 5, 6)).Should().Be(2);
     }
 
-    // A start may have to read a million of them. Whoever opened the file again for the second entry would not find it.
+    // A start may read a million entries. The test renames the file after the first read, so reopening it would fail.
     [Fact]
     public async Task Read_OfEntriesThatAreOnlyOnDisk_OpensTheirFileOnce()
     {

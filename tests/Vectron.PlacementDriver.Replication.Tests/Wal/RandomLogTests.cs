@@ -11,8 +11,8 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Tests.Wal;
 
 /// <summary>
-/// Random appends, replacements, commits, votes and snapshots, with a kill or a power failure now and then. Afterwards the log has
-/// everything that it had acknowledged.
+/// Runs random appends, replacements, commits, votes and snapshots, with occasional kills and power failures. The log
+/// must keep everything that it has acknowledged.
 /// </summary>
 public sealed class RandomLogTests : IAsyncDisposable
 {
@@ -111,7 +111,7 @@ public sealed class RandomLogTests : IAsyncDisposable
         await opened.Machine.Snapshotting;
     }
 
-    // Either of this history, or of one in which other entries were committed.
+    // The snapshot either continues this log or comes from a leader with different entries.
     private async Task InstallAsync()
     {
         var index = committed + random.Next(1, 8);
@@ -146,7 +146,8 @@ public sealed class RandomLogTests : IAsyncDisposable
             await opened.DisposeAsync();
         }
 
-        // What is on disk while the process runs is what a kill leaves. The newest files go first, because the oldest may be deleted meanwhile.
+        // Copying the files of an open log simulates a kill. Copy the newest first, because the oldest may be deleted
+        // meanwhile.
         var files = Directory.GetFiles(from, "*", SearchOption.AllDirectories).OrderDescending(StringComparer.Ordinal);
         foreach (var file in files.Where(file => !Path.GetFileName(file).StartsWith("lock")))
         {
@@ -180,7 +181,7 @@ public sealed class RandomLogTests : IAsyncDisposable
         await CommitAsync(committed);
     }
 
-    // What tells how far the log goes may be far behind, and the next write may have begun.
+    // After a power failure, the end file may be far behind, and the next write may be partly on disk.
     private void FailPower(string log)
     {
         if (random.Next(2) == 0)

@@ -2,7 +2,7 @@ using Vectron.PlacementDriver.Replication.Tests.Storage;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Wal;
 
-/// <summary>Files that are damaged, missing or do not belong there.</summary>
+/// <summary>Tests damaged, missing and stray files.</summary>
 public sealed partial class SegmentLogTests
 {
     [Fact]
@@ -152,7 +152,7 @@ public sealed partial class SegmentLogTests
 
     private string[] Segments() => [.. Directory.GetFiles(LogPath, "*.log").Order(StringComparer.Ordinal)];
 
-    // One entry in each.
+    // Each segment gets one entry.
     private async Task WriteThreeSegmentsAsync()
     {
         await using var opened = await OpenedLog.OpenAsync(folder.Path);

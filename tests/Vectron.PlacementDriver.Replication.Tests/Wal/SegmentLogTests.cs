@@ -8,7 +8,7 @@ using Vectron.PlacementDriver.Replication.Tests.Storage;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Wal;
 
-/// <summary>The log keeps what it acknowledged, whatever ends the process, and refuses what is damaged.</summary>
+/// <summary>The log keeps acknowledged entries however the process ends, and refuses to open damaged files.</summary>
 public sealed partial class SegmentLogTests : IDisposable
 {
     private readonly TestFolder folder = new();
@@ -52,7 +52,7 @@ public sealed partial class SegmentLogTests : IDisposable
         (await again.ReadTermsAsync()).Should().Equal(1, 2, 2);
     }
 
-    // The kernel may have written any part of the last write when the power fails. What was acknowledged before is there.
+    // After a power failure, any part of the last write may be on disk. Earlier, acknowledged writes must survive.
     [Fact]
     public async Task Open_AfterThePowerFailedDuringAWrite_KeepsWhatWasAcknowledged()
     {
@@ -132,7 +132,8 @@ public sealed partial class SegmentLogTests : IDisposable
         again.State.Applied.Should().HaveCountLessThan(300, "most of them are in the snapshot");
     }
 
-    // The leader counts itself while it is still writing. If the others heard of the commit before, a power failure could undo it.
+    // The leader counts itself before its write has finished. If followers learned of the commit before that, a power
+    // failure could undo it.
     [Fact]
     public async Task Commit_OfALeadersEntry_WaitsUntilItIsOnDisk()
     {

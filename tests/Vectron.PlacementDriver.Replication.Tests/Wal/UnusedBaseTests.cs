@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Wal;
 
 public sealed class UnusedBaseTests
 {
-    // A member that a new version of the library adds would silently read or write the empty log of the base class.
+    // If a new DotNext version adds an interface member, it would silently use the base class's empty log.
     [Fact]
     public void LogInterface_ReachesTheUnusedBaseClass_OnlyWhereNoLogIsInvolved()
     {
