@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Client.Calls;
 
 namespace Vectron.PlacementDriver.Client.Tests;
 
-/// <summary>A mistake in a client's settings is told from a node that does not run.</summary>
+/// <summary>The client distinguishes configuration errors from a node that is down.</summary>
 public sealed class ConnectionFaultTests
 {
     [Theory]

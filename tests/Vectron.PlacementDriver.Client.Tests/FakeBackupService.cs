@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Client.Tests;
 
-/// <summary>Passes calls about backups to a test.</summary>
+/// <summary>Forwards backup calls to a test's handler.</summary>
 internal sealed class FakeBackupService(FakeDriverNode.Handler handler) : BackupService.BackupServiceBase
 {
     public override async Task<BeginRestoreResponse> BeginRestore(BeginRestoreRequest request, ServerCallContext context) =>

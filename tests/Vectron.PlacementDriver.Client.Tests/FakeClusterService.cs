@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Client.Tests;
 
-/// <summary>Passes calls about the cluster to a test.</summary>
+/// <summary>Forwards cluster calls to a test's handler.</summary>
 internal sealed class FakeClusterService(FakeDriverNode.Handler handler) : ClusterService.ClusterServiceBase
 {
     public override async Task<GetClusterStatusResponse> GetClusterStatus(GetClusterStatusRequest request, ServerCallContext context) =>

@@ -10,14 +10,16 @@ using Microsoft.Extensions.Logging;
 
 namespace Vectron.PlacementDriver.Client.Tests;
 
-/// <summary>A node that answers as a test says, on a real listener.</summary>
+/// <summary>A fake driver node with a real gRPC listener. The test supplies its responses.</summary>
 public sealed class FakeDriverNode : IAsyncDisposable
 {
     private readonly WebApplication app;
 
     private FakeDriverNode(WebApplication app) => this.app = app;
 
-    /// <summary>What a test answers; throw an <see cref="RpcException"/> to answer a status.</summary>
+    /// <summary>
+    /// Produces the response to a call. Throw an <see cref="RpcException"/> to return an error status.
+    /// </summary>
     public delegate Task<IMessage> Handler(IMessage request, ServerCallContext context);
 
     public string Address => new Uri(app.Urls.Single()).Authority;
@@ -46,7 +48,7 @@ public sealed class FakeDriverNode : IAsyncDisposable
     public static Task<FakeDriverNode> StartRefusingAsync(StatusCode status, string detail = "refused by the test") =>
         StartAsync((_, _) => throw new RpcException(new Status(status, detail)));
 
-    /// <summary>Where nobody listens.</summary>
+    /// <summary>Returns a loopback address that nothing listens on.</summary>
     public static string ClosedAddress()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);

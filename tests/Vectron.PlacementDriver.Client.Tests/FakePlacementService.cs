@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Client.Tests;
 
-/// <summary>Hands every call to a test's handler.</summary>
+/// <summary>Forwards placement calls to a test's handler.</summary>
 internal sealed class FakePlacementService(FakeDriverNode.Handler handler) : PlacementService.PlacementServiceBase
 {
     public override async Task<GetWorkerResponse> GetWorker(

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Client.Tests;
 
-/// <summary>Nodes that say who leads, of calls that only the leader serves.</summary>
+/// <summary>The client follows a redirect to the leader, for calls that only the leader serves.</summary>
 public sealed class LeaderPointerTests
 {
     [Fact]

@@ -267,7 +267,6 @@ public sealed class PlacementDriverClientTests
         throw new InvalidOperationException("the wait has no end");
     }
 
-    // A port that was free a moment ago; nothing in this process binds it again.
     [Fact]
     public async Task Call_ThatMayTakeLongerThanOthers_IsNotBegunAgain()
     {

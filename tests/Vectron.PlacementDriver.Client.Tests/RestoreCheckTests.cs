@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Client.Tests;
 
 public sealed class RestoreCheckTests
 {
-    // The first release ignores the version that it is asked about, and reports no level.
+    // The first release ignores the version in the request, and reports feature level 0.
     [Theory]
     [InlineData(2, 0, false)]
     [InlineData(1, 0, true)]

@@ -1,6 +1,8 @@
 namespace Vectron.PlacementDriver.Page.Tests;
 
-/// <summary>The tests under axe, which take as long as all others: in a browser of their own, beside them.</summary>
+/// <summary>
+/// The accessibility tests take as long as all other page tests together, so they run in parallel in their own browser.
+/// </summary>
 [CollectionDefinition(Name)]
 public sealed class AccessibilityCollection : ICollectionFixture<Browser>
 {

@@ -4,11 +4,13 @@ using Microsoft.Playwright;
 
 namespace Vectron.PlacementDriver.Page.Tests;
 
-/// <summary>The page under axe, the accessibility checker: every view, in light and dark, on a desk and on a phone.</summary>
+/// <summary>
+/// Checks every view with the accessibility checker axe, in light and dark mode, at desktop and phone sizes.
+/// </summary>
 [Collection(AccessibilityCollection.Name)]
 public sealed class AccessibilityTests(StillScenes scenes) : IClassFixture<StillScenes>
 {
-    // What passes is described by one element for each rule instead of all.
+    // Report full details only for violations. For a passing rule, axe then lists just one element.
     private static readonly AxeRunOptions OnlyViolations = new() { ResultTypes = [ResultType.Violations] };
 
     public static TheoryData<string> Views =>

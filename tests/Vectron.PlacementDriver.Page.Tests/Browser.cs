@@ -2,12 +2,14 @@ using Microsoft.Playwright;
 
 namespace Vectron.PlacementDriver.Page.Tests;
 
-/// <summary>The system's Chromium without a window, one for all tests; absent where there is none.</summary>
+/// <summary>
+/// A headless instance of the system's Chromium, shared by the tests. They are skipped if it is not installed.
+/// </summary>
 public sealed class Browser : IAsyncLifetime
 {
     public const string Collection = "browser";
 
-    // Where Debian and others put it; the variable wins.
+    // The CHROMIUM variable takes precedence over the usual install locations.
     private static readonly string? Program = new[]
     {
         Environment.GetEnvironmentVariable("CHROMIUM"),
@@ -16,7 +18,7 @@ public sealed class Browser : IAsyncLifetime
         "/usr/bin/google-chrome",
     }.FirstOrDefault(File.Exists);
 
-    // It talks to the server under test and to nobody else.
+    // Turn off background networking, so that the browser talks only to the server under test.
     private static readonly string[] Arguments =
     [
         "--headless", "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run",
@@ -33,17 +35,17 @@ public sealed class Browser : IAsyncLifetime
             return;
         }
 
-        // A busy machine shows things late, not never.
+        // Generous timeout for slow machines.
         Assertions.SetDefaultExpectTimeout(20_000);
         playwright = await Playwright.CreateAsync();
         browser = await playwright.Chromium.LaunchAsync(new BrowserTypeLaunchOptions { ExecutablePath = Program, Args = Arguments });
     }
 
-    /// <summary>Skips the test where there is no browser.</summary>
+    /// <summary>Skips the test if no browser is installed.</summary>
     public static void Require() =>
         Skip.If(Program is null, "no Chromium is installed (Debian's package chromium has it; CHROMIUM names another)");
 
-    /// <summary>A new window that knows nothing of the others.</summary>
+    /// <summary>Opens a new, isolated browser context.</summary>
     public Task<IBrowserContext> OpenAsync(int width, int height, ColorScheme scheme) =>
         browser!.NewContextAsync(new BrowserNewContextOptions
         {

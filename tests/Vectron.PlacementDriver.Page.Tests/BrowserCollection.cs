@@ -1,5 +1,5 @@
 namespace Vectron.PlacementDriver.Page.Tests;
 
-/// <summary>The tests that share one browser; one after the other.</summary>
+/// <summary>The tests that share one browser. They run sequentially.</summary>
 [CollectionDefinition(Browser.Collection)]
 public sealed class BrowserCollection : ICollectionFixture<Browser>;

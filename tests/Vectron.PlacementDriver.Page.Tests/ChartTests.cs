@@ -3,7 +3,7 @@ using Microsoft.Playwright;
 
 namespace Vectron.PlacementDriver.Page.Tests;
 
-/// <summary>The charts of the overview.</summary>
+/// <summary>Tests the charts on the overview.</summary>
 [Collection(Browser.Collection)]
 public sealed class ChartTests(Browser browser)
 {
@@ -24,7 +24,8 @@ public sealed class ChartTests(Browser browser)
         await Assertions.Expect(scene.Page.GetByRole(AriaRole.Img, new() { Name = "Queries of the fleet: now 72 per second" })).ToBeVisibleAsync();
         (await RatesAsync(scene)).Should().HaveCount(180).And.OnlyContain(rate => rate >= 5);
 
-        // The area under each line is filled. A quarter of the way across is two minutes ago.
+        // Both charts fill the area under their line. Check the pixels at a quarter of the width, about two minutes
+        // ago.
         await scene.Page.WaitForFunctionAsync(
             "() => [...document.querySelectorAll('.chart canvas')].filter(canvas => { const { width, height } = canvas;" +
             " const { data } = canvas.getContext('2d').getImageData(width / 4, height / 3, 20, 20);" +
@@ -59,7 +60,7 @@ public sealed class ChartTests(Browser browser)
         await scene.Page.Locator(".tabs a", new() { HasText = "Workers" }).ClickAsync();
         await Assertions.Expect(charts).ToHaveCountAsync(0);
 
-        // Observers of sizes run at the end of a frame.
+        // Wait two frames, because resize observers run at the end of a frame.
         await scene.Page.EvaluateAsync("() => new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))");
         await scene.Page.GoBackAsync();
         await Assertions.Expect(charts).ToHaveCountAsync(2);

@@ -3,7 +3,7 @@ using Microsoft.Playwright;
 
 namespace Vectron.PlacementDriver.Page.Tests;
 
-/// <summary>What the top line says about the connection to the node.</summary>
+/// <summary>Tests the connection status in the page's header.</summary>
 [Collection(Browser.Collection)]
 public sealed class ConnectionTests(Browser browser)
 {
@@ -12,7 +12,7 @@ public sealed class ConnectionTests(Browser browser)
     {
         Browser.Require();
 
-        // The node sends its first message, and no more while its clock stands still.
+        // The node sends its first message, and then nothing until the fake clock advances.
         var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
         await using var scene = await PageScene.OpenAsync(browser, time: time);
         var line = scene.Page.Locator(".live");

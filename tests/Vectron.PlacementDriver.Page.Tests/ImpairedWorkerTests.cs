@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Page.Tests;
 
-/// <summary>Workers that send heartbeats and still do not do their work.</summary>
+/// <summary>The page flags workers that send heartbeats but do not serve their shards.</summary>
 [Collection(Browser.Collection)]
 public sealed class ImpairedWorkerTests(Browser browser)
 {
@@ -32,7 +32,7 @@ public sealed class ImpairedWorkerTests(Browser browser)
         await ExpectAsync(scene, "later state", "1 worker reporting what this state has not reached");
     }
 
-    /// <summary>A worker that only serves searches gets every shard of the cluster.</summary>
+    /// <summary>Uses a search-only worker, because its assignment list contains every shard in the cluster.</summary>
     [SkippableFact]
     [Trait("Category", "Long")]
     public async Task Workers_WhoseListsAreTooLong_AreNamed()

@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Page.Tests;
 
-/// <summary>What the page shows is there in full, and no more than there is.</summary>
+/// <summary>The layout neither cuts off text nor leaves empty space.</summary>
 [Collection(Browser.Collection)]
 public sealed class LayoutTests(Browser browser, StillScenes scenes) : IClassFixture<StillScenes>
 {
@@ -20,7 +20,7 @@ public sealed class LayoutTests(Browser browser, StillScenes scenes) : IClassFix
         await scene.GoAsync("moves");
         await Assertions.Expect(scene.Page.Locator(".row").First).ToBeVisibleAsync();
 
-        // The longest of what moves wait for, with the longest ids that the bounds allow.
+        // Insert the longest wait reason that a move can have, with the largest possible ids.
         var sentence = scene.Page.Locator(".row [title]").Last;
         await sentence.EvaluateAsync("e => e.textContent = 'the leader, worker 30000, has yet to report worker 29999 a member at epoch 1048577'");
 
@@ -39,7 +39,7 @@ public sealed class LayoutTests(Browser browser, StillScenes scenes) : IClassFix
             Shards = now.Shards.SetItem(1, now.Shards[1] with { Replicas = [9, 10, 11, 12], LeaderId = 9 }),
         });
 
-        // An open drawer leaves the map the least room.
+        // The map is narrowest when the drawer is open.
         await scene.GoAsync("shards/2");
         await Assertions.Expect(scene.Page.GetByRole(AriaRole.Dialog)).ToContainTextAsync("As of revision");
 
@@ -55,7 +55,7 @@ public sealed class LayoutTests(Browser browser, StillScenes scenes) : IClassFix
         var scene = await scenes.OfAsync(width: 1400);
         await scene.GoAsync(view);
 
-        // A search field keeps room for the cross that empties it.
+        // Allow 16 px for the search field's clear button.
         var cut = await scene.Page.EvaluateAsync<string[]>(
             "() => [...document.querySelectorAll('input[placeholder]')].filter(input => { const style = getComputedStyle(input);" +
             " const pen = document.createElement('canvas').getContext('2d'); pen.font = style.font;" +
@@ -96,7 +96,7 @@ public sealed class LayoutTests(Browser browser, StillScenes scenes) : IClassFix
         }
     }
 
-    // Whether text that is to be seen reaches beyond the element that shows it.
+    // Whether the text overflows its element.
     private static Task<bool> IsCutAsync(ILocator element) => element.EvaluateAsync<bool>(
         "shows => { const box = shows.getBoundingClientRect(); const parts = [...shows.querySelectorAll('b, small')];" +
         " return (parts.length ? parts : [shows]).some(part => { const text = document.createRange(); text.selectNodeContents(part); const of = text.getBoundingClientRect();" +

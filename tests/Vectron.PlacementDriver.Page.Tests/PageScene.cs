@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Page.Tests;
 
-/// <summary>A real server with workers and collections, and a browser window that looks at its page.</summary>
+/// <summary>A real server with workers and collections, and a browser window that shows its page.</summary>
 internal sealed class PageScene : IAsyncDisposable
 {
     private static readonly string[] Zones = ["eu-1a", "eu-1b", "eu-1c"];
@@ -35,10 +35,12 @@ internal sealed class PageScene : IAsyncDisposable
 
     public IPage Page { get; }
 
-    /// <summary>What the browser's console and scripts complained of: a refused policy, an exception.</summary>
+    /// <summary>
+    /// The browser's console errors, warnings and uncaught exceptions, such as content security policy violations.
+    /// </summary>
     public ConcurrentQueue<string> Complaints { get; } = [];
 
-    /// <summary>Everything that the page asked for.</summary>
+    /// <summary>The URLs that the page requested.</summary>
     public ConcurrentQueue<Uri> Requested { get; } = [];
 
     public static async Task<PageScene> OpenAsync(
@@ -54,7 +56,7 @@ internal sealed class PageScene : IAsyncDisposable
         var replica = new InMemoryReplica(time);
         var server = await RunningServer.StartAsync(replica, time);
         await Eventually.TrueAsync(() => replica.Current.Peers.Count == 1);
-        // Nobody falls silent because a test takes its time.
+        // Use a long heartbeat timeout, so that no worker becomes unhealthy during a slow test.
         replica.Restore(replica.Current with { Settings = replica.Current.Settings with { UnhealthyAfterMs = 3_600_000 } });
         var context = await browser.OpenAsync(width, height, scheme);
         var scene = new PageScene(replica, server, context, await context.NewPageAsync());
@@ -69,7 +71,7 @@ internal sealed class PageScene : IAsyncDisposable
         await Assertions.Expect(Page.Locator(".live")).ToContainTextAsync("live from node 1");
     }
 
-    /// <summary>Makes a worker silent or heard from, as the leader's judgement does.</summary>
+    /// <summary>Marks a worker as healthy or unhealthy, as the leader would.</summary>
     public void Judge(ulong worker, bool healthy)
     {
         var now = Replica.Current;
@@ -109,7 +111,7 @@ internal sealed class PageScene : IAsyncDisposable
         await LeadAsync();
     }
 
-    // The first replica of each shard leads it.
+    // Reports the first replica of each shard as its leader.
     private async Task LeadAsync()
     {
         var leads = Replica.Current.Shards.Values.ToLookup(shard => shard.Replicas[0], shard => shard.Id);

@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 
 namespace Vectron.PlacementDriver.Page.Tests;
 
-/// <summary>The page in a real browser.</summary>
+/// <summary>Tests the web page in a real browser.</summary>
 [Collection(Browser.Collection)]
 public sealed class PageTests(Browser browser, StillScenes scenes, ITestOutputHelper output) : IClassFixture<StillScenes>
 {
@@ -106,7 +106,7 @@ public sealed class PageTests(Browser browser, StillScenes scenes, ITestOutputHe
         await Assertions.Expect(scene.Page.GetByText("Nothing moves and nothing has to.")).ToBeVisibleAsync();
 
         await scene.Server.Placement.DrainWorkerAsync(new DrainWorkerRequest { WorkerId = "1" });
-        // The leader would begin them once it has listened for as long as workers may be silent.
+        // Start the moves explicitly. A new leader would wait for one heartbeat timeout first.
         var operations = new OperationsService.OperationsServiceClient(scene.Server.Channel);
         var plan = await operations.PlanMovesAsync(new PlanMovesRequest());
         await operations.ApplyPlanAsync(new ApplyPlanRequest { Hash = plan.Hash });

@@ -3,8 +3,8 @@ using Microsoft.Playwright;
 namespace Vectron.PlacementDriver.Page.Tests;
 
 /// <summary>
-/// Takes the manual's pictures of a cluster that runs: <c>VECTRON_SCREENSHOTS</c> is the folder for them,
-/// <c>VECTRON_PAGE</c> the address of a node's page; skipped without them.
+/// Takes the manual's screenshots from a running cluster. Set <c>VECTRON_SCREENSHOTS</c> to the output folder; without
+/// it the test is skipped. <c>VECTRON_PAGE</c> sets the address of a node's page.
 /// </summary>
 [Collection(Browser.Collection)]
 public sealed class ScreenshotTests(Browser browser)
@@ -31,7 +31,7 @@ public sealed class ScreenshotTests(Browser browser)
                 await Assertions.Expect(page.GetByRole(AriaRole.Dialog)).ToContainTextAsync("As of revision");
             }
 
-            // Charts and animations come to rest.
+            // Wait for charts and animations to finish.
             await page.WaitForTimeoutAsync(3000);
             var suffix = scheme == ColorScheme.Dark ? "-dark" : "";
             var picture = await page.ScreenshotAsync(new PageScreenshotOptions { Path = Path.Combine(Folder!, $"{name}{suffix}.png") });

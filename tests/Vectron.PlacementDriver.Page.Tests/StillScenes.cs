@@ -2,14 +2,17 @@ using Microsoft.Playwright;
 
 namespace Vectron.PlacementDriver.Page.Tests;
 
-/// <summary>Clusters that a class of tests only looks at, one for each kind of window.</summary>
+/// <summary>Scenes that the read-only tests of a class share, one for each window width and colour scheme.</summary>
 public sealed class StillScenes(Browser browser) : IAsyncLifetime
 {
     private readonly Dictionary<(int Width, ColorScheme Scheme), PageScene> scenes = [];
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    /// <summary>The scene for such a window, whose page has yet to be opened. Tests of a class run one after the other.</summary>
+    /// <summary>
+    /// Returns the scene for a window, with a blank page. No locking is needed, because a class's tests run
+    /// sequentially.
+    /// </summary>
     internal async Task<PageScene> OfAsync(int width, int height = 1000, ColorScheme scheme = ColorScheme.Light)
     {
         if (!scenes.TryGetValue((width, scheme), out var scene))
@@ -17,7 +20,8 @@ public sealed class StillScenes(Browser browser) : IAsyncLifetime
             scenes[(width, scheme)] = scene = await PageScene.OpenAsync(browser, width: width, height: height, scheme: scheme);
         }
 
-        // Otherwise the next address would only turn the page that is there to another view, some time later.
+        // Force a full page load. Otherwise the next URL would differ only in its fragment, and the view would switch
+        // asynchronously.
         await scene.Page.GotoAsync("about:blank");
         return scene;
     }

@@ -17,7 +17,7 @@ public sealed class KeyHashTests
     public void Of_Text_HashesItsUtf8Bytes(string text) =>
         KeyHash.Of(text).Should().Be(KeyHash.Of(Encoding.UTF8.GetBytes(text)));
 
-    // The text moves from the stack to a rented buffer between these lengths.
+    // These lengths cover the switch from a stack buffer to a rented one.
     [Theory]
     [InlineData(169)]
     [InlineData(170)]

@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
-# seeds.sh FIRST LAST [REPORT]: random scenarios in virtual time, in batches of 200 seeds. Each adds a line to REPORT
-# (artifacts/seeds.jsonl) and is skipped by a later call, so runs add up; what a failing batch printed stays beside it.
-# BINARY says which built test library to run (this one, in Release). Ends with the totals; exits 1 after a failure.
+# seeds.sh FIRST LAST [REPORT]: plays random scenarios in virtual time, in batches of 200 seeds. Each batch adds a line to
+# REPORT (default: artifacts/seeds.jsonl). Later runs skip batches that passed. A failed batch's output is kept next to REPORT.
+# BINARY selects the built test library (default: this project, in Release). Prints the totals, and exits with 1 on failure.
 set -uo pipefail
 cd "$(dirname "$0")"
 first=${1:?usage: seeds.sh FIRST LAST [REPORT]} last=${2:?usage: seeds.sh FIRST LAST [REPORT]}
 report=$(realpath -m "${3:-../../artifacts/seeds.jsonl}")
 mkdir -p "$(dirname "$report")"
 touch "$report"
-batch=200 # Each batch is a new process, which compiles its code for ten seconds.
+batch=200 # Each batch is a new process, which spends ten seconds on JIT compilation.
 for ((from = first; from <= last; from += batch)); do
   to=$((from + batch <= last ? from + batch - 1 : last))
   grep -q "\"First\":$from,\"Last\":$to,.*\"Failed\":\[\]" "$report" && continue

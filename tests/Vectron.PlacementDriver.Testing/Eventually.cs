@@ -1,13 +1,13 @@
 namespace Vectron.PlacementDriver.Testing;
 
-/// <summary>Waits for something that happens by itself, in real time.</summary>
+/// <summary>Polls for a condition in real time.</summary>
 public static class Eventually
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(2);
 
-    /// <summary>Ends when the condition holds.</summary>
-    /// <exception cref="TimeoutException">It did not hold for 30 s.</exception>
+    /// <summary>Waits until the condition is true.</summary>
+    /// <exception cref="TimeoutException">The condition did not become true within 30 s.</exception>
     public static async Task TrueAsync(Func<bool> condition)
     {
         using var patience = new CancellationTokenSource(Patience);

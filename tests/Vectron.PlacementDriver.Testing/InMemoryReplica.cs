@@ -9,8 +9,8 @@ using Vectron.PlacementDriver.Replication.Heartbeats;
 namespace Vectron.PlacementDriver.Testing;
 
 /// <summary>
-/// A cluster of one that keeps everything in memory: the real state machine, the real JSON of log entries, no Raft.
-/// Leads from the start; tests change its role and make it fail or wait.
+/// An in-memory, single-node cluster. It uses the real state machine and log entry serialization, but no Raft. It
+/// starts as the leader. Tests can change its role, and make it fail or block.
 /// </summary>
 public sealed class InMemoryReplica : IReplica
 {
@@ -25,10 +25,12 @@ public sealed class InMemoryReplica : IReplica
     private TaskCompletionSource? pause;
     private int waitingReads;
 
-    /// <summary>A cluster that nothing was done in.</summary>
+    /// <summary>Creates an empty cluster.</summary>
     /// <param name="time">The clock.</param>
-    /// <param name="nodeId">Its node.</param>
-    /// <param name="featureLevel">Its level; the newest is what a cluster has soon after its first start.</param>
+    /// <param name="nodeId">The node's id.</param>
+    /// <param name="featureLevel">
+    /// The feature level. The default is the newest, which a real cluster reaches soon after its first start.
+    /// </param>
     public InMemoryReplica(TimeProvider time, ulong nodeId = 1, int featureLevel = FeatureLevels.Newest)
     {
         machine.Restore(PlacementSnapshot.Empty with { FeatureLevel = featureLevel });
@@ -37,7 +39,7 @@ public sealed class InMemoryReplica : IReplica
         status = new ReplicaStatus(nodeId, ReplicaRole.Leader, 1, nodeId, 0, 0, 0, "");
     }
 
-    /// <summary>Gets the state before and after everything that changes it.</summary>
+    /// <summary>Raised after each applied command, with the states before and after it.</summary>
     public event Action<PlacementSnapshot, PlacementSnapshot>? Applied;
 
     public ReplicaStatus Status
@@ -59,16 +61,16 @@ public sealed class InMemoryReplica : IReplica
 
     public BeatLedger Beats { get; private set; } = new();
 
-    /// <summary>What the node says that it supports.</summary>
+    /// <summary>The highest feature level that the node claims to support.</summary>
     public int MaxFeatureLevel { get; set; } = FeatureLevels.Newest;
 
     /// <summary>The idempotency key of the last proposal.</summary>
     public IdempotencyKey? LastKey { get; private set; }
 
-    /// <summary>Reads not yet answered; proposals are not counted, for a node makes some by itself.</summary>
+    /// <summary>The number of pending reads. Proposals are not counted, because the node also makes its own.</summary>
     public int WaitingReads => Volatile.Read(ref waitingReads);
 
-    /// <summary>Changes what the node says of itself.</summary>
+    /// <summary>Changes the node's reported status.</summary>
     public void Become(Func<ReplicaStatus, ReplicaStatus> change)
     {
         lock (sync)
@@ -76,18 +78,18 @@ public sealed class InMemoryReplica : IReplica
             var term = status.Term;
             status = change(status);
 
-            // Another leader has heard nobody yet.
+            // The leader of a new term has not received any heartbeats yet.
             Beats = status.Term == term ? Beats : new BeatLedger();
         }
     }
 
-    /// <summary>Makes proposals and reads fail from now on, or work again.</summary>
+    /// <summary>Makes proposals and reads fail with the given exception. Null makes them succeed again.</summary>
     public void FailWith(ReplicaException? exception) => failure = exception;
 
     /// <summary>Makes proposals and reads wait until <see cref="Resume"/>.</summary>
     public void Pause() => pause = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Lets proposals and reads go on.</summary>
+    /// <summary>Unblocks proposals and reads.</summary>
     public void Resume()
     {
         var waiting = pause;
@@ -133,7 +135,7 @@ public sealed class InMemoryReplica : IReplica
 
     public void ObserveProposals(Action<Command> observer) => proposalObserver += observer;
 
-    /// <summary>Carries a command out at once, whatever the node's role.</summary>
+    /// <summary>Applies a command immediately, regardless of the node's role.</summary>
     public CommandOutcome Carry(Command command) => Carry(command, key: null).Outcome;
 
     /// <summary>Replaces the state, as a restored backup or a snapshot from the leader does.</summary>

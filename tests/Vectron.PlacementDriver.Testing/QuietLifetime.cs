@@ -2,7 +2,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Vectron.PlacementDriver.Testing;
 
-/// <summary>Leaves the test process's signals alone.</summary>
+/// <summary>A host lifetime that does not handle the test process's signals.</summary>
 internal sealed class QuietLifetime : IHostLifetime
 {
     public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

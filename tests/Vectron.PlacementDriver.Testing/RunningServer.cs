@@ -12,12 +12,12 @@ using Vectron.PlacementDriver.Server.Settings;
 namespace Vectron.PlacementDriver.Testing;
 
 /// <summary>
-/// The real server in this process, on ports that the system chose, over any replica. Clients are told to dial
-/// <see cref="AdvertisedGrpc"/>, which leads nowhere.
+/// Runs the real server in this process, on system-assigned ports, with the given replica. The server advertises
+/// <see cref="AdvertisedGrpc"/>, which is not a real address.
 /// </summary>
 public sealed class RunningServer : IAsyncDisposable
 {
-    /// <summary>What GetLeader answers.</summary>
+    /// <summary>The address that GetLeader returns.</summary>
     public const string AdvertisedGrpc = "node-1.test:6001";
 
     private readonly WebApplication app;
@@ -32,33 +32,33 @@ public sealed class RunningServer : IAsyncDisposable
         Placement = new PlacementService.PlacementServiceClient(Channel);
     }
 
-    /// <summary>Where clients are served.</summary>
+    /// <summary>The address of the client listener.</summary>
     public Uri Grpc { get; }
 
-    /// <summary>Where other nodes are served.</summary>
+    /// <summary>The address of the listener for other nodes.</summary>
     public Uri Raft { get; }
 
-    /// <summary>Where health and metrics are served.</summary>
+    /// <summary>The address of the health and metrics listener.</summary>
     public Uri Http { get; }
 
-    /// <summary>What the server is made of.</summary>
+    /// <summary>The server's service provider.</summary>
     public IServiceProvider Services { get; }
 
-    /// <summary>A connection for clients of any service of this server, where it speaks plain text.</summary>
+    /// <summary>A channel to the client listener. It works only if the server does not use TLS.</summary>
     public GrpcChannel Channel { get; }
 
-    /// <summary>A client of this server, where it speaks plain text.</summary>
+    /// <summary>A client for this server. It works only if the server does not use TLS.</summary>
     public PlacementService.PlacementServiceClient Placement { get; }
 
     /// <summary>Starts a server.</summary>
-    /// <param name="replica">What it serves.</param>
-    /// <param name="time">Its clock.</param>
-    /// <param name="mapPeers">What it serves to other nodes; nothing by default.</param>
+    /// <param name="replica">The replica that holds the server's state.</param>
+    /// <param name="time">The server's clock.</param>
+    /// <param name="mapPeers">Maps the endpoints for other nodes. There are none by default.</param>
     public static Task<RunningServer> StartAsync(
         IReplica replica, TimeProvider time, Action<IEndpointRouteBuilder>? mapPeers = null) =>
         StartAsync(replica, time, mapPeers, options => options);
 
-    /// <summary>Starts a server with other settings, and other services where <paramref name="replace"/> says so.</summary>
+    /// <summary>Starts a server with adjusted options. <paramref name="replace"/> can override its services.</summary>
     internal static async Task<RunningServer> StartAsync(
         IReplica replica,
         TimeProvider time,
@@ -96,7 +96,7 @@ public sealed class RunningServer : IAsyncDisposable
         return new RunningServer(app);
     }
 
-    /// <summary>Stops as on a signal.</summary>
+    /// <summary>Stops the server gracefully, as a signal would.</summary>
     public Task StopAsync() => app.StopAsync();
 
     public async ValueTask DisposeAsync()

@@ -4,7 +4,9 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Vectron.PlacementDriver.Testing;
 
-/// <summary>A certificate authority in memory, and the PEM files that it signs, in a folder that goes at the end.</summary>
+/// <summary>
+/// An in-memory certificate authority. It writes PEM files to a temporary folder, which is deleted on disposal.
+/// </summary>
 public sealed class TestAuthority : IAsyncDisposable
 {
     private static readonly Oid[] BothSides = [new("1.3.6.1.5.5.7.3.1"), new("1.3.6.1.5.5.7.3.2")];
@@ -19,20 +21,20 @@ public sealed class TestAuthority : IAsyncDisposable
         File = Write("ca.pem", certificate.ExportCertificatePem());
     }
 
-    /// <summary>Where the files are.</summary>
+    /// <summary>The folder that holds the files.</summary>
     public string Directory { get; }
 
-    /// <summary>The authority's own certificate.</summary>
+    /// <summary>The path of the authority's own certificate.</summary>
     public string File { get; }
 
     /// <summary>The authority's own certificate, as PEM.</summary>
     public string Pem => certificate.ExportCertificatePem();
 
-    /// <summary>Makes an authority.</summary>
-    /// <param name="notAfter">When it ends; in a month by default.</param>
+    /// <summary>Creates an authority.</summary>
+    /// <param name="notAfter">The expiry time; 30 days from now by default.</param>
     public static TestAuthority Create(DateTimeOffset? notAfter = null) => new(notAfter ?? DateTimeOffset.UtcNow.AddDays(30));
 
-    /// <summary>The authority's certificate with another end, as PEM: as it is renewed, under the same name and key.</summary>
+    /// <summary>Returns a renewed CA certificate as PEM, with the same name and key but a new expiry time.</summary>
     public string Renew(DateTimeOffset notAfter)
     {
         using var renewed = SelfSign(key, certificate.SubjectName, notAfter);
@@ -40,10 +42,10 @@ public sealed class TestAuthority : IAsyncDisposable
     }
 
     /// <summary>Signs a certificate for localhost.</summary>
-    /// <param name="uri">Its name as the driver reads it; null for none.</param>
-    /// <param name="notAfter">When it ends; in ten days by default.</param>
-    /// <param name="usages">Extended key usages; both sides of TLS by default.</param>
-    /// <param name="alsoUri">A second name.</param>
+    /// <param name="uri">The URI name that identifies the holder to the driver; null for none.</param>
+    /// <param name="notAfter">The expiry time; ten days from now by default.</param>
+    /// <param name="usages">The extended key usages; client and server authentication by default.</param>
+    /// <param name="alsoUri">A second URI name.</param>
     /// <param name="host">Its host name.</param>
     /// <param name="curve">The curve of its key; P-256 by default.</param>
     public X509Certificate2 Sign(
@@ -64,7 +66,7 @@ public sealed class TestAuthority : IAsyncDisposable
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([.. usages ?? BothSides], false));
         var serial = RandomNumberGenerator.GetBytes(16);
         serial[0] &= 0x7f;
-        // By the key alone: an authority may sign beyond its own end.
+        // Sign with the key instead of the CA certificate. The other overload refuses an expiry later than the CA's.
         using var signed = request.Create(
             certificate.SubjectName, X509SignatureGenerator.CreateForECDsa(key), DateTimeOffset.UtcNow.AddDays(-20), notAfter ?? DateTimeOffset.UtcNow.AddDays(10), serial);
         return signed.CopyWithPrivateKey(leaf);
@@ -78,7 +80,7 @@ public sealed class TestAuthority : IAsyncDisposable
         return (Write(name + ".pem", signed.ExportCertificatePem()), key);
     }
 
-    /// <summary>Writes a file, replacing it as a whole.</summary>
+    /// <summary>Writes a file, replacing it atomically.</summary>
     public string Write(string name, string text)
     {
         var path = Path.Combine(Directory, name);
@@ -87,8 +89,8 @@ public sealed class TestAuthority : IAsyncDisposable
         return path;
     }
 
-    /// <summary>A client's handler that trusts this authority and may present a certificate.</summary>
-    /// <param name="own">What it presents; null for nothing.</param>
+    /// <summary>Creates an HTTP client handler that trusts this authority.</summary>
+    /// <param name="own">The client certificate to present; null for none.</param>
     /// <param name="seen">Called with the server's certificate of each connection.</param>
     public SocketsHttpHandler Handler(X509Certificate2? own, Action<X509Certificate2>? seen = null) => new()
     {

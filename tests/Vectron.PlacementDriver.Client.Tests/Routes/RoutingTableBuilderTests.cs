@@ -32,7 +32,7 @@ public sealed class RoutingTableBuilderTests
     {
         Take(WatchStep.Picture, 1, Cluster());
 
-        // A gateway's view leaves shards out as soon as they retire.
+        // A routes watch drops the shards of a deleted collection immediately.
         var gone = Take(WatchStep.Changes, 2, new StateView { RemovedCollections = { "docs" }, RemovedShardIds = { 1 } });
         var again = Take(WatchStep.Changes, 3, new StateView { Collections = { new CollectionView { Name = "docs" } }, Shards = { Shard(9, 3) } });
 

@@ -3,7 +3,9 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Contract;
 
-/// <summary>Each check of the other answers, with an answer that breaks it.</summary>
+/// <summary>
+/// Tests the contract checks for everything but assignment lists, mostly by feeding them invalid answers.
+/// </summary>
 public sealed class AnswerChecksTests
 {
     [Theory]

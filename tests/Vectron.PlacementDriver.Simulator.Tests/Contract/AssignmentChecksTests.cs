@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Contract;
 
-/// <summary>Each check of the assignment list, with a list that breaks it.</summary>
+/// <summary>Tests the contract checks for assignment lists, mostly by feeding them invalid lists.</summary>
 public sealed class AssignmentChecksTests
 {
     [Fact]

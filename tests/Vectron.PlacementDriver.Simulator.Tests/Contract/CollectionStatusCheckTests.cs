@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Simulator.Tests.Contract;
 
-/// <summary>The check of a collection's status and routes, with answers that keep it and answers that break it.</summary>
+/// <summary>Tests the contract check for GetCollectionStatus with valid and invalid answers.</summary>
 public sealed class CollectionStatusCheckTests
 {
     [Theory]

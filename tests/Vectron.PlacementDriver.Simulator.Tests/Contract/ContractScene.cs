@@ -10,8 +10,8 @@ using Vectron.PlacementDriver.Simulator.Contract;
 namespace Vectron.PlacementDriver.Simulator.Tests.Contract;
 
 /// <summary>
-/// A conversation with a driver that keeps its contract: three workers, the collection "docs" of two shards. Tests go
-/// on from there with an answer that breaks it.
+/// Feeds the contract checks a series of valid calls, which set up three workers and the two-shard collection "docs". A
+/// test then adds the answer that it wants to check.
 /// </summary>
 internal sealed class ContractScene
 {
@@ -21,7 +21,7 @@ internal sealed class ContractScene
     {
     }
 
-    /// <summary>The moment of the next answer.</summary>
+    /// <summary>The timestamp of the next answer.</summary>
     public TimeSpan Now { get; set; } = TimeSpan.FromSeconds(1);
 
     public IEnumerable<string> BrokenChecks => inspector.Breaches.Select(breach => breach.Check).Distinct();
@@ -40,7 +40,9 @@ internal sealed class ContractScene
         return scene;
     }
 
-    /// <summary>Three workers, "docs" created, its list served to all and its leaders not yet reported.</summary>
+    /// <summary>
+    /// Sets up three workers that have all received their assignments for "docs". No leader is reported yet.
+    /// </summary>
     public static ContractScene WithDocs()
     {
         var scene = WithWorkers();
@@ -55,7 +57,7 @@ internal sealed class ContractScene
         return scene;
     }
 
-    /// <summary>As <see cref="WithDocs"/>, with worker 1 reported as both shards' leader.</summary>
+    /// <summary>Like <see cref="WithDocs"/>, but worker 1 is reported as the leader of both shards.</summary>
     public static ContractScene WithLedDocs()
     {
         var scene = WithDocs();
@@ -150,21 +152,23 @@ internal sealed class ContractScene
         request,
         new HeartbeatResponse { Ok = true, Message = list.ToJsonString(), AssignmentsEpoch = epoch });
 
-    /// <summary>How many retirements are known: what a call that is sent now carries.</summary>
+    /// <summary>The number of deletions seen so far. A call that is sent now would carry this value.</summary>
     public int Retirements => inspector.Retirements;
 
-    /// <summary>The driver, asked because somebody else may have done something, says that "docs" exists.</summary>
+    /// <summary>Simulates asking the driver about "docs" and learning that it exists.</summary>
     public bool Found() => inspector.Found(inspector.VersionOf("docs"), Status(), _ => { });
 
-    /// <summary>The driver, asked because somebody else may have done something, says that "docs" does not exist.</summary>
+    /// <summary>Simulates asking the driver about "docs" and learning that it does not exist.</summary>
     public bool Gone(int? version = null) => inspector.Gone(version ?? inspector.VersionOf("docs"), "docs", null, _ => { });
 
-    /// <summary>What the driver must be asked about before this list is judged.</summary>
+    /// <summary>Returns the collections that the driver must be asked about before this list is checked.</summary>
     public IEnumerable<string> Doubts(int worker, JsonArray list) => inspector.Doubts(
         new HeartbeatRequest { WorkerId = worker.ToString(CultureInfo.InvariantCulture) },
         new HeartbeatResponse { Ok = true, Message = list.ToJsonString() });
 
-    /// <summary>The answer to a beat that was sent when so many retirements were known.</summary>
+    /// <summary>
+    /// Checks the response to a heartbeat that was sent when the given number of deletions was known.
+    /// </summary>
     public void BeatSentAt(int retirements, int worker, JsonArray list) => Tell(
         new HeartbeatRequest { WorkerId = worker.ToString(CultureInfo.InvariantCulture) },
         new HeartbeatResponse { Ok = true, Message = list.ToJsonString(), AssignmentsEpoch = 1 },

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Routing;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Contract;
 
-/// <summary>The checks of where a lookup leads, each with an answer that breaks it.</summary>
+/// <summary>Tests the contract check for GetWorker with valid and invalid answers.</summary>
 public sealed class LookupChecksTests
 {
     [Theory]

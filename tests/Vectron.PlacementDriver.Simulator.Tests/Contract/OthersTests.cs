@@ -1,6 +1,9 @@
 namespace Vectron.PlacementDriver.Simulator.Tests.Contract;
 
-/// <summary>Collections that somebody else created or deleted: the driver is asked first, and judged by its answer.</summary>
+/// <summary>
+/// Tests the contract checks when another client creates or deletes a collection. The run first asks the driver about
+/// the collection, and then checks the assignment list against that answer.
+/// </summary>
 public sealed class OthersTests
 {
     [Fact]

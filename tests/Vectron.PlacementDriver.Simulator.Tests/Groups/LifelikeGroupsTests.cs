@@ -4,7 +4,9 @@ using Vectron.PlacementDriver.Simulator.Groups;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Groups;
 
-/// <summary>What takes a group time, and what nobody should ask of it.</summary>
+/// <summary>
+/// Tests shard groups with realistic election and catch-up times, and their detection of unsafe requests.
+/// </summary>
 public sealed class LifelikeGroupsTests
 {
     private readonly Timeline time = new(DateTimeOffset.UnixEpoch);
@@ -196,7 +198,7 @@ public sealed class LifelikeGroupsTests
 
     private void Pass(int seconds)
     {
-        // Somebody looks every second, as the workers' heartbeats do.
+        // Groups advance only when accessed, so access this one every second, as running workers would.
         for (var i = 0; i < seconds; i++)
         {
             time.RunUntil(time.Elapsed + TimeSpan.FromSeconds(1));

@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Simulator.Groups;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Groups;
 
-/// <summary>What members hold that take part only later, when the log no longer begins at its beginning.</summary>
+/// <summary>Tests which vectors a replica holds if it joins or returns after the log was compacted.</summary>
 public sealed class SnapshotsTests
 {
     private readonly Timeline time = new(DateTimeOffset.UnixEpoch);

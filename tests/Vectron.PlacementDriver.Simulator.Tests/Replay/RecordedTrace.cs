@@ -1,6 +1,8 @@
 namespace Vectron.PlacementDriver.Simulator.Tests.Replay;
 
-/// <summary>Traffic of real workers, a gateway and an operator with the driver that this one replaces.</summary>
+/// <summary>
+/// A recording of real workers, a gateway and an operator talking to the original driver, which this project replaces.
+/// </summary>
 internal static class RecordedTrace
 {
     public static string Path => System.IO.Path.Combine(AppContext.BaseDirectory, "Traces", "four-workers.jsonl.gz");

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Replay;
 
-/// <summary>The recording, played against the real server.</summary>
+/// <summary>Replays the recording against the real server.</summary>
 public sealed class ReplayAgainstServerTests
 {
     [Fact]

@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Replay;
 
 public sealed class ReplayRunTests
 {
-    // Faults of the driver that made the recording: they are known, so a replay of its own answers must find them.
+    // The recorded driver has known bugs, so replaying its own answers must detect them.
     [Fact]
     public async Task Run_AnswersOfTheReplacedDriver_FindsItsFaults()
     {
@@ -65,7 +65,7 @@ public sealed class ReplayRunTests
             new ReplayOptions { Addresses = [.. addresses], Speed = null, Lookups = 2 },
             TimeProvider.System).RunAsync(calls, null, CancellationToken.None);
 
-    // Answers each request as recorded, in order among equal ones; empty before and after.
+    // Returns the recorded answer to each request. Identical requests get their answers in the recorded order.
     private static FakeDriverNode.Handler Recorded(ImmutableArray<TraceCall> calls)
     {
         var answers = new ConcurrentDictionary<IMessage, Queue<IMessage>>();
@@ -74,7 +74,7 @@ public sealed class ReplayRunTests
             answers.GetOrAdd(call.Request, _ => new Queue<IMessage>()).Enqueue(call.Response!);
         }
 
-        // Whether the driver is empty is asked before the first line, and not part of the recording.
+        // The first two calls check that the driver is empty. They are not part of the recording.
         var asked = 0;
         return (request, _) =>
         {

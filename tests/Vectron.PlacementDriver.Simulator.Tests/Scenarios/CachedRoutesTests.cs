@@ -3,10 +3,12 @@ using Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 
-/// <summary>Replicas move next to a gateway that writes and reads all the time and caches routes for half a minute.</summary>
+/// <summary>
+/// Moves replicas while a gateway writes and reads continuously, using routes that it caches for 30 seconds.
+/// </summary>
 public sealed class CachedRoutesTests
 {
-    // A worker counts as unhealthy after half a minute of silence, and routes are cached for another.
+    // A worker becomes unhealthy after 30 s of silence, and routes stay cached for another 30 s.
     private static readonly TimeSpan Noticed = TimeSpan.FromSeconds(65);
 
     [Theory]

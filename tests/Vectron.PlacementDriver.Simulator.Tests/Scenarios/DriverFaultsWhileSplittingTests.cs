@@ -7,8 +7,7 @@ using Xunit.Abstractions;
 namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 
 /// <summary>
-/// The driver's leader is killed in each phase of a split and of a merge, as it is in each phase of a move; and a driver is
-/// restored that knows nothing of a split.
+/// Kills the driver's leader in each phase of a split and of a merge. Also restores a backup that predates a split.
 /// </summary>
 public sealed class DriverFaultsWhileSplittingTests(ITestOutputHelper output)
 {

@@ -7,8 +7,8 @@ using Xunit.Abstractions;
 namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 
 /// <summary>
-/// The driver's leader is killed in each phase of a move. The same seed tells the same story up to the kill: so a first
-/// run shows when each phase is entered, and each later one kills the leader at one of these moments.
+/// Kills the driver's leader in each phase of a move. A first run records when each phase begins. Each later run kills
+/// the leader at one of those times, which works because runs with the same seed are identical up to the kill.
 /// </summary>
 [Trait("Category", "Long")]
 public sealed class DriverKilledInEachPhaseTests(ITestOutputHelper output)
@@ -42,7 +42,7 @@ public sealed class DriverKilledInEachPhaseTests(ITestOutputHelper output)
                 For = TimeSpan.FromSeconds(4),
             };
 
-            // Repairs go on in another order after the kill, so one more replica may have to move until all workers hold evenly many.
+            // The kill changes the order of repairs, so balancing may need one extra move.
             var report = VirtualScenario.Play(scenario with
             {
                 Steps = scenario.Steps.Add(kill),

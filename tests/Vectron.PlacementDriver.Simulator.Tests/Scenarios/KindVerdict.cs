@@ -7,8 +7,9 @@ using Vectron.PlacementDriver.Simulator.Workers;
 namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 
 /// <summary>
-/// Plays a scenario with one kind of worker and judges it. With <c>full_snapshots</c> it must end as it says. With the
-/// other kinds moves may wait for ever, but then nothing is lost, and the driver says why they wait.
+/// Plays a scenario with one kind of worker and evaluates the result. With <c>full_snapshots</c> workers, the scenario
+/// must reach its required end. With the other kinds, moves may be blocked forever. That passes if no data is lost and
+/// the driver explains why they are blocked.
 /// </summary>
 /// <param name="Report">The result of the run.</param>
 /// <param name="Failures">Why it failed; empty if it passed.</param>
@@ -18,7 +19,10 @@ internal sealed record KindVerdict(ScenarioReport Report, string[] Failures, Pla
     // Longer than the down time and the moves that follow it.
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(20);
 
-    /// <summary>Whether it failed only because every usable worker is or was a member of the shards that need a replica, and the driver says so.</summary>
+    /// <summary>
+    /// Whether the run failed only for lack of a spare worker, and the driver reports that. A shard has no spare worker
+    /// if every usable worker is a current or former member.
+    /// </summary>
     public bool WaitsForASpareWorker
     {
         get
@@ -45,7 +49,8 @@ internal sealed record KindVerdict(ScenarioReport Report, string[] Failures, Pla
         return new(report, [.. failures, .. JudgeSearches(report)], state);
     }
 
-    // The driver cannot know what a search-only worker lacks, or a worker whose disk was wiped without a word.
+    // Incomplete searches are excused if there are search-only workers or unreported wipes, because the driver cannot
+    // know what those workers lack.
     private static IEnumerable<string> JudgeSearches(ScenarioReport report) =>
         report.Searches.Of(RequestOutcome.Incomplete) is > 0 and var count
         && report.Scenario.SearchOnly == 0
@@ -82,7 +87,7 @@ internal sealed record KindVerdict(ScenarioReport Report, string[] Failures, Pla
         }
     }
 
-    // A collection that is created while a worker is away lies unevenly afterwards.
+    // Creating a collection counts too: if a worker is down at that time, the placement ends up uneven.
     private static bool NeedsMoves(Scenario scenario) => scenario.End.Moves != 0 && scenario.Steps.Any(step =>
         step.Do is StepKind.Kill or StepKind.Drain or StepKind.Remove or StepKind.Start or StepKind.Create
         || (step.Do == StepKind.Wipe && scenario.NamesDisks));

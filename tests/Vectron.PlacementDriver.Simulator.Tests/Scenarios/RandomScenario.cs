@@ -7,17 +7,17 @@ using Vectron.PlacementDriver.Simulator.Workers;
 namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 
 /// <summary>
-/// A small cluster and a handful of faults, all chosen by a seed, such that there is a way back to health: workers leave
-/// for good one at a time, and enough of them stay.
+/// Generates a small cluster and a few faults from a seed. Recovery is always possible, because workers leave
+/// permanently only one at a time, and enough of them remain.
 /// </summary>
 internal static class RandomScenario
 {
     private const int Spare = 2;
 
-    // Longer than the down time and all that follows.
+    // Longer than the down time and the repairs that follow it.
     private static readonly TimeSpan Recovery = TimeSpan.FromMinutes(45);
 
-    // From a worker's start until its replicas have caught up.
+    // The time from a worker's start until its replicas have caught up.
     private static readonly TimeSpan Rejoin = TimeSpan.FromSeconds(30);
 
     private static readonly StepKind[] Passing =
@@ -28,7 +28,7 @@ internal static class RandomScenario
 
     private static readonly StepKind[] Lasting = [StepKind.Kill, StepKind.Drain, StepKind.Wipe, StepKind.Start];
 
-    // First everything that was written to a few times is split, later everything may be merged.
+    // First split every shard that has a few vectors. Later, allow all shards to merge.
     private static readonly ImmutableArray<ScenarioStep> Splits =
     [
         new() { At = TimeSpan.Zero, Do = StepKind.Set, Setting = "split_vectors", Value = 5 },
@@ -54,7 +54,8 @@ internal static class RandomScenario
             NamesDisks = random.Next(2) == 0,
             LossPerMille = random.Next(3) == 0 ? random.Next(200) : 0,
             Steps = [.. splits ? Splits : [], .. Steps(random, workers, collections)],
-            // A drain may come while a worker that is needed for it is silent: then it is refused, and that is right.
+            // Allow any number of refusals. The driver rightly refuses a drain while a worker that it needs as a target
+            // is silent.
             End = new ScenarioEnd { Within = TimeSpan.FromHours(4), Spread = int.MaxValue, Refusals = null },
         };
         return scenario with { NamesDisks = scenario.NamesDisks || WipesWhileTwoOthersAreAway(scenario.Steps) };
@@ -65,17 +66,18 @@ internal static class RandomScenario
         var scenario = Of(seed).With(kind);
         return kind switch
         {
-            // No driver can know that today's worker has lost its disk, unless somebody says so.
+            // The driver cannot detect a lost disk on today's workers unless they report disk ids.
             WorkerKind.Today => scenario with { NamesDisks = true },
 
-            // These workers cannot name their disks, so they restart where an unreported wipe would lose writes.
+            // These workers cannot report disk ids. Replace wipes with restarts if an unreported wipe would lose
+            // writes.
             WorkerKind.Specification when WipesWhileTwoOthersAreAway(scenario.Steps) =>
                 scenario with { Steps = [.. scenario.Steps.Select(step => step.Do == StepKind.Wipe ? step with { Do = StepKind.Restart } : step)] },
             _ => scenario,
         };
     }
 
-    // Raft itself can lose writes then, unless the wiped worker gets a new id: see WipedWorkerTests.
+    // In this situation Raft itself can lose writes, unless the wiped worker gets a new id. See WipedWorkerTests.
     private static bool WipesWhileTwoOthersAreAway(ImmutableArray<ScenarioStep> steps) => steps.Any(wipe => wipe.Do == StepKind.Wipe
         && steps.Where(step => step.Do == StepKind.Restart && step.Workers != wipe.Workers && Overlap(step, wipe))
             .DistinctBy(step => step.Workers).Count() >= 2);
@@ -146,7 +148,7 @@ internal static class RandomScenario
                 Every = TimeSpan.FromSeconds(random.Next(100, 200)),
                 Times = random.Next(1, 4),
             },
-            // A worker that restarts must be one that runs: "all" would bring back those that left.
+            // Pick a single worker, because restarting "all" would also bring back the workers that were killed.
             _ => new ScenarioStep
             {
                 At = default,

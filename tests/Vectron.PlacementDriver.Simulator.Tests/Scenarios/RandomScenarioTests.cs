@@ -5,16 +5,16 @@ using Vectron.PlacementDriver.Simulator.Workers;
 namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 
 /// <summary>
-/// Whatever befalls a cluster: no counter, epoch or id goes back or is used twice, no worker deletes data that counts, no
-/// group is founded twice, and in the end everything is whole again, or waits for a stated reason (<see cref="KindVerdict"/>).
-/// A failing seed is printed with its scenario, which
-/// can be put into a file and played.
+/// Plays random faults and checks these invariants: no counter, epoch or id decreases or is reused, no worker deletes
+/// needed data, and no group is bootstrapped twice. In the end the cluster must recover, or the driver must say why it
+/// cannot (<see cref="KindVerdict"/>). A failing seed is printed with its scenario, which can be saved to a file and
+/// replayed.
 /// </summary>
 public sealed class RandomScenarioTests
 {
     private const int Few = 2;
 
-    /// <summary>Seeds of the long test as <c>first-last</c>; 1-20 by default.</summary>
+    /// <summary>Sets the seeds of the long test, as <c>first-last</c>. The default is 1-20.</summary>
     private const string SeedsVariable = "VECTRON_PD_SCENARIO_SEEDS";
 
     private const int ShownHistory = 200;
@@ -51,8 +51,8 @@ public sealed class RandomScenarioTests
         failed.Should().BeEmpty("{0}", string.Join('\n', failed));
     }
 
-    // Balancing may use a shard's last spare worker, and then a later repair has to wait for a new one. The driver must
-    // report that wait, and the same faults must heal if it keeps the reserve.
+    // Balancing may use up a shard's last spare worker, which blocks a later repair. That passes if the driver reports
+    // it, and if the same scenario recovers with reserve_spare_worker=1.
     private static KindVerdict Play(Scenario scenario)
     {
         var verdict = KindVerdict.Play(scenario);

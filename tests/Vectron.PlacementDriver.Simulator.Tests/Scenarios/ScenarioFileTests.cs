@@ -13,7 +13,7 @@ public sealed class ScenarioFileTests
         var scenario = ScenarioFile.Parse(
             """
             {
-              // The story.
+              // Comments are allowed.
               "about": "All of it.", "seed": 7, "workers": 4, "spare": 2, "zones": ["a", "b"], "collections": 3,
               "names_disks": true, "loss_per_mille": 10,
               "steps": [

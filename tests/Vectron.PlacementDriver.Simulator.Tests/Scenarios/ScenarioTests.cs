@@ -6,10 +6,10 @@ using Xunit.Abstractions;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 
-/// <summary>Every scenario file, in virtual time, against the driver's own code.</summary>
+/// <summary>Plays every scenario file in virtual time against the driver's code.</summary>
 public sealed class ScenarioTests(ITestOutputHelper output)
 {
-    // Of many workers.
+    // Scenarios with many workers. They run only as long tests.
     private static readonly string[] Large = ["all-restart", "one-of-hundred-killed"];
 
     public static TheoryData<string> Files => [.. Names.Except(Large)];
@@ -66,7 +66,7 @@ public sealed class ScenarioTests(ITestOutputHelper output)
         ShouldHaveHappened(scenario, report);
     }
 
-    // A fault that misses its mark would prove nothing.
+    // Verify that the faults took effect. Otherwise the scenario would prove nothing.
     private static void ShouldHaveHappened(Scenario scenario, ScenarioReport report)
     {
         if (scenario.Steps.Any(step => step.Fault == DriverFault.LeaveFreeze))

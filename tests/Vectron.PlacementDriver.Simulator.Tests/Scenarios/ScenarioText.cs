@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Simulator.Workers;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 
-/// <summary>What a test says about a scenario that was played.</summary>
+/// <summary>Formats a scenario's report for test output and failure messages.</summary>
 internal static class ScenarioText
 {
     public static void Write(ScenarioReport report, Action<string> line)

@@ -6,10 +6,13 @@ using Vectron.PlacementDriver.Simulator.Workers;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 
-/// <summary>A gateway searches all the time, at one address of its cached routes, while workers die, return and restart.</summary>
+/// <summary>
+/// A gateway searches continuously while workers die, return and restart. Each search goes to one address from its
+/// cached routes.
+/// </summary>
 public sealed class SearchTests
 {
-    // Routes that the driver gave just before it noticed a death are still on their way to the gateway.
+    // Allows for routes that were still in flight to the gateway when the driver noticed the dead worker.
     private static readonly TimeSpan OnTheWay = TimeSpan.FromMilliseconds(200);
 
     public static TheoryData<WorkerKind> Kinds => [.. Enum.GetValues<WorkerKind>()];

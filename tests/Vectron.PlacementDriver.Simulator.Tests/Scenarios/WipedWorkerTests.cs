@@ -7,7 +7,9 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 
 public sealed class WipedWorkerTests
 {
-    /// <summary>Members come back whatever the snapshots of workers carry, because what a lost disk held is gone anyway.</summary>
+    /// <summary>
+    /// The replicas are replaced even if snapshots carry no vectors, because the lost disk's data is gone anyway.
+    /// </summary>
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -34,7 +36,9 @@ public sealed class WipedWorkerTests
         report.Missed.Should().BeEmpty("{0}", ScenarioText.Explain(report));
     }
 
-    /// <summary>The limit that the manual warns of: under its old id, the empty worker votes for the replica that is behind.</summary>
+    /// <summary>
+    /// A documented limitation: the wiped worker keeps its old id, and its vote elects a replica that is behind.
+    /// </summary>
     [Fact]
     public void Play_UnreportedWipeWhileTheOnlyOtherCopyIsAway_LosesWritesWithoutAnyMove()
     {
@@ -45,7 +49,8 @@ public sealed class WipedWorkerTests
         report.Problems.Should().BeEmpty();
     }
 
-    // Only workers 1 and 2 get the writes of the first two minutes. Then 1 is wiped, and it is back with 3 before 2 is.
+    // Worker 3 is down from the start, so only workers 1 and 2 get the first two minutes of writes. Then worker 2 stops
+    // and worker 1 is wiped. Workers 1 and 3 come back before worker 2.
     private static Scenario WipeWhileOthersAreAway() => new()
     {
         Workers = 3,

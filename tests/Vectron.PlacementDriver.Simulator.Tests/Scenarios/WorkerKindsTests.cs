@@ -8,19 +8,21 @@ using Xunit.Abstractions;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 
-/// <summary>The scenario files with the kinds of workers that they were not written for. <see cref="KindVerdict"/> says what must hold.</summary>
+/// <summary>
+/// Plays each scenario file with the other kinds of workers. <see cref="KindVerdict"/> defines what must hold.
+/// </summary>
 public sealed class WorkerKindsTests(ITestOutputHelper output)
 {
     private static readonly (string, WorkerKind)[] Excepted =
     [
-        // A disk that is lost while nobody says so looks like a restart: no driver can know that today's worker stays empty.
+        // An unreported disk loss looks like a restart, so the driver cannot know that today's worker stays empty.
         ("worker-wiped-silently", WorkerKind.Today),
 
-        // The shards of these workers are not split, so this story does not happen.
+        // These workers cannot split shards, so the scenario does not apply.
         ("driver-restored-mid-split", WorkerKind.Today),
         ("driver-restored-mid-split", WorkerKind.Specification),
 
-        // These end differently, and have tests of their own below.
+        // These have a different outcome, which separate tests below check.
         ("worker-absent-for-long", WorkerKind.FullSnapshots),
         ("zone-lost", WorkerKind.Specification),
     ];
@@ -57,7 +59,9 @@ public sealed class WorkerKindsTests(ITestOutputHelper output)
     [Trait("Category", "Long")]
     public void Play_File_LosesNothingAndSaysWhatWaits(string name, WorkerKind kind) => Play(name, kind);
 
-    /// <summary>Groups take no former member back, so the worker cannot get its even share again.</summary>
+    /// <summary>
+    /// The spread is not checked: a former member cannot rejoin a group, so the worker cannot regain its share.
+    /// </summary>
     [Fact]
     [Trait("Category", "Long")]
     public void Play_LongAbsenceWithFullSnapshots_IsRepairedMeanwhile()
@@ -70,7 +74,7 @@ public sealed class WorkerKindsTests(ITestOutputHelper output)
         report.Moves.Should().BeGreaterThanOrEqualTo(12, "the worker held so many replicas");
     }
 
-    /// <summary>The specification has no zones, so some shards have their majority in the one that is lost.</summary>
+    /// <summary>These workers report no zones, so some shards have most of their replicas in the lost zone.</summary>
     [Fact]
     [Trait("Category", "Long")]
     public void Play_ZoneOfSpecifiedWorkersLost_WaitsAndHasEverythingWhenItReturns()

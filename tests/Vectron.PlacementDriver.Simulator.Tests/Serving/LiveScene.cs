@@ -10,7 +10,9 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Serving;
 
-/// <summary>A real server with live workers and the collection "docs", and gRPC clients of the workers. The clock stands still.</summary>
+/// <summary>
+/// A real server with live workers and the collection "docs", plus gRPC clients for the workers. Time is frozen.
+/// </summary>
 internal sealed class LiveScene : IAsyncDisposable
 {
     private readonly Dictionary<LiveWorker, GrpcChannel> channels = [];

@@ -8,10 +8,10 @@ using static Vectron.PlacementDriver.Simulator.Tests.Serving.LiveScene;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Serving;
 
-/// <summary>Simulated workers answer over gRPC as the real ones do, faults included.</summary>
+/// <summary>The simulated workers answer gRPC calls like the real ones, including their errors and data loss.</summary>
 public sealed class LiveWorkersTests
 {
-    // So many that each of the 16 shards compacts its log.
+    // Enough vectors that each of the 16 shards compacts its log.
     private const int Many = 4000;
 
     [Fact]

@@ -1,6 +1,8 @@
 namespace Vectron.PlacementDriver.Simulator.Tests.Simulation;
 
-/// <summary>Tests that wait for real time: beside those that keep every core busy they would wait in vain.</summary>
+/// <summary>
+/// Tests that depend on real time. They run alone, because CPU-heavy tests in parallel would make them time out.
+/// </summary>
 [CollectionDefinition(Name, DisableParallelization = true)]
 public sealed class InRealTime
 {

@@ -8,7 +8,7 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Simulation;
 
-/// <summary>Simulated workers and a gateway with the real server.</summary>
+/// <summary>Runs simulated workers and a gateway against the real server.</summary>
 [Collection(InRealTime.Name)]
 public sealed class SimulationRunTests
 {
@@ -87,7 +87,7 @@ public sealed class SimulationRunTests
         await Eventually.TrueAsync(() => run.Counters.ShardsLed == 32);
         for (var dimension = 3; dimension <= 5; dimension++)
         {
-            // Under one name, each time another collection.
+            // Reuse the same name for a different collection each time.
             await server.Placement.CreateCollectionAsync(new CreateCollectionRequest { Name = "theirs", Dimension = dimension });
             await Eventually.TrueAsync(() => replica.Current.Collections["theirs"].Routes.ShardIds.All(id => replica.Current.Shards[id].LeaderId != 0));
             await server.Placement.DeleteCollectionAsync(new DeleteCollectionRequest { Name = "theirs" });
@@ -125,7 +125,7 @@ public sealed class SimulationRunTests
             calls, new SimulationOptions { Addresses = [] }, known, groups, counters, inspector, new CollectionInquiry(calls, inspector, groups), TimeProvider.System);
         using var end = new CancellationTokenSource();
 
-        // Nothing is known: as after a creation whose fetch got no answer.
+        // The gateway starts without routes, as if its fetch after creating the collection had failed.
         var watching = gateway.WatchAsync(end.Token);
         await Eventually.TrueAsync(() => known.Find("docs") is { Shards.Length: 16 });
         await end.CancelAsync();
@@ -165,6 +165,7 @@ public sealed class SimulationRunTests
         return server;
     }
 
-    // A founder that starts after the other two have elected a leader is told to join them.
+    // Count joins too: an initial member that starts after the other two have elected a leader joins instead of
+    // bootstrapping.
     private static int Started(SimulationRun run) => run.Tally.Founded + run.Tally.Joined;
 }

@@ -11,8 +11,8 @@ using Vectron.PlacementDriver.Testing.VirtualTime;
 namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 
 /// <summary>
-/// The recorded traffic, in virtual time, before a driver that takes silence of 30 s for death. In the recording worker 1
-/// falls silent for its last two minutes, and a fourth worker has joined.
+/// Replays the recording in virtual time against a driver that declares a worker down after 30 s of silence. In the
+/// recording, a fourth worker joins, and worker 1 is silent for the last two minutes.
 /// </summary>
 public sealed class RecordedDeathTests
 {
@@ -25,7 +25,7 @@ public sealed class RecordedDeathTests
         MaxMovesPerLeader = 16,
         MaxMovesPerWorker = 100,
 
-        // The recorded workers follow no move, so balancing must not begin any before the death.
+        // The recorded workers cannot react to moves, so keep balancing from starting any before the worker dies.
         ReserveSpareWorker = 1,
     };
 

@@ -6,12 +6,12 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 
 /// <summary>
-/// Compares routes with what the driver knows. While a complete replica serves, a route must not lead to a worker that is
-/// known to be dead, or to a replica that is not known to be complete.
+/// Checks routes against the driver's state. If a shard has a complete, serving replica, its route must not contain a
+/// worker that is known to be dead or a replica that may be incomplete.
 /// </summary>
 internal static class RouteInvariant
 {
-    /// <returns>What is wrong, or null.</returns>
+    /// <returns>A description of the violation, or null.</returns>
     public static string? Check(PlacementSnapshot state, GetCollectionStatusResponse status)
     {
         foreach (var route in status.Shards)

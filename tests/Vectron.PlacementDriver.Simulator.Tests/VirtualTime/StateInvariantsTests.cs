@@ -7,7 +7,9 @@ using Vectron.PlacementDriver.Testing.VirtualTime;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 
-/// <summary>What scenarios are judged by sees each breach: states are made that no driver may come to.</summary>
+/// <summary>
+/// Feeds invalid states to the invariant checker that the scenarios rely on, and verifies that it reports each.
+/// </summary>
 public sealed class StateInvariantsTests
 {
     private readonly StateInvariants invariants = new();
@@ -45,7 +47,7 @@ public sealed class StateInvariantsTests
         new StateInvariants().Check(state, Later()).Should().BeNull("nothing is known of what was before");
         Check(Later()).Should().Be("shard id 3 was given before");
 
-        // Of the 16 that were given, this observer has only seen the first.
+        // Ids 1 to 16 were allocated, but the checker has only seen shard 1. Shard 3 is therefore a reused id.
         PlacementSnapshot Later() => state with { Shards = state.Shards.SetItem(3, shard with { Id = 3 }) };
     }
 

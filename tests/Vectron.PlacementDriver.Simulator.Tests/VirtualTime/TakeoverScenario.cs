@@ -13,8 +13,8 @@ using Vectron.PlacementDriver.Testing.VirtualTime;
 namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 
 /// <summary>
-/// A scenario whose driver is replaced by another one in its course: the new one imports what the old one tells, the workers
-/// come over, all at once or each with a restart, and then the gateways.
+/// Plays a scenario in which a second driver takes over from the first. The new driver imports the old one's state.
+/// Then the workers switch over, either all at once or one by one with a restart. The gateways switch last.
 /// </summary>
 internal sealed class TakeoverScenario : IDriver, IDisposable
 {
@@ -43,7 +43,7 @@ internal sealed class TakeoverScenario : IDriver, IDisposable
         timeline.After(TakenOverAt, TakeOver);
     }
 
-    /// <summary>Plays a scenario, whose steps begin well after the takeover, to its end.</summary>
+    /// <summary>Plays a scenario to its end. Its steps must begin well after the takeover.</summary>
     public static ScenarioReport Play(Scenario scenario, bool restartsWorkers)
     {
         using var played = new TakeoverScenario(scenario, restartsWorkers);
@@ -77,7 +77,7 @@ internal sealed class TakeoverScenario : IDriver, IDisposable
         current.Dispose();
     }
 
-    // The same reading, checks and parts that the command line uses.
+    // Uses the same checks and import requests as the command line.
     private void TakeOver()
     {
         var told = Read();

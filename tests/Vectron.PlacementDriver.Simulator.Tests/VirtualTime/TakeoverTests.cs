@@ -5,8 +5,9 @@ using Xunit.Abstractions;
 namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 
 /// <summary>
-/// Workers with data come over from one driver to another that imported the cluster: nothing that is needed is deleted, no
-/// group is founded twice, every answer is right, and afterwards the new driver heals, drains and balances like any.
+/// Workers with data switch to a new driver that has imported the cluster. No needed data may be deleted, no group may
+/// be bootstrapped twice, and every answer must be correct. Afterwards, repairs, drains and balancing must work
+/// normally.
 /// </summary>
 [Trait("Category", "Long")]
 public sealed class TakeoverTests(ITestOutputHelper output)
@@ -26,7 +27,8 @@ public sealed class TakeoverTests(ITestOutputHelper output)
             Steps =
             [
                 new() { At = TimeSpan.FromMinutes(20), Do = StepKind.Create, Collection = "later" },
-                // An import does not tell what the workers' snapshots carry, so the operator says it.
+                // An import does not reveal whether the workers' snapshots carry vectors, so the operator declares that
+                // they do.
                 new() { At = TimeSpan.FromMinutes(21), Do = StepKind.Set, Setting = "trust_replicas", Value = 1 },
                 new() { At = TimeSpan.FromMinutes(22), Do = StepKind.Kill, Workers = "2" },
                 new() { At = TimeSpan.FromMinutes(60), Do = StepKind.Start, Workers = "9" },

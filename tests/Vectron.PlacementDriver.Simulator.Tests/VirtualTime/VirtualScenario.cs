@@ -11,8 +11,8 @@ using Vectron.PlacementDriver.Testing.VirtualTime;
 namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 
 /// <summary>
-/// A scenario and the driver's own code on one thread and one virtual clock. The invariants of the driver's state are
-/// checked after each command, and routes in each answer; the first breach ends the run.
+/// Runs a scenario against the driver's code on one thread, in virtual time. It checks the state invariants after each
+/// command, and the routes in each answer. The first violation ends the run.
 /// </summary>
 internal sealed class VirtualScenario : IDriver, IDisposable
 {
@@ -32,11 +32,11 @@ internal sealed class VirtualScenario : IDriver, IDisposable
         timeline.After(DutyPause, Tick);
     }
 
-    /// <summary>Called with the state after each command, and when.</summary>
+    /// <summary>Raised after each command, with the time and the new state.</summary>
     private event Action<TimeSpan, PlacementSnapshot>? Changed;
 
     /// <summary>Plays a scenario to its end.</summary>
-    /// <param name="scenario">What happens.</param>
+    /// <param name="scenario">The scenario.</param>
     /// <param name="changed">Called with the time and the state after each command.</param>
     /// <param name="featureLevel">The cluster's feature level.</param>
     public static ScenarioReport Play(

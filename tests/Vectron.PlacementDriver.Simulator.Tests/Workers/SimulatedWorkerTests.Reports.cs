@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Simulator.Tests.Workers;
 
-/// <content>What a worker reports, and how a leader follows its shard's replicas.</content>
+/// <content>Tests a worker's heartbeats, and the membership changes that it makes as a leader.</content>
 public sealed partial class SimulatedWorkerTests
 {
     [Fact]

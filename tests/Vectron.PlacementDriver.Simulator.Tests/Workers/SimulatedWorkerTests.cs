@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.Simulator.Workers;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Workers;
 
-/// <summary>Each sentence of the contract about how a worker reads its list and what it remembers.</summary>
+/// <summary>Tests that the simulated worker handles assignment lists and restarts like the real one.</summary>
 public sealed partial class SimulatedWorkerTests
 {
     private readonly ShardGroups groups = new(seed: 7);
@@ -234,7 +234,7 @@ public sealed partial class SimulatedWorkerTests
 
     private static string List(params JsonObject[] items) => new JsonArray([.. items]).ToJsonString();
 
-    // Reads a list and does all that it asks for, however long that keeps the worker from its next heartbeat.
+    // Applies an assignment list, and advances the clock until all resulting changes are done.
     private ImmutableArray<string> Obey(int worker, string message, ulong epoch = 1)
     {
         workers[worker - 1].Obey(new HeartbeatResponse { Ok = true, Message = message, AssignmentsEpoch = epoch });

@@ -3,10 +3,13 @@ using System.Text;
 
 namespace Vectron.PlacementDriver.Testing.Abuse;
 
-/// <summary>A way to abuse HTTP, on one connection, until the server hangs up or <paramref name="RunAsync"/> is done.</summary>
-/// <param name="Name">What it is called.</param>
-/// <param name="ListenerKind">Which listener it is for: grpc or http.</param>
-/// <param name="RunAsync">Does it once. It may be cut short at any time.</param>
+/// <summary>
+/// An HTTP abuse pattern for testing the server's limits. It runs until <paramref name="RunAsync"/> completes or the
+/// server closes the connection.
+/// </summary>
+/// <param name="Name">The name shown in test output.</param>
+/// <param name="ListenerKind">The listener that it targets: grpc or http.</param>
+/// <param name="RunAsync">Runs the attack once. It may be cancelled at any time.</param>
 public sealed record Attack(string Name, string ListenerKind, Func<Uri, CancellationToken, Task> RunAsync)
 {
     private const byte EndStream = 0x1;
@@ -14,7 +17,7 @@ public sealed record Attack(string Name, string ListenerKind, Func<Uri, Cancella
 
     private static readonly byte[] Call = RawHttp2.CallHeaders("ListWorkers");
 
-    /// <summary>All of them.</summary>
+    /// <summary>All attacks.</summary>
     public static IReadOnlyList<Attack> All { get; } =
     [
         Frames("rapid reset", 20_000, (connection, i) =>
@@ -66,7 +69,7 @@ public sealed record Attack(string Name, string ListenerKind, Func<Uri, Cancella
         }),
         new("answers that nobody takes", "grpc", async (server, cancellationToken) =>
         {
-            // SETTINGS_INITIAL_WINDOW_SIZE of 0: the server may not send a byte of an answer.
+            // Set SETTINGS_INITIAL_WINDOW_SIZE to 0, so that the server cannot send any response data.
             await using var connection = await RawHttp2.ConnectAsync(server, cancellationToken, 0, 4, 0, 0, 0, 0).ConfigureAwait(false);
             for (var i = 0; i < 10_000; i++)
             {
@@ -102,7 +105,10 @@ public sealed record Attack(string Name, string ListenerKind, Func<Uri, Cancella
         }),
     ];
 
-    /// <summary>Does it once, for as long as it takes or until <paramref name="limit"/>; that the server hangs up is no error.</summary>
+    /// <summary>
+    /// Runs the attack once, for at most <paramref name="limit"/>. It is not an error if the server closes the
+    /// connection.
+    /// </summary>
     public async Task TryAsync(Uri server, TimeSpan limit)
     {
         using var end = new CancellationTokenSource(limit);
@@ -112,7 +118,7 @@ public sealed record Attack(string Name, string ListenerKind, Func<Uri, Cancella
         }
         catch (Exception exception) when (exception is IOException or SocketException or OperationCanceledException)
         {
-            // Hung up on, or held off until the end.
+            // The server closed the connection, or the time ran out.
         }
     }
 

@@ -6,14 +6,16 @@ using System.Text;
 namespace Vectron.PlacementDriver.Testing.Abuse;
 
 /// <summary>
-/// An HTTP/2 connection in plain text that sends whatever frames it is told to and reads nothing unasked, so that the server
-/// has to put up with its answers as well. Frames are collected and sent by <see cref="FlushAsync"/>.
+/// A plain-text HTTP/2 connection that sends arbitrary frames. It reads only on request, so the server also has to cope
+/// with unread responses. Frames are buffered until <see cref="FlushAsync"/> is called.
 /// </summary>
 public sealed class RawHttp2 : IAsyncDisposable
 {
     private const int FlushAt = 64 * 1024;
 
-    /// <summary>Where attacks come from: another address of the loopback network than that of clients that behave.</summary>
+    /// <summary>
+    /// The source address of attacks. It is a different loopback address from that of well-behaved clients.
+    /// </summary>
     public static readonly IPAddress From = IPAddress.Parse("127.0.0.66");
 
     private readonly TcpClient socket = new(new IPEndPoint(From, 0)) { NoDelay = true };
@@ -23,7 +25,7 @@ public sealed class RawHttp2 : IAsyncDisposable
     {
     }
 
-    /// <summary>Connects and sends the preface with empty settings, or with those given.</summary>
+    /// <summary>Connects and queues the connection preface with the given settings, which may be empty.</summary>
     public static async Task<RawHttp2> ConnectAsync(Uri server, CancellationToken cancellationToken, params byte[] settings)
     {
         var connection = new RawHttp2();
@@ -60,7 +62,7 @@ public sealed class RawHttp2 : IAsyncDisposable
     public void Frame(FrameType type, byte flags, int stream, ReadOnlySpan<byte> payload) =>
         Frame(type, flags, stream, payload, payload.Length);
 
-    /// <summary>Adds a frame whose header says another length than its payload has.</summary>
+    /// <summary>Adds a frame whose declared length may differ from that of its payload.</summary>
     public void Frame(FrameType type, byte flags, int stream, ReadOnlySpan<byte> payload, int saidLength)
     {
         Span<byte> header = stackalloc byte[9];
@@ -72,19 +74,19 @@ public sealed class RawHttp2 : IAsyncDisposable
         pending.Write(payload);
     }
 
-    /// <summary>Sends what was collected when it is much.</summary>
+    /// <summary>Sends the buffered frames once they reach 64 KiB.</summary>
     public Task FlushWhenLargeAsync(CancellationToken cancellationToken) =>
         pending.Length < FlushAt ? Task.CompletedTask : FlushAsync(cancellationToken);
 
-    /// <summary>Sends what was collected.</summary>
-    /// <exception cref="IOException">The server hung up: its right.</exception>
+    /// <summary>Sends the buffered frames.</summary>
+    /// <exception cref="IOException">The server closed the connection, which it is allowed to do.</exception>
     public async Task FlushAsync(CancellationToken cancellationToken)
     {
         await socket.GetStream().WriteAsync(pending.GetBuffer().AsMemory(0, (int)pending.Length), cancellationToken).ConfigureAwait(false);
         pending.SetLength(0);
     }
 
-    /// <summary>The type of the next frame that the server sends on a stream; those of others are left out.</summary>
+    /// <summary>Returns the type of the server's next frame on a stream. Frames on other streams are skipped.</summary>
     public async Task<FrameType> ReadFrameAsync(int stream, CancellationToken cancellationToken)
     {
         var header = new byte[9];
@@ -99,7 +101,9 @@ public sealed class RawHttp2 : IAsyncDisposable
         }
     }
 
-    /// <summary>Whether the server has sent anything, its settings for one, or does so within a time. Takes a byte of it.</summary>
+    /// <summary>
+    /// Whether the server sends anything, such as its settings, within the given time. Consumes one byte.
+    /// </summary>
     public async Task<bool> IsAnsweredAsync(TimeSpan within)
     {
         using var end = new CancellationTokenSource(within);
@@ -121,7 +125,7 @@ public sealed class RawHttp2 : IAsyncDisposable
 
     private static byte[] Text(string text) => [.. Number(Encoding.ASCII.GetByteCount(text)), .. Encoding.ASCII.GetBytes(text)];
 
-    // RFC 7541 section 5.1, with a prefix of 7 bits.
+    // Encodes an integer with a 7-bit prefix. RFC 7541 section 5.1.
     private static IEnumerable<byte> Number(int value)
     {
         if (value < 127)

@@ -6,20 +6,23 @@ using Vectron.PlacementDriver.Replication.Offline;
 namespace Vectron.PlacementDriver.Testing.History;
 
 /// <summary>
-/// What became of the writes of a history, as the committed log says: it makes unknown outcomes definite, gives every write
-/// its place, and is held against what clients were told.
+/// The outcomes of a history's writes according to the committed log. Used to resolve unknown outcomes, to order the
+/// writes, and to verify the answers that clients received.
 /// </summary>
-/// <param name="writes">By idempotency key: every write that was carried out or refused, however long ago.</param>
+/// <param name="writes">Every write that was ever applied or refused, by idempotency key.</param>
 public sealed class CommittedLog(IReadOnlyDictionary<string, CommittedWrite> writes)
 {
     /// <summary>
-    /// Reads the directory of a node that does not run. Order and outcomes are in the state, under the idempotency keys, also
-    /// of entries that a snapshot has replaced; the index is in the entries that are left. The cluster must not have
-    /// forgotten any key.
+    /// Reads the data directory of a stopped node. The order and outcomes of writes come from the idempotency keys in
+    /// the state, so they include compacted entries. Log indexes are known only for the remaining entries. No
+    /// idempotency key may have expired.
     /// </summary>
     /// <param name="directory">The folder <c>node-&lt;id&gt;</c>.</param>
     /// <param name="index">An index that all nodes had applied after the last call of the history.</param>
-    /// <param name="answer">What a client is told of an outcome of a call with this key; null when that is no answer.</param>
+    /// <param name="answer">
+    /// Converts a key and its command's outcome into the result that a client would see. The answer is null if there is
+    /// none.
+    /// </param>
     public static async Task<CommittedLog> ReadAsync(
         string directory, long index, Func<string, CommandOutcome, (Outcome Outcome, string? Answer)> answer)
     {
@@ -44,10 +47,12 @@ public sealed class CommittedLog(IReadOnlyDictionary<string, CommittedWrite> wri
         }).ToDictionary(each => each.key, each => each.Write, StringComparer.Ordinal));
     }
 
-    /// <summary>Gives writes their places and unknown outcomes a definite end, and finds what clients were told wrongly.</summary>
+    /// <summary>
+    /// Assigns log positions to writes, resolves unknown outcomes, and finds answers that contradict the log.
+    /// </summary>
     /// <returns>
-    /// The history with no write of unknown outcome that has a key, how many of them had one, and a sentence for each
-    /// contradiction.
+    /// The history with the outcomes of all keyed writes resolved, the number of outcomes that were unknown, and a
+    /// description of each contradiction.
     /// </returns>
     public (ImmutableArray<Operation> History, int Settled, ImmutableArray<string> Contradictions) Settle(IEnumerable<Operation> history)
     {

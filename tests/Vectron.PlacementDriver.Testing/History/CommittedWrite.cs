@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Testing.History;
 
-/// <summary>What the committed log says became of one write.</summary>
-/// <param name="Position">Its place among all writes of the log.</param>
-/// <param name="Index">The index of its entry; null when a snapshot has taken the entry's place.</param>
-/// <param name="Outcome">Ok when it was answered by something that clients count as an answer, failed when it was refused.</param>
-/// <param name="Answer">What was answered; null when the log does not say.</param>
+/// <summary>The outcome of one write according to the committed log.</summary>
+/// <param name="Position">The write's position among all writes in the log.</param>
+/// <param name="Index">The index of its log entry; null if the entry was compacted into a snapshot.</param>
+/// <param name="Outcome">Ok if clients treat the result as an answer; Failed if the write was refused.</param>
+/// <param name="Answer">The answer, or null if the log does not contain it.</param>
 public sealed record CommittedWrite(long Position, long? Index, Outcome Outcome, string? Answer);

@@ -2,13 +2,13 @@ using System.Collections.Immutable;
 
 namespace Vectron.PlacementDriver.Testing.History;
 
-/// <summary>Checks a whole history, key by key, and shortens what it finds.</summary>
+/// <summary>Checks a history for linearizability, key by key, and shrinks each violation to a small example.</summary>
 public sealed class HistoryCheck<TState>(IHistoryModel<TState> model)
     where TState : IEquatable<TState>
 {
     private readonly LinearizabilityChecker<TState> checker = new(model);
 
-    /// <summary>The violations, each as short as it can be shown, and the keys whose search was given up.</summary>
+    /// <summary>Returns the shrunk violations, and the keys for which the search hit its step limit.</summary>
     public (ImmutableArray<Violation> Violations, ImmutableArray<string> Undecided) Run(IEnumerable<Operation> history)
     {
         var violations = ImmutableArray.CreateBuilder<Violation>();
@@ -42,7 +42,8 @@ public sealed class HistoryCheck<TState>(IHistoryModel<TState> model)
         return new Violation(key, shortest, result.Order, model.Describe(state), result.Blocked!);
     }
 
-    // What had not ended by then is unknown then; the earliest moment at which the history is broken is found by halving.
+    // Binary search for the shortest prefix of the history that is not linearizable. Calls that are still running at
+    // the end of a prefix get an unknown outcome.
     private ImmutableArray<Operation> UpToTheFirstFailure(ImmutableArray<Operation> operations)
     {
         long[] ends = [.. operations.Where(operation => operation.Outcome == Outcome.Ok).Select(operation => operation.End).Order()];
@@ -61,7 +62,7 @@ public sealed class HistoryCheck<TState>(IHistoryModel<TState> model)
             .Select(operation => operation.End <= time ? operation
                 : operation with { End = Operation.Never, Outcome = Outcome.Unknown, Answer = string.Empty })];
 
-    // Only what changes nothing may be left out: without a write, an honest answer would look like a lie.
+    // Remove only reads. Removing a write could make a correct answer look wrong.
     private ImmutableArray<Operation> WithoutReads(ImmutableArray<Operation> operations)
     {
         foreach (var operation in operations.Where(model.IsRead))

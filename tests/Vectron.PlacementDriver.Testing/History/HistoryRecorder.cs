@@ -4,24 +4,24 @@ using System.Diagnostics;
 
 namespace Vectron.PlacementDriver.Testing.History;
 
-/// <summary>Keeps what clients asked and were answered, from many threads at once, on one monotonic clock.</summary>
+/// <summary>Records clients' calls and their results on one monotonic clock. Thread-safe.</summary>
 public sealed class HistoryRecorder
 {
     private readonly ConcurrentDictionary<int, Operation> operations = [];
     private int lastId;
 
-    /// <summary>Everything so far; calls under way count as unknown.</summary>
+    /// <summary>All calls so far. Those in progress have an unknown outcome.</summary>
     public ImmutableArray<Operation> Operations => [.. operations.Values.OrderBy(operation => operation.Begin)];
 
-    /// <summary>Calls that ended with an answer.</summary>
+    /// <summary>The number of calls that got an answer.</summary>
     public int Answered => operations.Values.Count(operation => operation.Outcome == Outcome.Ok);
 
-    /// <summary>A client is about to call.</summary>
-    /// <param name="client">See <see cref="Operation"/>, as the others.</param>
-    /// <param name="key">What part of the state it concerns.</param>
-    /// <param name="call">What is asked for.</param>
-    /// <param name="argument">With what.</param>
-    /// <param name="idempotencyKey">What the log will know it by; null for a read.</param>
+    /// <summary>Records the start of a call. The parameters become those of an <see cref="Operation"/>.</summary>
+    /// <param name="client">The calling client.</param>
+    /// <param name="key">The part of the state that the call affects.</param>
+    /// <param name="call">The name of the operation.</param>
+    /// <param name="argument">The operation's argument.</param>
+    /// <param name="idempotencyKey">Identifies the write in the log; null for a read.</param>
     public RecordedCall Begin(int client, string key, string call, string argument, string? idempotencyKey = null)
     {
         var id = Interlocked.Increment(ref lastId);

@@ -1,7 +1,7 @@
 namespace Vectron.PlacementDriver.Testing.History;
 
-/// <summary>What one part of the state does with one call after the other.</summary>
-/// <typeparam name="TState">Immutable, compared by value.</typeparam>
+/// <summary>A sequential specification of one part of the state.</summary>
+/// <typeparam name="TState">The model's state. It must be immutable and compared by value.</typeparam>
 public interface IHistoryModel<TState>
     where TState : IEquatable<TState>
 {
@@ -9,14 +9,14 @@ public interface IHistoryModel<TState>
     TState Initial { get; }
 
     /// <summary>
-    /// Carries a call out. False when the state cannot give this answer; a call of unknown outcome has no answer and can
-    /// always be carried out.
+    /// Applies a call to a state. Returns false if the state cannot produce the recorded answer. A call with an unknown
+    /// outcome has no answer, so it always succeeds.
     /// </summary>
     bool TryCarryOut(TState state, Operation operation, out TState next);
 
-    /// <summary>Whether a call never changes anything, so that a history without it breaks no promise that it did not break.</summary>
+    /// <summary>Whether a call is read-only. Removing such a call from a history cannot create a violation.</summary>
     bool IsRead(Operation operation);
 
-    /// <summary>A state for people.</summary>
+    /// <summary>Formats a state for reports.</summary>
     string Describe(TState state);
 }

@@ -4,14 +4,14 @@ using System.Collections.Immutable;
 namespace Vectron.PlacementDriver.Testing.History;
 
 /// <summary>
-/// Looks for an order of the calls of one key that keeps their order in time and explains every answer: the search of Wing
-/// and Gong with Lowe's memory of what was tried (as in Porcupine). Failed calls are left out; a call of unknown outcome
-/// may take effect at any time after its beginning, or never. Calls with a position take effect in the order of positions.
+/// Searches for an order of one key's calls that respects real time and explains every answer. This is the Wing and
+/// Gong algorithm with Lowe's memoization, as in Porcupine. Failed calls are ignored. A call with an unknown outcome
+/// may take effect at any time after it starts, or never. Calls with a log position take effect in log order.
 /// </summary>
 /// <remarks>
-/// Unknown outcomes are what makes a search long. Two rules keep it short without missing anything: such a call is placed
-/// only where it changes the state, and of several equal ones the earliest is placed first. Neither is for calls with a
-/// position, of which there is one order only.
+/// Unknown outcomes make the search expensive. Two rules prune it without losing solutions: such a call is placed only
+/// where it changes the state, and identical calls are placed in the order in which they started. Neither rule applies
+/// to calls with a log position, whose order is already fixed.
 /// </remarks>
 public sealed class LinearizabilityChecker<TState>(IHistoryModel<TState> model, int mostSteps = 20_000_000)
     where TState : IEquatable<TState>
@@ -55,7 +55,8 @@ public sealed class LinearizabilityChecker<TState>(IHistoryModel<TState> model, 
             }
             else
             {
-                // A call has ended that is not placed: something before it was placed wrongly, or nothing can be right.
+                // We reached the end of a call that is not placed yet. Backtrack, or report a violation if there is
+                // nothing to undo.
                 if (blocked is null || placed.Count > longest.Length)
                 {
                     longest = [.. placed.Reverse().Select(each => each.Entry.Operation!)];
@@ -79,7 +80,7 @@ public sealed class LinearizabilityChecker<TState>(IHistoryModel<TState> model, 
         return new CheckResult(Verdict.Linearizable, [.. placed.Reverse().Select(each => each.Entry.Operation!)], Blocked: null);
     }
 
-    // Beginnings and ends in the order of time; an end that coincides with a beginning counts as later, in favour of the tested.
+    // Links the start and end events in time order. On a tie, starts come first, so that the calls count as concurrent.
     private static Entry Link(Operation[] calls)
     {
         var begins = calls.Select((operation, i) => new Entry(operation, i)).ToArray();
@@ -96,8 +97,8 @@ public sealed class LinearizabilityChecker<TState>(IHistoryModel<TState> model, 
         return head;
     }
 
-    // The call that must be placed before it: the one before it in the log, or, of unknown outcome, the one before it that
-    // asks for the same; -1 for none.
+    // For each call, finds the call that must be placed before it, or -1. For a call with a log position, this is the
+    // previous write in the log. For a call with an unknown outcome, it is the previous identical call.
     private static int[] Predecessors(Operation[] calls)
     {
         var last = new Dictionary<(string, string), int>();
@@ -140,7 +141,7 @@ public sealed class LinearizabilityChecker<TState>(IHistoryModel<TState> model, 
 
         public int Position => position;
 
-        /// <summary>Of a beginning its end; null for an end.</summary>
+        /// <summary>For a start event, the matching end event. Null for an end event.</summary>
         public Entry? End { get; set; }
 
         public Entry? Next { get; set; }

@@ -3,16 +3,16 @@ using System.Collections.Immutable;
 namespace Vectron.PlacementDriver.Testing.History;
 
 /// <summary>
-/// A number that never goes back: whoever asks after an answer has arrived must not be told a lower one. Checked in one
-/// walk over the ends and beginnings.
+/// Checks that a number never decreases: a call that starts after another one has ended must not return a lower value.
+/// The check makes one pass over the sorted calls.
 /// </summary>
 public static class MonotoneCheck
 {
-    /// <summary>Pairs of an answer and a lower one that was asked for later.</summary>
+    /// <summary>Returns the violations, each as an earlier call and a later one that returned a lower number.</summary>
     public static ImmutableArray<(Operation Earlier, Operation Lower)> Run(IEnumerable<Operation> history) => Run(
         history, operation => ulong.Parse(operation.Answer, System.Globalization.CultureInfo.InvariantCulture));
 
-    /// <summary>The same, of numbers that answers have beside their text.</summary>
+    /// <summary>Returns the violations, using a function to get each call's number.</summary>
     public static ImmutableArray<(Operation Earlier, Operation Lower)> Run(
         IEnumerable<Operation> history, Func<Operation, ulong> number)
     {

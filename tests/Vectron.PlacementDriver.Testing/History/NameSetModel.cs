@@ -3,12 +3,12 @@ using System.Collections.Immutable;
 namespace Vectron.PlacementDriver.Testing.History;
 
 /// <summary>
-/// A few names that are created, deleted, looked up and listed together: a family of collections. That a list shows all of
-/// them at one moment makes it a model of many keys.
+/// Models a small set of collection names that are created, deleted, looked up and listed. The names share one model,
+/// because a list must show all of them at the same instant.
 /// </summary>
 /// <remarks>
-/// create(name) → created or exists; delete(name) → deleted or absent; get(name) → present or absent; list() → the names of
-/// the family in ordinal order, separated by commas.
+/// create(name) → created or exists; delete(name) → deleted or absent; get(name) → present or absent; list() → all
+/// names in ordinal order, separated by commas.
 /// </remarks>
 public sealed class NameSetModel : IHistoryModel<string>
 {

@@ -1,14 +1,14 @@
 namespace Vectron.PlacementDriver.Testing.History;
 
-/// <summary>How a client saw a call end.</summary>
+/// <summary>The outcome of a call from the client's point of view.</summary>
 public enum Outcome
 {
-    /// <summary>It was answered; the answer counts.</summary>
+    /// <summary>The call got an answer, which the checker verifies.</summary>
     Ok,
 
-    /// <summary>It certainly had no effect; it says nothing.</summary>
+    /// <summary>The call certainly had no effect, so the checker ignores it.</summary>
     Failed,
 
-    /// <summary>It may have had its effect, at any time from its beginning on, or never.</summary>
+    /// <summary>The call may have taken effect at any time after it started, or never.</summary>
     Unknown,
 }

@@ -1,14 +1,14 @@
 namespace Vectron.PlacementDriver.Testing.History;
 
-/// <summary>A call under way, to be told how it ended; untold, its outcome stays unknown.</summary>
+/// <summary>A call in progress. Its outcome stays unknown unless one is recorded.</summary>
 public readonly struct RecordedCall(HistoryRecorder recorder, int id)
 {
-    /// <summary>It was answered.</summary>
+    /// <summary>Records the call's answer.</summary>
     public void Ok(string answer) => recorder.Finish(id, Outcome.Ok, answer);
 
-    /// <summary>It certainly had no effect.</summary>
+    /// <summary>Records that the call certainly had no effect.</summary>
     public void Failed() => recorder.Finish(id, Outcome.Failed, string.Empty);
 
-    /// <summary>Nobody can tell.</summary>
+    /// <summary>Records that the call may or may not have taken effect.</summary>
     public void Unknown() => recorder.Finish(id, Outcome.Unknown, string.Empty);
 }

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Testing.History;
 
-/// <summary>One value that is written and read: a setting. What it was at first nobody said.</summary>
+/// <summary>Models a single value that is written and read, such as a setting. The initial value is unknown.</summary>
 /// <remarks>write(value) → written; read() → the value.</remarks>
 public sealed class RegisterModel : IHistoryModel<string>
 {

@@ -1,15 +1,18 @@
 namespace Vectron.PlacementDriver.Testing.History;
 
-/// <summary>One worker, known by its raft address: it gets an id once, and its last address and readiness are shown.</summary>
+/// <summary>
+/// Models one worker, identified by its Raft address. The worker keeps its first id, and reads show its latest gRPC
+/// address and state.
+/// </summary>
 /// <remarks>
-/// register(grpc address) → the id; beat() → ok; show() → "id grpc-address state", or absent. Registering makes it joining,
-/// a beat ready. Only the first id may be anything.
+/// register(grpc address) → the id; beat() → ok; show() → "id grpc-address state", or absent. A registration sets the
+/// state to joining, and a heartbeat sets it to ready. The first id may have any value.
 /// </remarks>
 public sealed class RegistrationModel : IHistoryModel<string>
 {
     private const string Absent = "absent";
 
-    // An id given by a registration whose answer was lost.
+    // Stands for the id from a registration whose answer was lost.
     private const string AnyId = "?";
 
     /// <inheritdoc/>

@@ -5,8 +5,8 @@ using System.Text;
 namespace Vectron.PlacementDriver.Testing.History;
 
 /// <summary>
-/// Draws a violation: time to the right, one row per client, each call a bar from its beginning to its end. Numbers say the
-/// longest order that explains the answers; the red call has no place in it, grey ones have an unknown outcome.
+/// Draws a violation as a timeline, with one row per client and one bar per call. The numbers show the longest valid
+/// order. The red call does not fit into that order, and grey calls have an unknown outcome.
 /// </summary>
 public static class TimelineSvg
 {

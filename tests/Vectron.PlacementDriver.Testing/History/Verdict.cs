@@ -1,14 +1,14 @@
 namespace Vectron.PlacementDriver.Testing.History;
 
-/// <summary>What the checker found out about one part of a history.</summary>
+/// <summary>The checker's verdict on the history of one key.</summary>
 public enum Verdict
 {
     /// <summary>There is an order of the calls that explains every answer.</summary>
     Linearizable,
 
-    /// <summary>There is none.</summary>
+    /// <summary>No order of the calls explains every answer.</summary>
     Violated,
 
-    /// <summary>The search was given up.</summary>
+    /// <summary>The search hit its step limit.</summary>
     Undecided,
 }

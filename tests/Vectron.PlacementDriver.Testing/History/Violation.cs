@@ -2,16 +2,16 @@ using System.Collections.Immutable;
 
 namespace Vectron.PlacementDriver.Testing.History;
 
-/// <summary>A part of a history that no order explains, made as short as it can be shown.</summary>
+/// <summary>A shrunk history that is not linearizable.</summary>
 /// <param name="Key">The part of the state.</param>
-/// <param name="Operations">What is left of the history: still a violation.</param>
-/// <param name="Order">The longest order that explains its calls.</param>
+/// <param name="Operations">The calls that remain after shrinking.</param>
+/// <param name="Order">The longest valid order of calls.</param>
 /// <param name="State">The state after that order.</param>
-/// <param name="Blocked">The call that it does not explain.</param>
+/// <param name="Blocked">The call that does not fit into that order.</param>
 public sealed record Violation(
     string Key, ImmutableArray<Operation> Operations, ImmutableArray<Operation> Order, string State, Operation Blocked)
 {
-    /// <summary>The explanation, one call a line.</summary>
+    /// <summary>Describes the violation, with one call per line.</summary>
     public override string ToString() =>
         $"'{Key}' is not linearizable: after {Order.Length} calls it holds {State}, and nothing explains {Blocked}\n  " +
         string.Join("\n  ", Operations.Select(operation => (Order.Contains(operation) ? "  " : operation == Blocked ? "! " : "? ") + operation));

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Vectron.PlacementDriver.Testing.VirtualTime;
 
-/// <summary>A call that never crosses a network and has no deadline of its own.</summary>
+/// <summary>The server-side context for a direct, in-process call.</summary>
 internal sealed class InProcessCall(string method) : ServerCallContext
 {
     private readonly Metadata trailers = [];
@@ -14,10 +14,10 @@ internal sealed class InProcessCall(string method) : ServerCallContext
 
     protected override string PeerCore => "in-process";
 
-    // Any deadline but none: the service would otherwise set a timer for each call.
+    // Report some deadline. For a call without one, the service would start its own timer.
     protected override DateTime DeadlineCore => DateTime.UnixEpoch;
 
-    // Where the extension method GetHttpContext of Grpc.AspNetCore looks.
+    // Grpc.AspNetCore's GetHttpContext extension method reads this key.
     protected override IDictionary<object, object> UserStateCore { get; } =
         new Dictionary<object, object> { ["__HttpContext"] = new DefaultHttpContext() };
 

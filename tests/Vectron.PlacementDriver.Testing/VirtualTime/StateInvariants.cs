@@ -6,15 +6,15 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Testing.VirtualTime;
 
 /// <summary>
-/// What must hold of the driver's state from one step to the next: counters and epochs never go back, no id is used
-/// twice, and an epoch stands for one membership only.
+/// Checks invariants between consecutive states of the driver: counters and epochs never decrease, no id is reused, and
+/// a shard's membership never changes without a new epoch.
 /// </summary>
 public sealed class StateInvariants
 {
     private readonly SortedDictionary<ulong, Known> shards = [];
     private ulong highestShardId;
 
-    /// <summary>An older state was put in the place of the present one: nothing later is known any more.</summary>
+    /// <summary>Resets the checker after the state was replaced with an older one.</summary>
     public void GoBackTo(PlacementSnapshot older)
     {
         shards.Clear();
@@ -26,8 +26,8 @@ public sealed class StateInvariants
         highestShardId = older.NextShardId - 1;
     }
 
-    /// <summary>Looks at a step.</summary>
-    /// <returns>What is wrong, or null.</returns>
+    /// <summary>Checks one state transition.</summary>
+    /// <returns>A description of the violation, or null.</returns>
     public string? Check(PlacementSnapshot before, PlacementSnapshot after)
     {
         if (after.AssignmentsEpoch < before.AssignmentsEpoch

@@ -22,9 +22,9 @@ using Service = Vectron.PlacementDriver.Server.Rpc.PlacementService;
 namespace Vectron.PlacementDriver.Testing.VirtualTime;
 
 /// <summary>
-/// The driver on one thread and on a clock that its owner moves: the real state machine, the real duties of a leader, the
-/// real service that answers calls. No Raft: a change of leader is a time without service, then a new term in which a
-/// node begins that has the state and nothing else.
+/// Runs the driver on one thread, with a clock that the caller controls. It uses the real state machine, leader tasks
+/// and gRPC service, but no Raft. A leader change is simulated as an outage, after which a fresh node starts a new term
+/// with only the replicated state.
 /// </summary>
 public sealed class VirtualDriver : IDisposable
 {
@@ -35,10 +35,10 @@ public sealed class VirtualDriver : IDisposable
     private PlacementSnapshot? backup;
     private bool serves = true;
 
-    /// <summary>A driver whose cluster was just born.</summary>
+    /// <summary>Creates a driver with a newly initialized cluster.</summary>
     /// <param name="time">The clock.</param>
     /// <param name="settings">The cluster's settings.</param>
-    /// <param name="applied">Gets the state before and after everything that changes it.</param>
+    /// <param name="applied">Called after each applied command, with the states before and after it.</param>
     /// <param name="featureLevel">The cluster's feature level.</param>
     public VirtualDriver(
         TimeProvider time, ClusterSettings settings, Action<PlacementSnapshot, PlacementSnapshot>? applied = null,
@@ -52,13 +52,13 @@ public sealed class VirtualDriver : IDisposable
         node = StartNode();
     }
 
-    /// <summary>The state.</summary>
+    /// <summary>The current state.</summary>
     public PlacementSnapshot Current => replica.Current;
 
-    /// <summary>Carries a command out that no client can ask for.</summary>
+    /// <summary>Applies a command directly, bypassing the gRPC service.</summary>
     public CommandOutcome Carry(Command command) => replica.Carry(command);
 
-    /// <summary>Makes the call that belongs to a request.</summary>
+    /// <summary>Calls the RPC that matches the request's type.</summary>
     public (IMessage? Response, StatusCode Status, string Detail) Call(IMessage request)
     {
         if (!serves)
@@ -76,7 +76,7 @@ public sealed class VirtualDriver : IDisposable
         }
     }
 
-    /// <summary>Asks every duty once what has to be done, and does it: to be called four times a second.</summary>
+    /// <summary>Runs each scheduled task once and applies its command. Call this four times per second.</summary>
     public void Tick()
     {
         if (!serves)
@@ -93,10 +93,10 @@ public sealed class VirtualDriver : IDisposable
         }
     }
 
-    /// <summary>The leader is gone; nobody serves until <see cref="Elect"/>.</summary>
+    /// <summary>Simulates the loss of the leader. All calls fail until <see cref="Elect"/> is called.</summary>
     public void LoseLeader() => serves = false;
 
-    /// <summary>Another node leads, in a new term.</summary>
+    /// <summary>Simulates the election of another node in a new term.</summary>
     public void Elect()
     {
         replica.Become(status => status with { Term = status.Term + 1 });
@@ -105,10 +105,10 @@ public sealed class VirtualDriver : IDisposable
         serves = true;
     }
 
-    /// <summary>Copies the state away.</summary>
+    /// <summary>Takes a backup of the state.</summary>
     public void Backup() => backup = replica.Current;
 
-    /// <summary>Replaces the state by the last copy. Nobody is told.</summary>
+    /// <summary>Replaces the state with the last backup, without declaring a restore.</summary>
     public void PutBack()
     {
         replica.Restore(Taken);
@@ -116,7 +116,8 @@ public sealed class VirtualDriver : IDisposable
     }
 
     /// <summary>
-    /// A new cluster under another identity gets the last copy, by the commands and in the form in which operators send it.
+    /// Restores the last backup into a cluster with a new identity, using the same commands and format as an operator
+    /// would.
     /// </summary>
     public void Restore()
     {
@@ -205,7 +206,7 @@ public sealed class VirtualDriver : IDisposable
         };
     }
 
-    // Nothing in the service waits for anything but the replica, which never waits here.
+    // The service only ever awaits the replica, which completes synchronously here.
     private static T Now<T>(Task<T> answer) => answer.IsCompleted
         ? answer.GetAwaiter().GetResult()
         : throw new InvalidOperationException("the service waited for something: virtual time would stand still");
