@@ -53,7 +53,7 @@ replace $domain/PlacementDraft.cs 'TakeShardId() => .*;' \
   'TakeShardId() => (NextShardId += FeatureLevel >= Upgrades.FeatureLevels.TrialDecision ? 2UL : 1UL) - 1;'
 replace $domain/Workers/Worker.cs '^    public required ulong Id ' \
   '    [Upgrades.SinceLevel(Upgrades.FeatureLevels.TrialMember)]\n    public int Trial { get; init; } = 7;\n\n&'
-check Domain.Tests 'GoldenFileTests.Commands_That|GoldenFileTests.Write_Snapshot'
+check Domain.Tests 'GoldenFileTests.Commands_AddedAfterTheFirstRelease|GoldenFileTests.Write_Snapshot'
 
 # Whatever the state holds is put into other words.
 sed -i 's/\(MessageCode\.[A-Za-z]*, "\)/\1so: /' $domain/Messages/EnglishMessages.*.cs

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Domain.Messages;
 
 namespace Vectron.PlacementDriver.Domain.Tests;
 
-/// <summary>Messages are compared by their words.</summary>
+/// <summary>Lets tests compare coded messages by their rendered text.</summary>
 internal static class CodedMessageAssertions
 {
     public static void ShouldBeRejected(this CommandOutcome outcome, RejectionReason reason, string message)

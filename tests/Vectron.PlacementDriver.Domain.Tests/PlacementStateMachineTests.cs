@@ -23,11 +23,11 @@ public sealed class PlacementStateMachineTests
         outcomes.Select(outcome => outcome.Reason).Should().Equal(null, RejectionReason.AlreadyExists, null);
         cluster.Current.Revision.Should().Be(before.Revision + 2, "a refused command changes nothing");
         cluster.Current.AppliedIndex.Should().Be(before.AppliedIndex + 1);
-        before.Collections.Should().BeEmpty("a state that was handed out never changes");
+        before.Collections.Should().BeEmpty("a published state is immutable");
     }
 
     [Fact]
-    public void Apply_ClockRunsBackwards_StaysAtTheHighest()
+    public void Apply_ClockRunsBackwards_KeepsTheLatestTime()
     {
         var high = cluster.Current.ClockUnixMs;
         cluster.UnixMs = 5;
@@ -63,7 +63,7 @@ public sealed class PlacementStateMachineTests
     }
 
     [Fact]
-    public void Apply_RepeatedKeyOfARefusedWrite_IsRefusedLikeTheFirst()
+    public void Apply_RepeatedKeyOfARefusedWrite_IsRefusedAgain()
     {
         var key = new IdempotencyKey("k", Digest);
         var first = cluster.Do(new DeleteCollection("a"), key);
@@ -71,11 +71,11 @@ public sealed class PlacementStateMachineTests
 
         cluster.Do(new DeleteCollection("a"), key).Should().Be(first);
 
-        cluster.Current.Collections.Should().ContainKey("a", "a retry repeats one write, whatever became possible since");
+        cluster.Current.Collections.Should().ContainKey("a", "a retry gets the original outcome, even if the write would succeed now");
     }
 
     [Fact]
-    public void Apply_KeyWithAnotherRequest_IsRefusedAndForgetsNothing()
+    public void Apply_KeyReusedForAnotherRequest_IsRefusedAndKeepsTheFirstOutcome()
     {
         cluster.Do(new CreateCollection("a", 1, Distance.Dot), new IdempotencyKey("k", Digest));
 
@@ -87,7 +87,7 @@ public sealed class PlacementStateMachineTests
     }
 
     [Fact]
-    public void Apply_RepeatedKeyWithinOneBatch_IsCarriedOutOnce()
+    public void Apply_RepeatedKeyWithinOneBatch_IsAppliedOnce()
     {
         var key = new IdempotencyKey("k", Digest);
         var create = new CreateCollection("a", 1, Distance.Dot);
@@ -98,7 +98,7 @@ public sealed class PlacementStateMachineTests
     }
 
     [Fact]
-    public void Apply_SameProposalIdTwice_IsTwoCommands()
+    public void Apply_SameProposalIdTwice_AppliesBothCommands()
     {
         var create = new Proposal(Guid.NewGuid(), new CreateCollection("a", 1, Distance.Dot));
 
@@ -135,7 +135,7 @@ public sealed class PlacementStateMachineTests
     [InlineData("")]
     [InlineData("has space")]
     [InlineData("ключ")]
-    public void Apply_WrongKey_IsRefused(string key)
+    public void Apply_InvalidKey_IsRefused(string key)
     {
         cluster.Do(new CreateCollection("a", 1, Distance.Dot), new IdempotencyKey(key, Digest)).Reason
             .Should().Be(RejectionReason.InvalidArgument);

@@ -25,7 +25,7 @@ public sealed class QueryTests
         ShardRouter.Find(cluster.Current, Docs, "").Shard.Id.Should().Be(1);
 
     [Fact]
-    public void Find_ServingLeader_IsPreferredElseTheFirstServingReplica()
+    public void Find_PrefersTheServingLeaderThenTheFirstServingReplica()
     {
         ShardRouter.Find(cluster.Current, Docs, "").Worker!.Id.Should().Be(1, "no leader is known");
 

@@ -12,17 +12,17 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests;
 
-/// <summary>A state machine under test and short ways to give it commands.</summary>
+/// <summary>A state machine under test, with shorthand methods for common commands.</summary>
 internal sealed class TestCluster
 {
     private long index;
 
-    /// <summary>A cluster that nothing was done in.</summary>
-    /// <param name="featureLevel">Its level; the newest is what a cluster has soon after its first start.</param>
+    /// <summary>Creates an empty cluster.</summary>
+    /// <param name="featureLevel">Defaults to the newest level, which a real cluster reaches soon after its first start.</param>
     public TestCluster(int featureLevel = FeatureLevels.Newest) => Machine.Restore(PlacementSnapshot.Empty with
     {
         FeatureLevel = featureLevel,
-        // New replicas count as complete, except in tests of just that.
+        // New replicas count as complete. Tests of incomplete replicas turn this off.
         Settings = ClusterSettings.Default with { TrustReplicas = featureLevel >= FeatureLevels.CompleteCopies ? 1 : null },
     });
 
@@ -84,8 +84,10 @@ internal sealed class TestCluster
     public CommandOutcome Beat(ulong worker, params (ulong Shard, ulong Leader)[] leaders) =>
         Do(Heartbeat(worker) with { Leaders = [.. leaders.Select(view => new ShardLeaderReport(view.Shard, view.Leader))] });
 
-    /// <summary>Every worker that holds a shard runs it, and sees its first replica lead.</summary>
-    public void Lead()
+    /// <summary>
+    /// Sends a heartbeat from each worker that reports its shards as running, with the first replica as the leader.
+    /// </summary>
+    public void ReportLeaders()
     {
         foreach (var id in Current.Workers.Keys)
         {
@@ -100,12 +102,12 @@ internal sealed class TestCluster
 
     public CommandOutcome Create(string name) => Do(new CreateCollection(name, 4, Distance.Cosine));
 
-    /// <summary>Puts a shard into the state as it would be after a long history.</summary>
+    /// <summary>Writes a shard directly into the state, instead of replaying the history that would produce it.</summary>
     public void Put(Shard shard) => Machine.Restore(Current with { Shards = Current.Shards.SetItem(shard.Id, shard) });
 
     public CommandOutcome Delete(string name) => Do(new DeleteCollection(name));
 
-    /// <summary>Time passes without a heartbeat from these workers, and the leader notices.</summary>
+    /// <summary>Advances the clock and marks these workers unhealthy, as the leader would after missed heartbeats.</summary>
     public void Silence(params ulong[] workers)
     {
         var findings = workers.Select(id => new SilentWorker(id, Worker(id).LastHeartbeatUnixMs));
@@ -113,8 +115,8 @@ internal sealed class TestCluster
         Do(new MarkWorkersUnhealthy([.. findings])).IsAccepted.Should().BeTrue();
     }
 
-    /// <summary>Workers stay silent until the leader counts them as down.</summary>
-    public void LetDown(params ulong[] workers)
+    /// <summary>Advances the clock until these workers count as down, and marks them.</summary>
+    public void MarkDown(params ulong[] workers)
     {
         Silence(workers);
         UnixMs += Current.Settings.DownAfterMs;

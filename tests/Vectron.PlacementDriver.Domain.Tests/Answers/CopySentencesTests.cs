@@ -5,7 +5,10 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Answers;
 
-/// <summary>What operators read while new replicas might be empty. Four workers, one shard on 1, 2 and 3, led by 2.</summary>
+/// <summary>
+/// The messages that operators see while new replicas might be empty. The cluster has four workers and one shard on
+/// workers 1, 2 and 3, led by 2.
+/// </summary>
 public sealed class CopySentencesTests
 {
     private const string Advice = "See docs/vectron-workers.md";
@@ -20,7 +23,7 @@ public sealed class CopySentencesTests
     }
 
     [Fact]
-    public void Explain_SilentReplicaThatIsKept_DoesNotPromiseAnotherOne()
+    public void Explain_SilentReplicaThatIsKept_DoesNotPromiseAReplacement()
     {
         cluster.Silence(1);
         Report(index: 151, 2, 3);
@@ -32,9 +35,9 @@ public sealed class CopySentencesTests
     }
 
     [Fact]
-    public void WorkerThatIsDownWithCompleteCopies_IsToBeStartedOrDeclaredLost()
+    public void DownWorkerWithCompleteCopies_AdviceIsToStartItOrDeclareItsDiskLost()
     {
-        cluster.LetDown(1);
+        cluster.MarkDown(1);
         Report(index: 151, 2, 3);
 
         Explain()[^1].Should().Be("Start worker 1 again; if its disk is lost for good, say so: vectron-pd worker disk-lost 1.");
@@ -43,7 +46,7 @@ public sealed class CopySentencesTests
     }
 
     [Fact]
-    public void StopForecast_OfReplicasThatStay_PromisesNoOtherOnes()
+    public void StopForecast_ReplicasThatCannotBeReplaced_PromisesNoReplacement()
     {
         var forecast = StopCheck.Of(cluster.Current, [1]);
 
@@ -54,7 +57,7 @@ public sealed class CopySentencesTests
     }
 
     [Fact]
-    public void ReplicaThatMissedTooMuch_IsNamed()
+    public void ReplicaThatMissedTooManyWrites_IsReported()
     {
         CopySentences.Of(cluster.Current).Should().NotContain("might lack vectors");
         cluster.Register(3);
@@ -68,7 +71,7 @@ public sealed class CopySentencesTests
     }
 
     [Fact]
-    public void Progress_WhileNothingMayMove_SaysWhyAndWhereToRead() =>
+    public void Progress_WhileMovesAreBlocked_GivesTheReasonAndADocsLink() =>
         MoveProgress.Of(cluster.Current).Describe(cluster.Current)[^1].Should().Contain("might be empty").And.EndWith(Advice + ".");
 
     private IReadOnlyList<string> Explain() => [.. Explainer.Explain(cluster.Current, cluster.Shard(1)).Sentences];

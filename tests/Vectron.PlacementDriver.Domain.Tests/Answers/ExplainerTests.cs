@@ -14,7 +14,7 @@ public sealed class ExplainerTests
     public ExplainerTests() => cluster.Create("docs");
 
     [Fact]
-    public void Explain_ShardThatWasNeverLed_WaitsForItsFirstLeader()
+    public void Explain_ShardThatNeverHadALeader_WaitsForItsFirstLeader()
     {
         var sentences = Explain();
 
@@ -27,7 +27,7 @@ public sealed class ExplainerTests
     [Fact]
     public void Explain_HealthyShard_WaitsForNothing()
     {
-        Lead();
+        ReportLeader();
 
         Explain()[^1].Should().Be("It waits for nothing.");
         Explain().Should().Contain("Worker 2 leads and serves.");
@@ -36,9 +36,9 @@ public sealed class ExplainerTests
     [Fact]
     public void Explain_SilentReplica_WaitsForIt()
     {
-        Lead();
+        ReportLeader();
         cluster.Silence(3);
-        Lead(1, 2);
+        ReportLeader(1, 2);
 
         Explain().Should().Contain("Worker 3 follows and is silent for 30 s.");
         Explain()[^1].Should().Be(
@@ -46,17 +46,17 @@ public sealed class ExplainerTests
     }
 
     [Fact]
-    public void Explain_DeadReplicaAndNowhereToGo_CountsWhoMayNotAndWhy()
+    public void Explain_DeadReplicaWithoutATarget_CountsIneligibleWorkersByReason()
     {
-        LetThirdDie();
+        KillWorker3();
 
         Explain()[^1].Should().StartWith("It waits for a worker that may take a replica, or for its own members: of 3 workers 0 may, the others are ");
     }
 
     [Fact]
-    public void Explain_DeadReplica_IsToBeReplaced()
+    public void Explain_DeadReplica_DescribesThePlannedRepair()
     {
-        LetThirdDie();
+        KillWorker3();
         cluster.Register(4);
         cluster.Beat(4);
 
@@ -69,7 +69,7 @@ public sealed class ExplainerTests
     [Fact]
     public void Explain_WhilePaused_SaysSo()
     {
-        LetThirdDie();
+        KillWorker3();
         cluster.Register(4);
         cluster.Beat(4);
         cluster.Do(new PauseScheduling(SchedulingKind.Repair, ""));
@@ -86,9 +86,9 @@ public sealed class ExplainerTests
     }
 
     [Fact]
-    public void Explain_DeletedShard_NamesWhoHasNotLetGo()
+    public void Explain_DeletedShard_NamesTheWorkersThatHaveNotReleasedIt()
     {
-        Lead();
+        ReportLeader();
         cluster.Delete("docs");
         cluster.UnixMs += 10_000;
         cluster.Do(TestCluster.Heartbeat(1) with { RunningShards = [1], Progress = [new ShardProgressReport(1, 1, 2)] });
@@ -97,9 +97,9 @@ public sealed class ExplainerTests
     }
 
     [Fact]
-    public void Explain_WorkerThatShowsALaterState_SaysThatItGetsNoList()
+    public void Explain_WorkerThatReportsANewerState_SaysThatItGetsNoList()
     {
-        Lead();
+        ReportLeader();
 
         cluster.Do(TestCluster.Heartbeat(3) with { RunningShards = [1], Progress = [new ShardProgressReport(1, 1, 2)] });
 
@@ -107,9 +107,9 @@ public sealed class ExplainerTests
     }
 
     [Fact]
-    public void Explain_LeaderThatHangs_DoesNotClaimThatItServes()
+    public void Explain_HungLeader_DoesNotClaimThatItServes()
     {
-        Lead();
+        ReportLeader();
 
         cluster.Do(new MarkHungReplicas([new HungReplicas(2, [1])])).IsAccepted.Should().BeTrue();
 
@@ -117,9 +117,9 @@ public sealed class ExplainerTests
     }
 
     [Fact]
-    public void Explain_WorkerThatRunsAStrangeShard_SaysThatItGetsNoList()
+    public void Explain_WorkerThatRunsAnUnassignedShard_SaysThatItGetsNoList()
     {
-        Lead();
+        ReportLeader();
         cluster.Register(4);
         cluster.Beat(4);
         cluster.Create("other");
@@ -131,9 +131,9 @@ public sealed class ExplainerTests
     }
 
     [Fact]
-    public void Explain_WhyNotThere_NamesTheDeciderThatRefuses()
+    public void Explain_ForAGivenWorker_NamesTheDeciderThatRefuses()
     {
-        Lead();
+        ReportLeader();
         cluster.Register(4);
 
         var joining = Explainer.Explain(cluster.Current, cluster.Shard(1), cluster.Worker(4));
@@ -157,7 +157,7 @@ public sealed class ExplainerTests
             .Should().Be($"Worker {worker} is to have it, but gets no list, {reason}.");
     }
 
-    private void Lead()
+    private void ReportLeader()
     {
         foreach (var id in new ulong[] { 1, 2, 3 })
         {
@@ -165,14 +165,14 @@ public sealed class ExplainerTests
         }
     }
 
-    private void LetThirdDie()
+    private void KillWorker3()
     {
-        Lead();
-        cluster.LetDown(3);
-        Lead(1, 2);
+        ReportLeader();
+        cluster.MarkDown(3);
+        ReportLeader(1, 2);
     }
 
-    private void Lead(params ulong[] workers)
+    private void ReportLeader(params ulong[] workers)
     {
         foreach (var id in workers)
         {

@@ -20,7 +20,7 @@ public sealed class MovePlanTests
     }
 
     [Fact]
-    public void Whole_OfSupposedDrain_MovesEveryReplicaAndChangesNothing()
+    public void Whole_SimulatedDrain_PlansToMoveEveryReplicaWithoutChangingTheState()
     {
         var held = cluster.Worker(1).Shards;
 
@@ -33,12 +33,12 @@ public sealed class MovePlanTests
     }
 
     [Fact]
-    public void Whole_OfSupposedDeath_RepairsAndIgnoresUnknownWorkers() =>
+    public void Whole_SimulatedWorkerFailure_PlansRepairsAndIgnoresUnknownWorkers() =>
         MovePlan.Whole(MovePlan.Suppose(cluster.Current, [], [1, 99])).Moves
             .Should().HaveCount(cluster.Worker(1).Shards.Count).And.OnlyContain(move => move.Kind == MoveKind.Repair);
 
     [Fact]
-    public void Hash_OfEqualMoves_IsEqualThoughHeartbeatsWentOn()
+    public void Hash_SameMovesAfterMoreHeartbeats_IsUnchanged()
     {
         cluster.Do(new DrainWorker(1));
         var plan = MovePlan.Next(cluster.Current);
@@ -53,7 +53,7 @@ public sealed class MovePlanTests
     }
 
     [Fact]
-    public void Next_WhileItsKindIsPaused_PlansNevertheless()
+    public void Next_WhileDrainsArePaused_StillPlansThem()
     {
         cluster.Do(new DrainWorker(1));
         cluster.Do(new PauseScheduling(SchedulingKind.Drain, ""));
@@ -63,7 +63,7 @@ public sealed class MovePlanTests
     }
 
     [Fact]
-    public void Progress_OfADrain_CountsWhatIsOnItsWayAndWhatIsWanted()
+    public void Progress_DuringADrain_CountsRunningAndPendingMoves()
     {
         var held = cluster.Worker(1).Shards.Count;
         cluster.Do(new DrainWorker(1));
@@ -80,11 +80,11 @@ public sealed class MovePlanTests
     }
 
     [Fact]
-    public void Progress_OfNothing_SaysSo() =>
+    public void Progress_WithoutMoves_SaysSo() =>
         MoveProgress.Of(cluster.Current).Describe(cluster.Current).Should().Equal("Nothing moves and nothing has to.");
 
     [Fact]
-    public void Describe_WhenNoWorkerMayTakeALostReplica_SaysWhereToAsk()
+    public void Describe_NoEligibleWorkerForALostReplica_PointsToExplain()
     {
         foreach (var id in new ulong[] { 3, 4 })
         {
@@ -98,7 +98,7 @@ public sealed class MovePlanTests
     }
 
     [Fact]
-    public void Describe_OfSupposedDeathsThatNobodyCanMakeUpFor_SaysSo()
+    public void Describe_SimulatedFailuresWithoutEligibleTargets_SaysThatNothingCanMove()
     {
         var supposed = MovePlan.Suppose(cluster.Current, [], [3, 4]);
 

@@ -30,7 +30,7 @@ public sealed class StopCheckTests
     }
 
     [Fact]
-    public void Of_TwoOfThreeReplicas_LosesTheQuorumOfTheShardsTheyShare()
+    public void Of_TwoOfThreeReplicas_SharedShardsLoseTheirQuorum()
     {
         var shared = cluster.Worker(1).Shards.Intersect(cluster.Worker(2).Shards);
 
@@ -38,27 +38,27 @@ public sealed class StopCheckTests
 
         forecast.CanStop.Should().BeFalse();
         forecast.LosesQuorum.Should().Equal(shared);
-        forecast.CannotRefill.Should().HaveCount(4, "of the two workers left at least one is a member of every shard");
+        forecast.CannotRefill.Should().HaveCount(4, "every shard already has a replica on one of the two remaining workers");
         forecast.Sentences[^1].Should().StartWith("Do not stop them together");
     }
 
     [Fact]
-    public void Of_AWorkerWhoseStopComesOnTopOfADeath_CountsWhatIsLeft()
+    public void Of_WhileAnotherWorkerIsDown_CountsOnlyLiveReplicas()
     {
         var shared = cluster.Worker(1).Shards.Intersect(cluster.Worker(2).Shards);
-        cluster.LetDown(2);
+        cluster.MarkDown(2);
         foreach (var id in new ulong[] { 1, 3, 4 })
         {
             cluster.Do(TestCluster.Heartbeat(id) with { RunningShards = [.. cluster.Worker(id).Shards] });
         }
 
         StopCheck.Of(cluster.Current, [1]).LosesQuorum.Should().Equal(shared);
-        StopCheck.Of(cluster.Current, [2]).LosesQuorum.Should().BeEmpty("it is dead already");
+        StopCheck.Of(cluster.Current, [2]).LosesQuorum.Should().BeEmpty("worker 2 is already down");
         StopCheck.Of(cluster.Current, [2]).LosesRedundancy.Should().BeEmpty();
     }
 
     [Fact]
-    public void Of_ShardsWithoutQuorum_AreNamedAsSuch()
+    public void Of_ShardsThatAlreadyLackAQuorum_AreListedSeparately()
     {
         var shared = cluster.Worker(1).Shards.Intersect(cluster.Worker(2).Shards);
         cluster.Silence(1, 2);
@@ -70,7 +70,7 @@ public sealed class StopCheckTests
     }
 
     [Fact]
-    public void Of_KnownDisks_ComparesWhatTheyUseWithWhatIsFree()
+    public void Of_KnownDiskSizes_ComparesUsedWithFreeSpace()
     {
         for (var number = 1; number <= 4; number++)
         {
@@ -83,7 +83,7 @@ public sealed class StopCheckTests
     }
 
     [Fact]
-    public void Of_AWorkerThatHoldsNothing_MayStop()
+    public void Of_WorkerWithoutReplicas_MayStop()
     {
         cluster.Register(5);
 

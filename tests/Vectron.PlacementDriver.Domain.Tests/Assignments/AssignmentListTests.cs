@@ -11,7 +11,7 @@ public sealed class AssignmentListTests
         TestCluster.WithWorkers(1).ListJson(1).Should().Be("[]");
 
     [Fact]
-    public void Write_UnfoundedShard_TellsMembersToBootstrap() =>
+    public void Write_NewShard_TellsMembersToBootstrap() =>
         TestCluster.WithOneShard().ListJson(2).Should().Be(
             """
             [{"shard_info":{"shard_id":1,"collection":"docs","key_range_start":0,"key_range_end":18446744073709551615,
@@ -21,7 +21,7 @@ public sealed class AssignmentListTests
             """.Replace("\n", "", StringComparison.Ordinal));
 
     [Fact]
-    public void Write_LeaderReported_NeverTellsToBootstrapAgain()
+    public void Write_AfterALeaderWasReported_ClearsTheBootstrapFlag()
     {
         var cluster = TestCluster.WithOneShard();
 
@@ -69,7 +69,7 @@ public sealed class AssignmentListTests
     }
 
     [Fact]
-    public void Write_SearchOnlyWorker_CopiesNoLeaderThatMayBeEmpty()
+    public void Write_SearchOnlyWorker_IsNotPointedAtALeaderThatMayBeEmpty()
     {
         var cluster = TestCluster.WithWorkers(3, new ClusterSettings { ShardsPerCollection = 1 });
         cluster.Register(4, "", "search_only");
@@ -81,11 +81,11 @@ public sealed class AssignmentListTests
         cluster.Do(OneMove.Report(3, epoch: 1, index: 150, leader: 1));
         var (list, revision) = (cluster.List(4), cluster.Worker(4).AssignmentsRevision);
 
-        cluster.Beat(1); // It has not started the shard, and the log was compacted.
+        cluster.Beat(1); // Worker 1 has not started the shard, and the log is already compacted.
 
         LeaderIn(list).Should().Be(1);
         LeaderIn(cluster.List(4)).Should().Be(2);
-        cluster.Worker(4).AssignmentsRevision.Should().BeGreaterThan(revision, "the former list may be kept");
+        cluster.Worker(4).AssignmentsRevision.Should().BeGreaterThan(revision, "the worker may have cached the previous list");
     }
 
     private static ulong LeaderIn(JsonElement list) =>

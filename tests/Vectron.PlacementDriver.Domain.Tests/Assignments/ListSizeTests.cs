@@ -11,12 +11,12 @@ namespace Vectron.PlacementDriver.Domain.Tests.Assignments;
 
 public sealed class ListSizeTests
 {
-    private const int Accepted = 4 << 20;
+    private const int MaxListBytes = 4 << 20;
 
     private static readonly ClusterSettings LargeCollections = new() { ShardsPerCollection = 4096 };
 
     [Fact]
-    public void Create_ThatWouldMakeAListTooLong_IsRefusedBeforeItIs()
+    public void Create_ThatWouldMakeAListTooLong_IsRefused()
     {
         var cluster = TestCluster.WithWorkers(3, LargeCollections);
         var created = 0;
@@ -26,13 +26,13 @@ public sealed class ListSizeTests
         }
 
         created.Should().BeInRange(2, 4);
-        cluster.ListJson(1).Length.Should().BeInRange(Accepted / 2, Accepted);
+        cluster.ListJson(1).Length.Should().BeInRange(MaxListBytes / 2, MaxListBytes);
         cluster.Create("one-more").Message.ToString().Should().Contain("4 MiB");
         ListSize.FindUndeliverable(cluster.Current).Should().BeEmpty();
     }
 
     [Fact]
-    public void Drain_ToWorkersWhoseListsAreFull_IsRefusedUntilThereIsAnother()
+    public void Drain_WhileAllOtherListsAreFull_IsRefusedUntilAWorkerJoins()
     {
         var cluster = Fill(TestCluster.WithWorkers(2, LargeCollections with { ReplicationFactor = 1, TrustReplicas = 1 }));
 
@@ -41,7 +41,7 @@ public sealed class ListSizeTests
         cluster.Register(3);
         cluster.Beat(3);
         cluster.Do(new DrainWorker(1)).IsAccepted.Should().BeTrue();
-        cluster.Lead();
+        cluster.ReportLeaders();
         var moves = MovePlan.Next(cluster.Current).Moves;
         moves.Should().NotBeEmpty().And.OnlyContain(move => move.TargetId == 3);
         cluster.Do(new StartMoves([moves[0] with { TargetId = 2 }])).Message.ToString().Should().Contain("4 MiB");
@@ -52,9 +52,9 @@ public sealed class ListSizeTests
     {
         var cluster = Fill(TestCluster.WithWorkers(1, LargeCollections with { ReplicationFactor = 1 }));
         cluster.Register(1, "", WorkerCapability.Split);
-        cluster.Lead();
+        cluster.ReportLeaders();
 
-        // The last collection is far from the limit of shards that a collection may have.
+        // The last collection is small, so the limit on shards per collection cannot be the obstacle.
         var shard = cluster.Current.Shards.Values.Last();
         var obstacle = ReshapeRule.FindObstacle(
             new PlacementContext(cluster.Current), new ReshapeStart(ReshapeKind.Split, [shard.Id], [shard.Epoch], shard.Id, CodedMessage.OfText("large")));
@@ -63,7 +63,7 @@ public sealed class ListSizeTests
     }
 
     [Fact]
-    public void FindUndeliverable_WorkerThatServesSearchesOfTooManyShards_IsNamedAndBlocksNobody()
+    public void FindUndeliverable_SearchOnlyWorkerWithTooManyShards_IsReportedAndDoesNotBlockCreation()
     {
         var cluster = TestCluster.WithWorkers(9, LargeCollections);
         cluster.Register(10, capabilities: "search_only");
@@ -77,7 +77,7 @@ public sealed class ListSizeTests
         ListSize.FindUndeliverable(cluster.Current).Should().Equal(10UL);
     }
 
-    // Adds collections, and smaller ones at the end, until no list has room for another shard.
+    // Adds ever smaller collections until no assignment list has room for another shard.
     private static TestCluster Fill(TestCluster cluster)
     {
         var created = 0;

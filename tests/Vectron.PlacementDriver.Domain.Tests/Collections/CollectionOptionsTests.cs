@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Collections;
 /// <summary>Six workers: 1 to 4 in zone east, 5 and 6 in zone west.</summary>
 public sealed class CollectionOptionsTests
 {
-    private static readonly CollectionOptions Plain = new(0, 0, CollectionPlacement.Anywhere, DeleteProtected: false, Forced: false);
+    private static readonly CollectionOptions NoOptions = new(0, 0, CollectionPlacement.Anywhere, DeleteProtected: false, Forced: false);
 
     private readonly TestCluster cluster = new();
 
@@ -21,32 +21,32 @@ public sealed class CollectionOptionsTests
     }
 
     [Fact]
-    public void Create_WithOptions_PlacesByThemFromTheStart()
+    public void Create_WithOptions_AppliesThemToTheInitialPlacement()
     {
-        Create(Plain with { Shards = 5, ReplicationFactor = 1, Placement = In("west", "west") }).IsAccepted.Should().BeTrue();
+        Create(NoOptions with { Shards = 5, ReplicationFactor = 1, Placement = InZones("west", "west") }).IsAccepted.Should().BeTrue();
 
         cluster.Current.Shards.Values.Should().HaveCount(5)
             .And.OnlyContain(shard => shard.ReplicationFactor == 1 && shard.Replicas.Length == 1 && shard.Replicas[0] >= 5);
-        cluster.Current.Collections["docs"].Should().BeEquivalentTo(new { ReplicationFactor = 1, ChosenShards = 5, Placement = In("west") });
+        cluster.Current.Collections["docs"].Should().BeEquivalentTo(new { ReplicationFactor = 1, ChosenShards = 5, Placement = InZones("west") });
     }
 
     [Fact]
-    public void Create_WithoutCounts_TakesTheSettings()
+    public void Create_WithoutCounts_UsesTheClusterSettings()
     {
-        Create(Plain);
+        Create(NoOptions);
 
         cluster.Current.Shards.Values.Should().HaveCount(16).And.OnlyContain(shard => shard.Replicas.Length == 3);
         cluster.Current.Collections["docs"].ChosenShards.Should().BeNull();
     }
 
     [Fact]
-    public void Create_WithFewerSuitableWorkersThanReplicas_NeedsForceAndAtLeastOne()
+    public void Create_WithFewerSuitableWorkersThanReplicas_NeedsForceAndAtLeastOneWorker()
     {
-        Create(Plain with { Placement = In("west") }).Message.ToString().Should()
+        Create(NoOptions with { Placement = InZones("west") }).Message.ToString().Should()
             .Be("collection 'docs' needs 3 replicas of each shard, but only 2 of the 6 eligible workers satisfy its rules");
-        Create(Plain with { Placement = In("wset"), Forced = true }).Reason.Should().Be(RejectionReason.FailedPrecondition);
+        Create(NoOptions with { Placement = InZones("wset"), Forced = true }).Reason.Should().Be(RejectionReason.FailedPrecondition);
 
-        Create(Plain with { Placement = In("west"), Forced = true }).IsAccepted.Should().BeTrue();
+        Create(NoOptions with { Placement = InZones("west"), Forced = true }).IsAccepted.Should().BeTrue();
 
         cluster.Current.MisreplicatedShards.Should().HaveCount(16);
     }
@@ -57,18 +57,18 @@ public sealed class CollectionOptionsTests
     [InlineData(0, 8, "must be from 1 to 7")]
     [InlineData(0, 2, "must be odd")]
     public void Create_WithCountsOutOfBounds_NamesTheBound(int shards, int factor, string bound) =>
-        Create(Plain with { Shards = shards, ReplicationFactor = factor }).Message.ToString().Should().Contain(bound);
+        Create(NoOptions with { Shards = shards, ReplicationFactor = factor }).Message.ToString().Should().Contain(bound);
 
     [Fact]
-    public void Create_WithOptions_WaitsForItsFeatureLevel() =>
-        new CreateCollection("docs", 4, Distance.Dot) { Options = Plain }
+    public void Create_WithOptions_RequiresItsFeatureLevel() =>
+        new CreateCollection("docs", 4, Distance.Dot) { Options = NoOptions }
             .FindLevelObstacle(new TestCluster(FeatureLevels.CollectionOptions - 1).Current).Should().NotBeNull();
 
     [Fact]
-    public void ShardThatNeverGetsALeader_IsReplacedWithinTheRules()
+    public void ShardThatNeverGetsALeader_IsReplacedUnderThePlacementRules()
     {
-        Create(Plain with { Shards = 1, ReplicationFactor = 1, Placement = In("west") });
-        cluster.LetDown(5);
+        Create(NoOptions with { Shards = 1, ReplicationFactor = 1, Placement = InZones("west") });
+        cluster.MarkDown(5);
 
         cluster.Do(new ReplaceUnledShards([1]));
 
@@ -78,7 +78,7 @@ public sealed class CollectionOptionsTests
     [Fact]
     public void Delete_IsRefusedWhileTheCollectionIsProtected()
     {
-        Create(Plain with { DeleteProtected = true });
+        Create(NoOptions with { DeleteProtected = true });
         cluster.Create("other");
 
         cluster.Delete("docs").Message.ToString().Should().EndWith("vectron-pd collections unprotect 'docs'");
@@ -89,7 +89,7 @@ public sealed class CollectionOptionsTests
         cluster.Delete("docs").IsAccepted.Should().BeTrue();
     }
 
-    private static CollectionPlacement In(params string[] zones) => new([], [.. zones], []);
+    private static CollectionPlacement InZones(params string[] zones) => new([], [.. zones], []);
 
     private CommandOutcome Create(CollectionOptions options) => cluster.Do(new CreateCollection("docs", 4, Distance.Dot) { Options = options });
 }

@@ -41,7 +41,7 @@ public sealed class CreateCollectionTests
     }
 
     [Fact]
-    public void Apply_FewerWorkersThanReplicas_PlacesWhatItCanAndKeepsTheWish()
+    public void Apply_FewerWorkersThanReplicas_PlacesWhatItCanAndKeepsTheReplicationFactor()
     {
         var cluster = TestCluster.WithWorkers(2);
 
@@ -61,11 +61,11 @@ public sealed class CreateCollectionTests
 
         cluster.Create("docs").ShouldBeRejected(RejectionReason.AlreadyExists, "collection 'docs' already exists");
 
-        cluster.Create("Docs").IsAccepted.Should().BeTrue("names are ordinal");
+        cluster.Create("Docs").IsAccepted.Should().BeTrue("names are case-sensitive");
     }
 
     [Fact]
-    public void Apply_NoEligibleWorker_IsRefusedSayingWhy()
+    public void Apply_NoEligibleWorker_IsRefusedWithTheReasons()
     {
         var cluster = TestCluster.WithWorkers(1);
         cluster.Silence(1);
@@ -118,7 +118,7 @@ public sealed class CreateCollectionTests
     [InlineData("a", 0, "dimension 0 must be from 1 to 65536")]
     [InlineData("a", -1, "dimension -1 must be from 1 to 65536")]
     [InlineData("a", 65_537, "dimension 65537 must be from 1 to 65536")]
-    public void Apply_WrongValue_IsRefusedNamingIt(string name, int dimension, string expected)
+    public void Apply_InvalidValue_IsRefusedAndNamesTheValue(string name, int dimension, string expected)
     {
         var cluster = TestCluster.WithWorkers(1);
 
@@ -152,7 +152,7 @@ public sealed class CreateCollectionTests
             .Should().Be("distance must be cosine, euclidean or dot");
 
     [Fact]
-    public void Delete_UnknownOrWrongName_IsRefused()
+    public void Delete_UnknownOrInvalidName_IsRefused()
     {
         var cluster = new TestCluster();
 
@@ -165,7 +165,7 @@ public sealed class CreateCollectionTests
     [InlineData("COSINE", Distance.Cosine)]
     [InlineData("Euclidean", Distance.Euclidean)]
     [InlineData("dot", Distance.Dot)]
-    public void DistanceName_AnyCase_IsRead(string name, Distance expected)
+    public void DistanceName_InAnyLetterCase_IsParsed(string name, Distance expected)
     {
         DistanceName.TryParse(name, out var distance).Should().BeTrue();
         distance.Should().Be(expected);
@@ -176,6 +176,6 @@ public sealed class CreateCollectionTests
     [InlineData("manhattan")]
     [InlineData(" cosine")]
     [InlineData("0")]
-    public void DistanceName_AnythingElse_IsNotOne(string name) =>
+    public void DistanceName_UnknownName_IsNotParsed(string name) =>
         DistanceName.TryParse(name, out _).Should().BeFalse();
 }

@@ -18,28 +18,28 @@ public sealed class SetCollectionPlacementTests
             .IsAccepted.Should().BeTrue();
         workers.Run(7_200_000);
 
-        cluster.ShouldBeWell(workers);
+        cluster.ShouldBeHealthy(workers);
         cluster.Current.Shards.Values.Should().OnlyContain(shard => shard.Replicas.All(id => id >= 5 && id <= 7));
     }
 
     [Fact]
-    public void Factor_RaisedAndLowered_FillsUpAndTrims()
+    public void Factor_RaisedThenLowered_AddsThenRemovesReplicas()
     {
         var (cluster, workers) = MovingCluster.Create(6);
         cluster.Do(new SetCollectionPlacement("docs", 5, CollectionPlacement.Anywhere, Forced: false)).IsAccepted.Should().BeTrue();
         workers.Run(3_600_000);
-        cluster.ShouldBeWell(workers);
+        cluster.ShouldBeHealthy(workers);
         cluster.Current.Shards.Values.Should().OnlyContain(shard => shard.Replicas.Length == 5);
 
         cluster.Do(new SetCollectionPlacement("docs", 3, CollectionPlacement.Anywhere, Forced: false)).IsAccepted.Should().BeTrue();
         workers.Run(3_600_000);
 
-        cluster.ShouldBeWell(workers);
+        cluster.ShouldBeHealthy(workers);
         cluster.Current.Shards.Values.Should().OnlyContain(shard => shard.Replicas.Length == 3);
     }
 
     [Fact]
-    public void Factor_Lowered_LeavesTheReplicasInAsManyZonesAsBefore()
+    public void Factor_Lowered_KeepsTheNumberOfZones()
     {
         var cluster = TestCluster.WithWorkers(0, MovingCluster.Settings with { ShardsPerCollection = 1, ReplicationFactor = 5 });
         string[] zones = ["a", "a", "a", "b", "c"];
@@ -50,16 +50,16 @@ public sealed class SetCollectionPlacementTests
         }
 
         cluster.Create("docs").IsAccepted.Should().BeTrue();
-        var workers = new HonestWorkers(cluster).Found();
+        var workers = new HonestWorkers(cluster).Bootstrap();
         cluster.Do(new SetCollectionPlacement("docs", 3, CollectionPlacement.Anywhere, Forced: false)).IsAccepted.Should().BeTrue();
         workers.Run(3_600_000);
 
-        cluster.ShouldBeWell(workers);
+        cluster.ShouldBeHealthy(workers);
         cluster.Shard(1).Replicas.Select(id => cluster.Worker(id).Location.Zone).Should().BeEquivalentTo("a", "b", "c");
     }
 
     [Fact]
-    public void Factor_LoweredWithNewRules_TrimsWhatTheRulesRefuseAndMovesNothingElse()
+    public void Factor_LoweredWithNewRules_OnlyRemovesTheReplicasThatBreakTheRules()
     {
         var cluster = TestCluster.WithWorkers(0, MovingCluster.Settings with { ShardsPerCollection = 1, ReplicationFactor = 5 });
         for (var number = 1; number <= 8; number++)
@@ -69,12 +69,12 @@ public sealed class SetCollectionPlacementTests
         }
 
         cluster.Create("docs").IsAccepted.Should().BeTrue();
-        var workers = new HonestWorkers(cluster).Found();
+        var workers = new HonestWorkers(cluster).Bootstrap();
         cluster.Shard(1).Replicas.Should().BeEquivalentTo([1UL, 2UL, 3UL, 4UL, 5UL]);
         cluster.Do(new SetCollectionPlacement("docs", 3, new CollectionPlacement(["gpu"], [], []), Forced: false)).IsAccepted.Should().BeTrue();
         workers.Run(3_600_000);
 
-        cluster.ShouldBeWell(workers);
+        cluster.ShouldBeHealthy(workers);
         cluster.Shard(1).Replicas.Should().BeEquivalentTo([3UL, 4UL, 5UL]);
         workers.Added.Should().Be(0);
     }
@@ -94,7 +94,7 @@ public sealed class SetCollectionPlacementTests
     }
 
     [Fact]
-    public void Factor_EvenAndForced_IsTaken()
+    public void Factor_EvenAndForced_IsAccepted()
     {
         var (cluster, _) = MovingCluster.Create(3);
 
@@ -104,7 +104,7 @@ public sealed class SetCollectionPlacementTests
     }
 
     [Fact]
-    public void Collection_ThatIsNotThere_IsNotFound() =>
+    public void Collection_Unknown_IsNotFound() =>
         TestCluster.WithWorkers(3).Do(new SetCollectionPlacement("docs", 3, CollectionPlacement.Anywhere, Forced: false))
             .Reason.Should().Be(RejectionReason.NotFound);
 }

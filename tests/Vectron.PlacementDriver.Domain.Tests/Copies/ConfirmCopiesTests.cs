@@ -13,12 +13,12 @@ public sealed class ConfirmCopiesTests
 
     public ConfirmCopiesTests()
     {
-        one.LetThreeMissWrites();
+        one.LetWorker3MissWrites();
         one.Mark(3);
     }
 
     [Fact]
-    public void Confirm_MakesThePresentCopiesCompleteAndNoFutureOnes()
+    public void Confirm_MarksExistingCopiesCompleteButNotFutureOnes()
     {
         one.Cluster.Do(one.Confirmation(3)).Should().Be(CommandOutcome.Accepted(1));
 
@@ -29,7 +29,7 @@ public sealed class ConfirmCopiesTests
     }
 
     [Fact]
-    public void Confirm_LeavesTheMarksOfOthers()
+    public void Confirm_KeepsTheMarksOfOtherWorkers()
     {
         one.Mark(1);
 
@@ -39,7 +39,7 @@ public sealed class ConfirmCopiesTests
     }
 
     [Fact]
-    public void Confirm_RightAfterTheRestartOfARefill_IsNotUndoneByWhatWasMissedBefore()
+    public void Confirm_RightAfterARefillAndRestart_IsNotUndoneByEarlierMissedWrites()
     {
         one.Cluster.Register(3);
         one.Report(index: 900, 1, 2);
@@ -59,7 +59,7 @@ public sealed class ConfirmCopiesTests
         one.Report(index: 0, 3);
         one.Cluster.Do(one.Confirmation(3)).IsAccepted.Should().BeTrue();
 
-        one.LetThreeMissWrites(index: 900);
+        one.LetWorker3MissWrites(index: 900);
 
         CopyRule.IsComplete(one.State, one.Shard, 3).Should().BeFalse();
     }
@@ -105,7 +105,7 @@ public sealed class ConfirmCopiesTests
     }
 
     [Fact]
-    public void Confirm_WithoutOneOfItsShards_IsRefused() =>
+    public void Confirm_ThatOmitsAShardOfTheWorker_IsRefused() =>
         one.Cluster.Do(one.Confirmation(3) with { Shards = [] }).Message.ToString().Should().EndWith("its copy of shard 1 was not checked");
 
     [Fact]

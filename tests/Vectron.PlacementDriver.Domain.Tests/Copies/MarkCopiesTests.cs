@@ -13,7 +13,7 @@ public sealed class MarkCopiesTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Mark_TakesTheCopyOutOfTheRouteUnlessAllAreMarked(bool trusted)
+    public void Mark_RemovesTheCopyFromTheRouteUnlessAllCopiesAreMarked(bool trusted)
     {
         var one = new OneShard(trusted);
 
@@ -27,7 +27,7 @@ public sealed class MarkCopiesTests
     }
 
     [Fact]
-    public void Mark_OutlastsRestartsAndEqualVectorCounts()
+    public void Mark_SurvivesRestartsAndEqualVectorCounts()
     {
         var one = new OneShard(fullSnapshots: true);
         one.Mark(3);
@@ -43,7 +43,7 @@ public sealed class MarkCopiesTests
     }
 
     [Fact]
-    public void Mark_SkipsWhatTheWorkerDoesNotHoldOrIsMarkedAlready()
+    public void Mark_SkipsShardsThatAreNotHeldOrAlreadyMarked()
     {
         var one = new OneShard();
 
@@ -59,7 +59,7 @@ public sealed class MarkCopiesTests
     }
 
     [Fact]
-    public void Mark_NeverAllowsAReplicaToLeaveThatHadToStay()
+    public void Mark_NeverMakesAnIrreplaceableReplicaReplaceable()
     {
         var allowed = 0;
         foreach (var (trusted, fullSnapshots, missed, down) in
@@ -72,12 +72,12 @@ public sealed class MarkCopiesTests
             var one = new OneShard(trusted, fullSnapshots);
             if (missed)
             {
-                one.LetThreeMissWrites();
+                one.LetWorker3MissWrites();
             }
 
             if (down != 0)
             {
-                one.Cluster.LetDown(down);
+                one.Cluster.MarkDown(down);
             }
 
             foreach (var marks in (ulong[][])[[1], [2], [3], [1, 2], [1, 3], [2, 3], [1, 2, 3]])
@@ -89,7 +89,7 @@ public sealed class MarkCopiesTests
                     {
                         allowed++;
                         CopyRule.MayReplace(one.State, one.Shard, kind, source, target: null).Should().BeTrue();
-                        marks.Should().Contain(source, "the others hold what it lacks").And.HaveCountLessThan(3, "each may hold what the others lack");
+                        marks.Should().Contain(source, "the other replicas hold the vectors that a marked one lacks").And.HaveCountLessThan(3, "if all are marked, each may hold vectors that the others lack");
                     }
                 }
             }
@@ -99,7 +99,7 @@ public sealed class MarkCopiesTests
     }
 
     [Fact]
-    public void Drain_OfAnUnmarkedReplicaBesideAMarkedOne_IsRefusedEvenUnderTrust()
+    public void Drain_UnmarkedReplicaWhileAnotherIsMarked_IsRefusedEvenIfReplicasAreTrusted()
     {
         var one = new OneShard(trusted: true);
         one.Mark(3);
@@ -108,7 +108,7 @@ public sealed class MarkCopiesTests
     }
 
     [Fact]
-    public void Repair_OfALostDisk_GoesOnBesideMarks()
+    public void Repair_OfALostDisk_ProceedsDespiteMarks()
     {
         var one = new OneShard();
         one.Mark(3);
@@ -131,7 +131,7 @@ public sealed class MarkCopiesTests
     }
 
     [Fact]
-    public void Mark_OfAReplicaThatLeaves_GoesWithIt()
+    public void Mark_OfARemovedReplica_IsCleared()
     {
         var cluster = OneMove.RemovalDue();
         cluster.Do(new MarkCopies(1, [1]));

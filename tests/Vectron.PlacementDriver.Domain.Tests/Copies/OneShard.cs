@@ -6,7 +6,9 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Copies;
 
-/// <summary>Five workers and one shard with a compacted log, on workers 1, 2 and 3 and led by 2.</summary>
+/// <summary>
+/// A cluster of five workers and one shard. The shard is on workers 1, 2 and 3, is led by 2 and has a compacted log.
+/// </summary>
 internal sealed class OneShard
 {
     public OneShard(bool trusted = false, bool fullSnapshots = false)
@@ -28,7 +30,7 @@ internal sealed class OneShard
 
     public Shard Shard => Cluster.Shard(1);
 
-    /// <summary>The workers that gateways may search. Also checks that every kind of route agrees with them.</summary>
+    /// <summary>The workers that gateways may search. The getter also asserts that all routing methods agree on them.</summary>
     public ulong[] Targets
     {
         get
@@ -51,8 +53,8 @@ internal sealed class OneShard
         }
     }
 
-    /// <summary>Worker 3 restarts and misses more than the log keeps. The driver notices.</summary>
-    public void LetThreeMissWrites(ulong index = 300)
+    /// <summary>Restarts worker 3 and lets it miss more writes than the log keeps, until the driver notices.</summary>
+    public void LetWorker3MissWrites(ulong index = 300)
     {
         Cluster.Register(3);
         Report(index, 1, 2);
@@ -60,8 +62,8 @@ internal sealed class OneShard
         Report(index, 1, 2, 3);
     }
 
-    public void Maintain(ulong worker, bool begins = true) =>
-        Cluster.Do(new SetWorkerMaintenance(worker, begins ? Cluster.UnixMs + 600_000 : 0)).IsAccepted.Should().BeTrue();
+    public void SetMaintenance(ulong worker, bool on = true) =>
+        Cluster.Do(new SetWorkerMaintenance(worker, on ? Cluster.UnixMs + 600_000 : 0)).IsAccepted.Should().BeTrue();
 
     public void Mark(params ulong[] workers)
     {
@@ -71,7 +73,7 @@ internal sealed class OneShard
         }
     }
 
-    /// <summary>The confirmation that a scrub which begins now would send.</summary>
+    /// <summary>The confirmation that a scrub starting now would send.</summary>
     public ConfirmCopies Confirmation(ulong worker) => new(worker, State.Revision, [new CheckedShard(1, Shard.Epoch)]);
 
     public void AddSearchOnly()

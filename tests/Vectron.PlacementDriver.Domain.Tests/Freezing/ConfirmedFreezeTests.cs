@@ -3,13 +3,13 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Freezing;
 
-/// <summary>No single caller stops the cluster, and no stranger takes a shard over.</summary>
+/// <summary>A single caller cannot freeze the cluster, and an unconfirmed worker cannot take over a shard.</summary>
 public sealed class ConfirmedFreezeTests
 {
     private readonly TestCluster cluster = TestCluster.WithOneShard();
 
     [Fact]
-    public void Heartbeat_OfAnIdThatWasNeverGiven_IsRefusedAndChangesNothingElse()
+    public void Heartbeat_FromAnUnassignedId_IsRefusedAndOnlyReservesTheId()
     {
         var list = cluster.ListJson(1);
 
@@ -19,11 +19,11 @@ public sealed class ConfirmedFreezeTests
         cluster.Current.Freeze.Should().BeNull();
         cluster.ListJson(1).Should().Be(list);
         cluster.Create("other").IsAccepted.Should().BeTrue();
-        cluster.Register(9).Id.Should().Be(5, "a stranger calls itself worker 4");
+        cluster.Register(9).Id.Should().Be(5, "an unknown caller already uses id 4");
     }
 
     [Fact]
-    public void Heartbeats_OfVeryManyStrangers_AreRememberedUpToABound()
+    public void Heartbeats_FromManyUnassignedIds_AreRememberedUpToALimit()
     {
         for (var id = 1_000ul; id < 3_000; id++)
         {
@@ -34,40 +34,40 @@ public sealed class ConfirmedFreezeTests
     }
 
     [Fact]
-    public void LaterState_ShownByOneWorker_HoldsBackThatOneAlone()
+    public void NewerState_ReportedByOneWorker_WithholdsOnlyThatWorkersList()
     {
-        cluster.Do(Later(1)).IsAccepted.Should().BeTrue();
+        cluster.Do(NewerEpochHeartbeat(1)).IsAccepted.Should().BeTrue();
 
         cluster.Current.Freeze.Should().BeNull();
         cluster.ListJson(1).Should().Be("[]");
         cluster.ListJson(2).Should().NotBe("[]");
 
         cluster.Beat(1);
-        cluster.ListJson(1).Should().NotBe("[]", "it does not show it any more");
+        cluster.ListJson(1).Should().NotBe("[]", "the worker no longer reports a newer state");
     }
 
     [Fact]
-    public void LaterState_ShownByTwoWorkers_FreezesTheClusterAndNamesTheSecond()
+    public void NewerState_ReportedByTwoWorkers_FreezesTheClusterAndNamesTheSecond()
     {
-        cluster.Do(Later(1));
-        cluster.Do(Later(3));
+        cluster.Do(NewerEpochHeartbeat(1));
+        cluster.Do(NewerEpochHeartbeat(3));
 
         cluster.Current.Freeze!.Reason.ToString().Should().Contain("shows shard epoch 2").And.Contain("Worker 3 is the one at worker-3:9191");
         cluster.ListJson(2).Should().Be("[]");
     }
 
     [Fact]
-    public void LaterState_ShownByTheOnlyWorker_FreezesTheCluster()
+    public void NewerState_ReportedByTheOnlyWorker_FreezesTheCluster()
     {
         var alone = TestCluster.WithOneShard(workers: 1);
 
-        alone.Do(Later(1));
+        alone.Do(NewerEpochHeartbeat(1));
 
         alone.Current.Freeze.Should().NotBeNull();
     }
 
     [Fact]
-    public void Drain_WhileFrozen_NamesTheFreezeAndNotTheWorkers()
+    public void Drain_WhileFrozen_IsRefusedBecauseOfTheFreeze()
     {
         cluster.Do(new DeclareRestore("night backup"));
 
@@ -76,14 +76,14 @@ public sealed class ConfirmedFreezeTests
     }
 
     [Fact]
-    public void LeaveFreeze_WhileAStrangerClaimsAShard_IsRefusedAndForcedKeepsTheReplicas()
+    public void LeaveFreeze_WhileANonMemberClaimsAShard_NeedsForceAndKeepsTheReplicas()
     {
         var four = TestCluster.WithWorkers(4, new() { ShardsPerCollection = 1 });
         four.Create("docs");
-        four.Lead();
+        four.ReportLeaders();
         four.Do(new DeclareRestore("night backup"));
-        four.Do(Members(1, change: 3, 1, 2, 3));
-        four.Do(Members(4, change: 900, 4));
+        four.Do(MembershipHeartbeat(1, change: 3, 1, 2, 3));
+        four.Do(MembershipHeartbeat(4, change: 900, 4));
 
         var refusal = four.Do(new LeaveFreeze(Force: false));
         four.Do(new LeaveFreeze(Force: true)).IsAccepted.Should().BeTrue();
@@ -94,14 +94,14 @@ public sealed class ConfirmedFreezeTests
     }
 
     [Fact]
-    public void LeaveFreeze_WhenAReplicaNamesTheNewLeader_TakesItsMembers()
+    public void LeaveFreeze_WhenAReplicaConfirmsTheNewLeader_AdoptsItsMembers()
     {
         var four = TestCluster.WithWorkers(4, new() { ShardsPerCollection = 1 });
         four.Create("docs");
-        four.Lead();
+        four.ReportLeaders();
         four.Do(new DeclareRestore("night backup"));
         four.Beat(2, (1, 4));
-        four.Do(Members(4, change: 900, 4, 2, 3));
+        four.Do(MembershipHeartbeat(4, change: 900, 4, 2, 3));
 
         four.Do(new LeaveFreeze(Force: false)).Should().Be(CommandOutcome.Accepted());
 
@@ -109,24 +109,24 @@ public sealed class ConfirmedFreezeTests
     }
 
     [Fact]
-    public void LeaveFreeze_WhenAKnownLeaderListsTheWorkerThatClaimedTheShard_TakesItsMembers()
+    public void LeaveFreeze_WhenAKnownLeaderListsTheClaimingWorker_AdoptsItsMembers()
     {
         var four = TestCluster.WithWorkers(4, new() { ShardsPerCollection = 1 });
         four.Create("docs");
-        four.Lead();
+        four.ReportLeaders();
         four.Do(new DeclareRestore("night backup"));
-        four.Do(Members(4, change: 900, 4, 1, 2));
+        four.Do(MembershipHeartbeat(4, change: 900, 4, 1, 2));
         four.Do(new LeaveFreeze(Force: false)).IsAccepted.Should().BeFalse();
 
-        four.Do(Members(1, change: 900, 4, 1, 2));
+        four.Do(MembershipHeartbeat(1, change: 900, 4, 1, 2));
 
         four.Do(new LeaveFreeze(Force: false)).Should().Be(CommandOutcome.Accepted());
         four.Shard(1).Replicas.Should().BeEquivalentTo([1ul, 2ul, 4ul]);
     }
 
-    private static RecordHeartbeat Later(ulong worker) =>
+    private static RecordHeartbeat NewerEpochHeartbeat(ulong worker) =>
         TestCluster.Heartbeat(worker) with { Progress = [new ShardProgressReport(1, 1, 2)] };
 
-    private static RecordHeartbeat Members(ulong worker, ulong change, params ulong[] members) =>
+    private static RecordHeartbeat MembershipHeartbeat(ulong worker, ulong change, params ulong[] members) =>
         TestCluster.Heartbeat(worker) with { RunningShards = [1], Memberships = [new ShardMembershipReport(1, change, [.. members])] };
 }

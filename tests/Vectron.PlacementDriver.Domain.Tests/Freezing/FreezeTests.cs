@@ -9,7 +9,9 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Freezing;
 
-/// <summary>A state that is older than the world does no harm.</summary>
+/// <summary>
+/// The cluster freezes when its state is older than what the workers know, so that the stale state does no harm.
+/// </summary>
 public sealed class FreezeTests
 {
     private readonly TestCluster cluster = TestCluster.WithOneShard(featureLevel: FeatureLevels.First);
@@ -39,7 +41,7 @@ public sealed class FreezeTests
 
     [Theory]
     [MemberData(nameof(Evidence))]
-    public void Heartbeat_ThatKnowsALaterState_FreezesTheCluster(string what, RecordHeartbeat heartbeat)
+    public void Heartbeat_ThatRevealsANewerState_FreezesTheCluster(string what, RecordHeartbeat heartbeat)
     {
         var epoch = cluster.Current.AssignmentsEpoch;
 
@@ -56,7 +58,7 @@ public sealed class FreezeTests
     [Theory]
     [InlineData(int.MaxValue, 1)]
     [InlineData(1, int.MaxValue)]
-    public void Heartbeat_ThatKnowsTheHighestIds_LeavesAWayOut(ulong worker, ulong shard)
+    public void Heartbeat_WithTheHighestIds_StillAllowsLeavingTheFreeze(ulong worker, ulong shard)
     {
         cluster.Do(TestCluster.Heartbeat(worker) with { RunningShards = [shard] });
         cluster.Current.Freeze.Should().NotBeNull();
@@ -68,7 +70,7 @@ public sealed class FreezeTests
 
     [Theory]
     [MemberData(nameof(NoEvidence))]
-    public void Heartbeat_ThatKnowsNothingLater_FreezesNothing(RecordHeartbeat heartbeat)
+    public void Heartbeat_ThatRevealsNothingNewer_DoesNotFreeze(RecordHeartbeat heartbeat)
     {
         cluster.Do(heartbeat);
 
@@ -76,7 +78,7 @@ public sealed class FreezeTests
     }
 
     [Fact]
-    public void Frozen_WhateverBuildsOnTheState_IsRefused()
+    public void Frozen_CommandsThatRelyOnTheState_AreRefused()
     {
         cluster.Do(new DeclareRestore("night backup"));
         cluster.Register(9);
@@ -100,13 +102,13 @@ public sealed class FreezeTests
         }
 
         cluster.Current.MaySchedule(SchedulingKind.Repair).Should().BeFalse();
-        cluster.Register(2).Id.Should().Be(2, "who is known may restart");
+        cluster.Register(2).Id.Should().Be(2, "a known worker may register again");
         cluster.Beat(2, (1, 2)).IsAccepted.Should().BeTrue();
         cluster.Worker(2).IsServing.Should().BeTrue();
     }
 
     [Fact]
-    public void Leave_AfterEvidence_GoesBeyondAllThatWasSeen()
+    public void Leave_AfterEvidenceOfANewerState_RaisesCountersAboveAllReportedValues()
     {
         cluster.Do(TestCluster.Heartbeat(40));
         cluster.Do(TestCluster.Heartbeat(1) with { RunningShards = [50], Progress = [new ShardProgressReport(1, 1, 60)] });
@@ -127,7 +129,7 @@ public sealed class FreezeTests
     [Fact]
     public void Leave_LeadersReportOtherMembers_AdoptsThem()
     {
-        cluster.Lead();
+        cluster.ReportLeaders();
         cluster.Register(4);
         cluster.Do(new DeclareRestore(""));
         cluster.Do(new LeaveFreeze(Force: false)).Message.Should().StartWith(
@@ -137,7 +139,7 @@ public sealed class FreezeTests
         cluster.Do(TestCluster.Heartbeat(3) with { Memberships = [new ShardMembershipReport(1, 8, [1, 2, 3])] });
         cluster.Do(TestCluster.Heartbeat(3) with { Memberships = [new ShardMembershipReport(1, 10, [1, 2, 4])] });
 
-        cluster.Do(new LeaveFreeze(Force: false)).Message.Should().BeEmpty("an older report, an impossible one, and one of who is no member say nothing");
+        cluster.Do(new LeaveFreeze(Force: false)).Message.Should().BeEmpty("outdated and impossible reports, and reports from non-members, are ignored");
 
         var shard = cluster.Shard(1);
         shard.Replicas.Should().BeEquivalentTo(new ulong[] { 1, 2, 4 });
@@ -151,17 +153,17 @@ public sealed class FreezeTests
     }
 
     [Fact]
-    public void Leave_AMoveThatTheWorldHasNotSeenTheEndOf_GoesOn()
+    public void Leave_WithAnUnfinishedMove_ContinuesTheMove()
     {
         var moving = TestCluster.WithWorkers(4, new ClusterSettings { ShardsPerCollection = 1 });
         moving.Create("docs");
-        moving.Lead();
+        moving.ReportLeaders();
         var shard = moving.Shard(1);
         var free = new ulong[] { 1, 2, 3, 4 }.Single(id => !shard.Replicas.Contains(id));
         moving.Do(new StartMoves([new MoveStart(1, MoveKind.Drain, shard.Replicas[1], free, shard.Epoch, CodedMessage.OfText("why"))])).Id.Should().Be(1);
         moving.Do(TestCluster.Heartbeat(free) with { RunningShards = [1] });
-        moving.Lead();
-        moving.Lead();
+        moving.ReportLeaders();
+        moving.ReportLeaders();
         moving.Shard(1).Move!.Phase.Should().Be(MovePhase.Adding);
         moving.Do(new DeclareRestore(""));
         moving.Do(TestCluster.Heartbeat(shard.Replicas[0]) with { Memberships = [new ShardMembershipReport(1, 9, shard.Replicas)] });
@@ -175,7 +177,7 @@ public sealed class FreezeTests
     [Fact]
     public void Leave_WorkersRunShardsThatWereLost_KeepsThemUnlessForced()
     {
-        cluster.Lead();
+        cluster.ReportLeaders();
         cluster.Do(TestCluster.Heartbeat(1) with { RunningShards = [1, 17] });
         cluster.Do(TestCluster.Heartbeat(1) with { Memberships = [new ShardMembershipReport(1, 1, [1, 2, 3])], RunningShards = [1, 17] });
 
@@ -184,13 +186,13 @@ public sealed class FreezeTests
         cluster.Do(new LeaveFreeze(Force: true)).IsAccepted.Should().BeTrue();
 
         cluster.Do(TestCluster.Heartbeat(1) with { RunningShards = [1, 17] });
-        cluster.Worker(1).StrangeShardId.Should().Be(0, "an operator gave it up");
+        cluster.Worker(1).StrangeShardId.Should().Be(0, "the operator gave up shard 17 by forcing");
     }
 
     [Fact]
-    public void Leave_AWorkerWithLostShardsComesLater_IsHeldBackAloneAndKeepsThem()
+    public void Leave_WorkerWithLostShardsReportsAfterwards_OnlyItsListIsWithheld()
     {
-        cluster.Lead();
+        cluster.ReportLeaders();
         cluster.Do(new DeclareRestore(""));
         cluster.Do(TestCluster.Heartbeat(1) with { Memberships = [new ShardMembershipReport(1, 1, [1, 2, 3])] });
         cluster.Do(new LeaveFreeze(Force: false)).IsAccepted.Should().BeTrue();
@@ -203,13 +205,13 @@ public sealed class FreezeTests
         cluster.ListJson(2).Should().NotBe("[]");
         cluster.Do(new DeclareRestore(""));
         cluster.Do(TestCluster.Heartbeat(3) with { RunningShards = [1, 17] });
-        cluster.Current.Freeze!.SeenShardId.Should().Be(17, "now it stands in the way again");
+        cluster.Current.Freeze!.SeenShardId.Should().Be(17, "shard 17 blocks leaving the new freeze");
     }
 
     [Fact]
-    public void Leave_ReportsThatCannotBeTakenOver_IsRefusedUnlessForced()
+    public void Leave_ReportedMembersCannotBeAdopted_IsRefusedUnlessForced()
     {
-        cluster.Lead();
+        cluster.ReportLeaders();
         cluster.Do(new DeclareRestore(""));
         cluster.Do(TestCluster.Heartbeat(1) with { Memberships = [new ShardMembershipReport(1, 9, [1, 2, 9])] });
 
@@ -222,7 +224,7 @@ public sealed class FreezeTests
         cluster.Do(new LeaveFreeze(Force: false)).Message.Should().Contain("shard 1: only 1, where this state has ");
         cluster.Do(TestCluster.Heartbeat(1) with { Memberships = [new ShardMembershipReport(1, 9, [1, 2, 9])] });
         cluster.Do(new LeaveFreeze(Force: true)).IsAccepted.Should().BeTrue();
-        cluster.Shard(1).Replicas.Should().BeEquivalentTo(new ulong[] { 1, 2 }, "what is known of the group is taken over");
+        cluster.Shard(1).Replicas.Should().BeEquivalentTo(new ulong[] { 1, 2 }, "the known members of the group are adopted");
     }
 
     [Fact]
@@ -230,7 +232,7 @@ public sealed class FreezeTests
         cluster.Do(new LeaveFreeze(Force: true)).Message.Should().Be("the cluster is not frozen");
 
     [Fact]
-    public void DeclareRestore_InABackup_FreezesItBeforeAnyWorkerIsAnswered()
+    public void DeclareRestore_OnABackup_FreezesItBeforeAnyWorkerGetsAList()
     {
         var restored = DeclareRestore.In(cluster.Current, "tape 7");
 
@@ -240,12 +242,12 @@ public sealed class FreezeTests
     }
 
     [Fact]
-    public void Frozen_AMoveOnItsWay_TakesNoStep()
+    public void Frozen_RunningMove_DoesNotAdvance()
     {
         var moving = TestCluster.WithWorkers(4, new ClusterSettings { ShardsPerCollection = 1 });
         moving.Create("docs");
         var replicas = moving.Shard(1).Replicas;
-        moving.Lead();
+        moving.ReportLeaders();
         var free = new ulong[] { 1, 2, 3, 4 }.Single(id => !replicas.Contains(id));
         moving.Do(new StartMoves([new MoveStart(1, MoveKind.Drain, replicas[1], free, 1, CodedMessage.OfText("why"))])).Id.Should().Be(1);
         moving.Do(new DeclareRestore(""));

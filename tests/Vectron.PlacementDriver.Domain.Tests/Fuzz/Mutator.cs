@@ -5,8 +5,9 @@ using System.Text;
 namespace Vectron.PlacementDriver.Tests.Fuzz;
 
 /// <summary>
-/// Changes sound inputs a little, by a seed: bits, bytes, lengths, pieces of other inputs, numbers at their limits, doubled and
-/// missing parts. Not guided by coverage. VECTRON_FUZZ_SECONDS says how long each parser is tried.
+/// A seeded mutation fuzzer without coverage guidance. It makes small changes to valid inputs: it flips bits, replaces
+/// bytes, truncates, splices in other inputs, inserts extreme numbers, and duplicates or drops parts.
+/// VECTRON_FUZZ_SECONDS sets how long each parser is fuzzed.
 /// </summary>
 internal sealed class Mutator(IReadOnlyList<byte[]> corpus, int seed)
 {
@@ -22,25 +23,28 @@ internal sealed class Mutator(IReadOnlyList<byte[]> corpus, int seed)
 
     private readonly Random random = new(seed);
 
-    /// <summary>Tries a parser until the time is over. It must take every input, or refuse it with the given exception.</summary>
-    /// <returns>Inputs tried and inputs taken.</returns>
-    public (long Tried, long Taken) Run<TRefusal>(Action<byte[]> parser)
+    /// <summary>
+    /// Fuzzes a parser until the time is up. The parser must accept each input or throw <typeparamref
+    /// name="TRefusal"/>.
+    /// </summary>
+    /// <returns>How many inputs were tried, and how many the parser accepted.</returns>
+    public (long Tried, long Accepted) Run<TRefusal>(Action<byte[]> parser)
         where TRefusal : Exception
     {
         var seconds = double.TryParse(
             Environment.GetEnvironmentVariable("VECTRON_FUZZ_SECONDS"), CultureInfo.InvariantCulture, out var wanted) ? wanted : 0.2;
-        var (tried, taken, began) = (0L, 0L, Stopwatch.GetTimestamp());
+        var (tried, accepted, began) = (0L, 0L, Stopwatch.GetTimestamp());
         for (; Stopwatch.GetElapsedTime(began).TotalSeconds < seconds; tried++)
         {
             var input = Next();
             try
             {
                 parser(input);
-                taken++;
+                accepted++;
             }
             catch (TRefusal)
             {
-                // As it should be.
+                // The parser rejected the input with the expected exception.
             }
             catch (Exception e)
             {
@@ -48,7 +52,7 @@ internal sealed class Mutator(IReadOnlyList<byte[]> corpus, int seed)
             }
         }
 
-        return (tried, taken);
+        return (tried, accepted);
     }
 
     private byte[] Next()

@@ -6,13 +6,13 @@ using Xunit.Abstractions;
 namespace Vectron.PlacementDriver.Domain.Tests.Fuzz;
 
 /// <summary>
-/// Whatever entries come, one after the other, they are taken or refused by name, and what is taken can be carried out. Every
-/// reader of bytes by itself: the fuzz targets.
+/// Applies a sequence of mutated log entries. Each entry must either be rejected as unreadable or apply without an
+/// exception. The fuzz targets cover each parser on its own.
 /// </summary>
 public sealed class ParserFuzzTests(ITestOutputHelper output)
 {
     [Fact]
-    public void Read_OfChangedEntries_RefusesOrGivesWhatApplyCanCarryOut()
+    public void Read_MutatedEntries_AreRejectedOrCanBeApplied()
     {
         var machine = new PlacementStateMachine();
         var index = 0L;
@@ -40,9 +40,9 @@ public sealed class ParserFuzzTests(ITestOutputHelper output)
         byte[][] corpus = [.. Directory.GetFiles(Path.Combine(AppContext.BaseDirectory, "Golden"), golden).Order(StringComparer.Ordinal).Select(File.ReadAllBytes)];
         corpus.Should().NotBeEmpty();
 
-        var (tried, taken) = new Mutator(corpus, seed: 1).Run<UnreadableStateException>(parser);
+        var (tried, accepted) = new Mutator(corpus, seed: 1).Run<UnreadableStateException>(parser);
 
-        output.WriteLine($"{golden}: {tried} inputs, {taken} taken");
+        output.WriteLine($"{golden}: {tried} inputs, {accepted} accepted");
         tried.Should().BePositive();
     }
 }

@@ -9,7 +9,7 @@ public sealed class MessageTableTests
 
     [Theory]
     [MemberData(nameof(Codes))]
-    public void EveryCode_HasWordsThatUseTheSameArguments(string name)
+    public void EveryCode_HasATemplateWithTheSameArgumentsAsAtLevel1(string name)
     {
         var code = Enum.Parse<MessageCode>(name);
 
@@ -17,12 +17,12 @@ public sealed class MessageTableTests
         if (Level1Messages.Table.Find(code) is not null)
         {
             EnglishMessages.Table.CountArguments(code).Should().Be(
-                Level1Messages.Table.CountArguments(code), "a reworded message says the same");
+                Level1Messages.Table.CountArguments(code), "rewording a message must not change its arguments");
         }
     }
 
     [Fact]
-    public void Render_ArgumentsOfEachKind_StandWhereTheTemplateNumbersThem()
+    public void Render_ArgumentsOfEachKind_FillTheNumberedPlaceholders()
     {
         ImmutableArray<ulong> workers = [1, 2];
         var message = MessageCode.GroupAdopted.With(7, workers, MessageCode.LacksCapability.With("gpu"));
@@ -32,11 +32,11 @@ public sealed class MessageTableTests
     }
 
     [Fact]
-    public void Render_QuotedArgument_ShowsControlCharacters() =>
+    public void Render_QuotedArgument_EscapesControlCharacters() =>
         MessageCode.CollectionNotFound.With("a\nb").ToString().Should().Be(@"collection 'a\u000ab' not found");
 
     [Fact]
-    public void Text_WithBraces_StaysAsItIs() => CodedMessage.OfText("{0} {").ToString().Should().Be("{0} {");
+    public void Text_WithBraces_IsUnchanged() => CodedMessage.OfText("{0} {").ToString().Should().Be("{0} {");
 
     [Fact]
     public void At_Level1_IsTheTextOfTheFirstRelease()
@@ -48,7 +48,7 @@ public sealed class MessageTableTests
     }
 
     [Fact]
-    public void Is_TextOfTheFirstRelease_CountsAsItsCode()
+    public void Is_TextOfTheFirstRelease_MatchesItsCode()
     {
         MessageCode.BackupBeingRestored.With().At(1).Is(MessageCode.BackupBeingRestored).Should().BeTrue();
         MessageCode.BackupBeingRestored.With().Is(MessageCode.BackupBeingRestored).Should().BeTrue();

@@ -7,11 +7,11 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 
-/// <summary>A new replica is proven complete by the leader that sent its snapshot, if that leader was complete itself.</summary>
+/// <summary>A new replica counts as complete only if the leader that sent its snapshot was complete.</summary>
 public sealed class DoubtfulSenderTests
 {
     [Fact]
-    public void Leader_ThatTurnsOutToHaveMissedMuch_ProvesNothingAboutTheNewReplica()
+    public void Leader_ThatTurnsOutToBeIncomplete_DoesNotProveTheNewReplicaComplete()
     {
         var cluster = OneMove.Adding();
         foreach (var id in OneMove.Members)
@@ -34,7 +34,7 @@ public sealed class DoubtfulSenderTests
     }
 
     [Fact]
-    public void NewReplica_ThatReportsItsLoadBeforeItHasCaughtUp_IsNotProvenByALeaderThatIsReplaced()
+    public void NewReplica_WhoseLeaderChangesToAnIncompleteOneDuringCatchUp_IsNotComplete()
     {
         var cluster = AddingToAWorkerThatAnnounces(WorkerCapability.FullSnapshots);
         cluster.Put(cluster.Shard(1) with { CompleteCopies = [1, 2] });
@@ -45,12 +45,12 @@ public sealed class DoubtfulSenderTests
             Report(cluster, id, leader: 3, vectors: 150);
         }
 
-        cluster.Shard(1).LeaderId.Should().Be(3, "it may be empty, and sends 4 what it has");
+        cluster.Shard(1).LeaderId.Should().Be(3, "worker 3 may be empty and now sends its data to worker 4");
         CopyRule.IsComplete(cluster.Current, cluster.Shard(1), 4).Should().BeFalse();
     }
 
     [Fact]
-    public void NewReplica_OfAWorkerThatTakesFullSnapshotsOnlySinceItsRestart_IsNotProven()
+    public void NewReplica_WhoseWorkerAnnouncesFullSnapshotsOnlyAfterARestart_IsNotComplete()
     {
         var cluster = AddingToAWorkerThatAnnounces();
         cluster.Register(4, "", WorkerCapability.FullSnapshots);

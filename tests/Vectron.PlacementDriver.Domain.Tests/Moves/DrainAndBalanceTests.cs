@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 
-/// <summary>Moves of replicas that live: drains, fill-ups, balance.</summary>
+/// <summary>Moves of live replicas: draining, filling up to the replication factor, and balancing.</summary>
 public sealed class DrainAndBalanceTests
 {
     [Fact]
@@ -18,7 +18,7 @@ public sealed class DrainAndBalanceTests
             cluster.Current.Shards.Keys.Should().OnlyContain(id => workers[id].Members.Count >= 3);
         }
 
-        cluster.ShouldBeWell(workers);
+        cluster.ShouldBeHealthy(workers);
         cluster.Worker(1).Shards.Should().BeEmpty();
         cluster.Worker(1).IsServing.Should().BeTrue();
     }
@@ -32,13 +32,13 @@ public sealed class DrainAndBalanceTests
 
         workers.Run(600_000);
 
-        cluster.ShouldBeWell(workers);
+        cluster.ShouldBeHealthy(workers);
         cluster.Shard(1).LeaderId.Should().NotBe(leader);
-        cluster.Shard(1).Epoch.Should().Be(3, "one change for the newcomer, one for the leaver");
+        cluster.Shard(1).Epoch.Should().Be(3, "one membership change adds the target and one removes the source");
     }
 
     [Fact]
-    public void Undrain_InTheMiddle_LeavesTheRestWhereItIs()
+    public void Undrain_DuringADrain_KeepsTheRemainingReplicas()
     {
         var (cluster, workers) = MovingCluster.Create(6, MovingCluster.Settings with { MaxMoves = 1 });
         cluster.Do(new DrainWorker(1)).IsAccepted.Should().BeTrue();
@@ -47,12 +47,12 @@ public sealed class DrainAndBalanceTests
 
         workers.Run(900_000);
 
-        cluster.ShouldBeWell(workers);
+        cluster.ShouldBeHealthy(workers);
         cluster.Worker(1).Shards.Should().NotBeEmpty();
     }
 
     [Fact]
-    public void Shards_CreatedWithTooFewWorkers_AreFilledUpWhenMoreCome()
+    public void Shards_CreatedWithTooFewWorkers_AreFilledUpWhenMoreJoin()
     {
         var (cluster, workers) = MovingCluster.Create(1);
         cluster.Current.MisreplicatedShards.Should().HaveCount(8);
@@ -62,7 +62,7 @@ public sealed class DrainAndBalanceTests
 
         workers.Run(3_600_000);
 
-        cluster.ShouldBeWell(workers);
+        cluster.ShouldBeHealthy(workers);
     }
 
     [Fact]
@@ -76,15 +76,15 @@ public sealed class DrainAndBalanceTests
 
         workers.Run(7_200_000);
 
-        cluster.ShouldBeWell(workers);
+        cluster.ShouldBeHealthy(workers);
         var (fewest, most) = cluster.Spread();
         (most - fewest).Should().BeLessThanOrEqualTo(1);
         var moves = cluster.Current.Shards.Values.Sum(shard => shard.FormerHosts.Count(former => former.WasMember));
-        moves.Should().Be(24 * 3 / 2, "each of four newcomers needs nine replicas, no more");
+        moves.Should().Be(24 * 3 / 2, "each of the four new workers needs exactly nine replicas");
     }
 
     [Fact]
-    public void Workers_OfTwiceTheMemoryThatJoin_GetTwiceTheShare()
+    public void Workers_ThatJoinWithTwiceTheMemory_GetTwiceTheShare()
     {
         var cluster = TestCluster.WithWorkers(0, MovingCluster.Settings with { ShardsPerCollection = 24 });
         for (var number = 1; number <= 4; number++)
@@ -93,15 +93,15 @@ public sealed class DrainAndBalanceTests
         }
 
         cluster.Create("docs").IsAccepted.Should().BeTrue();
-        var workers = new HonestWorkers(cluster).Found();
+        var workers = new HonestWorkers(cluster).Bootstrap();
         Join(5, memoryGibibytes: 64);
         Join(6, memoryGibibytes: 64);
 
         workers.Run(7_200_000);
 
-        cluster.ShouldBeWell(workers);
+        cluster.ShouldBeHealthy(workers);
         cluster.Current.Workers.Values.Select(one => one.Shards.Count).Should().Equal(9, 9, 9, 9, 18, 18);
-        workers.Added.Should().Be(36, "what the two need, no more");
+        workers.Added.Should().Be(36, "the two new workers need exactly 18 replicas each");
 
         void Join(int number, long memoryGibibytes)
         {
@@ -112,7 +112,7 @@ public sealed class DrainAndBalanceTests
     }
 
     [Fact]
-    public void Rebalance_InAClusterOfFourWithAReserve_LeavesEveryShardANeverUsedWorker()
+    public void Rebalance_FourWorkersWithAReservedSpare_MovesNothing()
     {
         var (cluster, workers) = MovingCluster.Create(3, MovingCluster.Settings with { ReserveSpareWorker = 1 });
         cluster.Register(4);
@@ -124,7 +124,7 @@ public sealed class DrainAndBalanceTests
     }
 
     [Fact]
-    public void Plan_OfPausedKinds_HoldsNoneOfThem()
+    public void Plan_WhileDrainsArePaused_MovesNothing()
     {
         var (cluster, workers) = MovingCluster.Create(4);
         cluster.Do(new DrainWorker(1)).IsAccepted.Should().BeTrue();
@@ -136,7 +136,7 @@ public sealed class DrainAndBalanceTests
     }
 
     [Fact]
-    public void Collection_DeletedInTheMiddleOfMoves_LeavesEveryWorker()
+    public void Collection_DeletedDuringMoves_IsRemovedFromEveryWorker()
     {
         var (cluster, workers) = MovingCluster.Create(6);
         cluster.Create("other").IsAccepted.Should().BeTrue();

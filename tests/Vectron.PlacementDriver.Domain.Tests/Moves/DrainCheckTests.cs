@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 
-/// <summary>A drain that could never finish is refused: nobody waits for a worker that no replica can leave.</summary>
+/// <summary>A drain that could never finish is refused, so that the operator does not wait in vain.</summary>
 public sealed class DrainCheckTests
 {
     private static readonly ClusterSettings OneShard = MovingCluster.Settings with { ShardsPerCollection = 1 };
@@ -22,7 +22,7 @@ public sealed class DrainCheckTests
     }
 
     [Fact]
-    public void Drain_WhileTheRulesAllowNoOther_IsRefused()
+    public void Drain_WhileTheRulesAllowNoOtherWorker_IsRefused()
     {
         var (cluster, workers) = MovingCluster.Create(5, OneShard);
         for (var number = 6; number <= 8; number++)
@@ -39,7 +39,7 @@ public sealed class DrainCheckTests
     }
 
     [Fact]
-    public void Drain_OfTwoWorkersAtOnceWithOnePlaceLeft_IsRefusedForTheSecond()
+    public void Drain_OfTwoWorkersWithOneFreeTarget_IsRefusedForTheSecond()
     {
         var (cluster, workers) = MovingCluster.Create(4, OneShard);
         cluster.Do(new DrainWorker(1)).IsAccepted.Should().BeTrue();
@@ -51,7 +51,7 @@ public sealed class DrainCheckTests
     }
 
     [Fact]
-    public void Drain_OfAWorkerWhoseReplicasAreToBeTrimmed_NeedsNoPlaceForThem()
+    public void Drain_OfAWorkerWithSurplusReplicas_NeedsNoTarget()
     {
         var (cluster, workers) = MovingCluster.Create(3, OneShard);
         cluster.Do(new SetCollectionPlacement("docs", 1, CollectionPlacement.Anywhere, Forced: false)).IsAccepted.Should().BeTrue();
@@ -59,7 +59,7 @@ public sealed class DrainCheckTests
         cluster.Do(new DrainWorker(1)).IsAccepted.Should().BeTrue();
 
         workers.Run(600_000);
-        cluster.ShouldBeWell(workers);
+        cluster.ShouldBeHealthy(workers);
         cluster.Worker(1).Shards.Should().BeEmpty();
     }
 

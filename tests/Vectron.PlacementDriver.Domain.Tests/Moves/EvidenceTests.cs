@@ -5,7 +5,10 @@ using static Vectron.PlacementDriver.Domain.Tests.Moves.OneMove;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 
-/// <summary>What heartbeats prove and what they do not, for one shard on workers 1 to 3 with leader 2 and target 4.</summary>
+/// <summary>
+/// Which heartbeats advance a move and which do not. The shard is on workers 1 to 3, worker 2 leads it, and its replica
+/// on worker 1 moves to worker 4.
+/// </summary>
 public sealed class EvidenceTests
 {
     [Fact]
@@ -21,7 +24,7 @@ public sealed class EvidenceTests
     }
 
     [Fact]
-    public void Target_ThatRuns_EntersTheReplicasWithTheLeadersNextBeatAndNoOther()
+    public void Target_ThatRunsTheShard_BecomesAReplicaOnlyWithTheLeadersNextHeartbeat()
     {
         var cluster = Starting();
 
@@ -32,7 +35,7 @@ public sealed class EvidenceTests
 
         cluster.Shard(1).Epoch.Should().Be(2);
         cluster.Shard(1).Replicas.Should().Equal(1, 2, 3, 4);
-        cluster.Shard(1).RouteEpoch.Should().Be(2, "the answer to this very beat tells the leader");
+        cluster.Shard(1).RouteEpoch.Should().Be(2, "the response to this heartbeat gives the leader the new epoch");
     }
 
     [Fact]
@@ -50,7 +53,7 @@ public sealed class EvidenceTests
     }
 
     [Fact]
-    public void Target_WhileNobodyHasJudgedAMemberThatWasNotHeardForLong_IsNotAdded()
+    public void Target_WhileAMemberIsOverdueButNotYetMarkedUnhealthy_IsNotAdded()
     {
         var cluster = Starting();
         cluster.UnixMs += cluster.Current.Settings.UnhealthyAfterMs + 1;
@@ -58,7 +61,7 @@ public sealed class EvidenceTests
         Beat(cluster, 4, epoch: 1);
 
         Beat(cluster, 2, epoch: 1);
-        cluster.Worker(3).Healthy.Should().BeTrue("a new leader of the driver has to listen for a while before it judges");
+        cluster.Worker(3).Healthy.Should().BeTrue("a new driver leader waits a while before it marks workers unhealthy");
         cluster.Shard(1).Epoch.Should().Be(1);
         MoveObstacle.Find(cluster.Current, cluster.Shard(1)).Should().Contain("the replica on worker 3 is silent");
         Beat(cluster, 3, epoch: 1);
@@ -68,9 +71,9 @@ public sealed class EvidenceTests
     }
 
     [Fact]
-    public void Target_WhileAFounderWasNeverHeardToRun_IsNotAdded()
+    public void Target_WhileAnInitialMemberHasNeverReportedTheShard_IsNotAdded()
     {
-        var cluster = Unled();
+        var cluster = WithoutLeader();
         Beat(cluster, 2, epoch: 1);
         Beat(cluster, 3, epoch: 1);
         Beat(cluster, 2, epoch: 1);
@@ -80,19 +83,19 @@ public sealed class EvidenceTests
 
         Beat(cluster, 2, epoch: 1);
 
-        cluster.Shard(1).Epoch.Should().Be(1, "worker 1 has not beaten since it got the shard");
+        cluster.Shard(1).Epoch.Should().Be(1, "worker 1 has sent no heartbeat since it got the shard");
         MoveObstacle.Find(cluster.Current, cluster.Shard(1)).Should().Contain("worker 1");
     }
 
     [Fact]
-    public void Removal_WhileNobodyHasJudgedAMemberThatWasNotHeardForLong_IsNotOrdered()
+    public void Removal_WhileAMemberIsOverdueButNotYetMarkedUnhealthy_IsNotOrdered()
     {
         var cluster = RemovalDue();
         cluster.UnixMs += cluster.Current.Settings.UnhealthyAfterMs + 1;
         Beat(cluster, 4, epoch: 2, index: 10);
 
         Beat(cluster, 2, epoch: 2, index: 10);
-        cluster.Shard(1).Move!.Phase.Should().Be(MovePhase.RemovalDue, "of workers 2, 3 and 4 only two were heard");
+        cluster.Shard(1).Move!.Phase.Should().Be(MovePhase.RemovalDue, "only two of workers 2, 3 and 4 sent a recent heartbeat");
         Beat(cluster, 3, epoch: 2, index: 10);
         Beat(cluster, 2, epoch: 2, index: 10);
 
@@ -100,7 +103,7 @@ public sealed class EvidenceTests
     }
 
     [Fact]
-    public void Membership_InTheBeatThatFirstShowsTheEpoch_ProvesNothing()
+    public void Membership_InTheFirstHeartbeatWithTheNewEpoch_IsIgnored()
     {
         var cluster = Adding();
 
@@ -112,7 +115,7 @@ public sealed class EvidenceTests
     }
 
     [Fact]
-    public void Membership_FromAWorkerThatDoesNotLead_ProvesNothing()
+    public void Membership_FromANonLeader_IsIgnored()
     {
         var cluster = Adding();
         Beat(cluster, 2, epoch: 2);
@@ -124,7 +127,7 @@ public sealed class EvidenceTests
     }
 
     [Fact]
-    public void Membership_AfterTheLeaderRegisteredAgain_NeedsItsEpochAnew()
+    public void Membership_AfterTheLeaderRegisteredAgain_IsIgnoredUntilItReportsTheEpochAgain()
     {
         var cluster = Adding();
         Beat(cluster, 2, epoch: 2);
@@ -136,7 +139,7 @@ public sealed class EvidenceTests
     }
 
     [Fact]
-    public void Progress_IsComparedWithWhatOthersHadOneBeatBefore()
+    public void Progress_IsComparedWithTheOtherMembersPreviousHeartbeat()
     {
         var cluster = CatchingUp();
         Beat(cluster, 2, epoch: 2, index: 100);
@@ -151,7 +154,7 @@ public sealed class EvidenceTests
     }
 
     [Fact]
-    public void Progress_ThatNobodyReports_IsReplacedByThirtySecondsAsARunningMember()
+    public void Progress_NotReported_CatchUpEndsAfterThirtySecondsAsARunningMember()
     {
         var cluster = CatchingUp();
         cluster.UnixMs += 29_000;
@@ -179,7 +182,7 @@ public sealed class EvidenceTests
     }
 
     [Fact]
-    public void Removal_AfterAnotherMemberStartedAnew_WaitsUntilThatOneHasShownWhatTheOthersHave()
+    public void Removal_AfterAnotherMemberRestarted_WaitsUntilItHasCaughtUp()
     {
         var cluster = RemovalDue();
         cluster.Register(3);
@@ -187,7 +190,7 @@ public sealed class EvidenceTests
         Beat(cluster, 3, epoch: 2);
 
         Beat(cluster, 2, epoch: 2, index: 11);
-        cluster.Shard(1).Move!.Phase.Should().Be(MovePhase.RemovalDue, "worker 3 may have found its disk empty");
+        cluster.Shard(1).Move!.Phase.Should().Be(MovePhase.RemovalDue, "worker 3 may have restarted with an empty disk");
         MoveObstacle.Find(cluster.Current, cluster.Shard(1)).Should()
             .Be("worker 3 started 0 s ago and has yet to show that it has what the others have");
         Beat(cluster, 3, epoch: 2, index: 10);
@@ -197,7 +200,7 @@ public sealed class EvidenceTests
     }
 
     [Fact]
-    public void Removal_AfterAnotherMemberOfAnIdleShardStartedAnew_WaitsForATime()
+    public void Removal_AfterAnotherMemberOfAnIdleShardRestarted_WaitsForTheIdleTimeout()
     {
         var cluster = RemovalDue();
         cluster.Register(3);
@@ -215,7 +218,7 @@ public sealed class EvidenceTests
     }
 
     [Fact]
-    public void Removal_IsProvenByAnotherLeaderAtItsEpochAlone()
+    public void Removal_IsConfirmedOnlyByALeaderReportAtTheNewEpochWithoutTheSource()
     {
         var cluster = Removing();
         cluster.Shard(1).Replicas.Should().Equal(2, 3, 4);
@@ -233,7 +236,7 @@ public sealed class EvidenceTests
     }
 
     [Fact]
-    public void Membership_OfAWorkerThatClaimsToBeAlone_ProvesNothing()
+    public void Membership_ThatListsOnlyTheReporter_IsIgnored()
     {
         var cluster = Removing();
         Beat(cluster, 2, epoch: 3);
@@ -244,7 +247,7 @@ public sealed class EvidenceTests
     }
 
     [Fact]
-    public void Membership_OlderThanTheNewestTaken_ProvesNothing()
+    public void Membership_OlderThanTheLastAcceptedOne_IsIgnored()
     {
         var cluster = Removing();
         Beat(cluster, 2, epoch: 3);
@@ -255,7 +258,7 @@ public sealed class EvidenceTests
     }
 
     [Fact]
-    public void Answer_ThatDidNotArrive_TakesThePublishedEpochBackUntilTheLeaderShowsIt()
+    public void LostResponse_RevertsThePublishedEpochUntilTheLeaderReportsTheNewOne()
     {
         var cluster = Adding();
 
@@ -263,7 +266,7 @@ public sealed class EvidenceTests
         cluster.Shard(1).RouteEpoch.Should().Be(1);
         cluster.Shard(1).RouteReplicas.Should().Equal(Members);
         Beat(cluster, 2, epoch: 1);
-        cluster.Shard(1).RouteEpoch.Should().Be(1, "it does not flap");
+        cluster.Shard(1).RouteEpoch.Should().Be(1, "the published epoch does not flap");
         Beat(cluster, 2, epoch: 2);
 
         cluster.Shard(1).RouteEpoch.Should().Be(2);
@@ -271,7 +274,7 @@ public sealed class EvidenceTests
     }
 
     [Fact]
-    public void FormerMember_ThatStillRunsTheShard_IsNoStranger()
+    public void FormerMember_ThatStillRunsTheShard_IsNotFlaggedForAnUnassignedShard()
     {
         var cluster = Removing();
         Beat(cluster, 2, epoch: 3);

@@ -2,27 +2,27 @@ using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 
-/// <summary>Shards whose first members do not all start.</summary>
+/// <summary>Shards whose initial members do not all start.</summary>
 public sealed class FoundingTests
 {
     [Fact]
-    public void FirstMember_ThatNeverStartsTheShard_IsReplacedOnceTheOthersLead()
+    public void InitialMember_ThatNeverStartsTheShard_IsReplacedOnceTheOthersElectALeader()
     {
         var cluster = TestCluster.WithWorkers(5, MovingCluster.Settings);
         cluster.Create("docs");
         var workers = new HonestWorkers(cluster);
-        workers.Lazy.Add(1);
+        workers.FailingToStart.Add(1);
         workers.Run(60_000);
         cluster.Current.Shards.Values.Should().OnlyContain(shard => shard.Bootstrapped && shard.Epoch == 1);
 
         workers.Run(1_800_000);
 
-        cluster.ShouldBeWell(workers);
+        cluster.ShouldBeHealthy(workers);
         cluster.Worker(1).Shards.Should().BeEmpty();
     }
 
     [Fact]
-    public void Shard_OfWhichMostFirstMembersDiedBeforeTheyRanIt_IsReplacedUnderANewId()
+    public void Shard_MostInitialMembersDieBeforeRunningIt_IsReplacedUnderANewId()
     {
         var cluster = TestCluster.WithWorkers(6, MovingCluster.Settings with { ShardsPerCollection = 1 });
         cluster.Create("docs");
@@ -31,30 +31,30 @@ public sealed class FoundingTests
 
         workers.Run(600_000);
 
-        cluster.ShouldBeWell(workers);
+        cluster.ShouldBeHealthy(workers);
         cluster.Current.Collections["docs"].Routes.ShardIds.Should().Equal(2);
         cluster.Current.Shards.Keys.Should().Equal(2);
         cluster.Shard(2).Epoch.Should().Be(1);
     }
 
     [Fact]
-    public void Shard_ThatMostFirstMembersNeverStart_IsReplacedUnderANewId()
+    public void Shard_MostInitialMembersNeverStartIt_IsReplacedUnderANewId()
     {
         var cluster = TestCluster.WithWorkers(6, MovingCluster.Settings with { ShardsPerCollection = 1 });
         cluster.Create("docs");
         var workers = new HonestWorkers(cluster);
-        workers.Lazy.UnionWith(cluster.Shard(1).Replicas.Take(2));
+        workers.FailingToStart.UnionWith(cluster.Shard(1).Replicas.Take(2));
         workers.Run(300_000);
         cluster.Current.Shards.Keys.Should().Equal([1], "they may be busy with other shards");
 
         workers.Run(900_000);
 
-        cluster.ShouldBeWell(workers);
+        cluster.ShouldBeHealthy(workers);
         cluster.Current.Collections["docs"].Routes.ShardIds.Should().Equal(2);
     }
 
     [Fact]
-    public void Shard_ThatMostFirstMembersNeverStart_GoesToOtherWorkersThoughTheseHoldMore()
+    public void Shard_MostInitialMembersNeverStartIt_GoesToOtherWorkersEvenIfTheyHoldMore()
     {
         var cluster = TestCluster.WithWorkers(3, MovingCluster.Settings with { ShardsPerCollection = 1 });
         cluster.Create("first");
@@ -79,7 +79,7 @@ public sealed class FoundingTests
     }
 
     [Fact]
-    public void Shard_ThatMostFirstMembersRan_WaitsForAnOperator()
+    public void Shard_MostInitialMembersRanItBeforeTheyDied_WaitsForAnOperator()
     {
         var cluster = TestCluster.WithWorkers(6, MovingCluster.Settings with { ShardsPerCollection = 1 });
         cluster.Create("docs");

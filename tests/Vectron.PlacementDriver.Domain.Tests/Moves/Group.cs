@@ -1,13 +1,13 @@
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 
-/// <summary>What a shard's Raft group remembers.</summary>
-internal sealed class Group(IEnumerable<ulong> founders)
+/// <summary>A model of a shard's Raft group.</summary>
+internal sealed class Group(IEnumerable<ulong> initialMembers)
 {
     private readonly SortedSet<ulong> removed = [];
     private readonly SortedDictionary<ulong, ulong> indexes = [];
     private ulong written;
 
-    public SortedSet<ulong> Members { get; } = [.. founders];
+    public SortedSet<ulong> Members { get; } = [.. initialMembers];
 
     public SortedSet<ulong> Running { get; } = [];
 
@@ -18,7 +18,7 @@ internal sealed class Group(IEnumerable<ulong> founders)
     public bool HasQuorum(Func<ulong, bool> isLive) =>
         Members.Count(one => Running.Contains(one) && isLive(one)) > Members.Count / 2;
 
-    /// <summary>A member that is not there any more is replaced as leader by the lowest that is.</summary>
+    /// <summary>Replaces a leader that is gone with the live member that has the lowest id.</summary>
     public void Elect(Func<ulong, bool> isLive)
     {
         if (HasQuorum(isLive) && !(Members.Contains(Leader) && Running.Contains(Leader) && isLive(Leader)))

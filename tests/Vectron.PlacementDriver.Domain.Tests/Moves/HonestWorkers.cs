@@ -7,8 +7,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 
 /// <summary>
-/// Workers that do what their lists say, and shard groups that remember what Raft groups remember: members, former ones,
-/// and that nothing changes without a majority.
+/// Simulated workers that follow their assignment lists. Their shard groups behave like Raft groups: they track current
+/// and former members, and change nothing without a majority.
 /// </summary>
 internal sealed class HonestWorkers(TestCluster cluster)
 {
@@ -22,41 +22,43 @@ internal sealed class HonestWorkers(TestCluster cluster)
     // The workers that the driver knew to be silent when it changed a shard's members.
     private readonly SortedDictionary<(ulong Shard, ulong Epoch), ulong[]> silentAt = [];
 
-    /// <summary>Workers that neither beat nor take part in their groups.</summary>
+    /// <summary>Workers that neither send heartbeats nor take part in their groups.</summary>
     public SortedSet<ulong> Dead { get; } = [];
 
     /// <summary>Workers that take part in their groups but cannot reach the driver.</summary>
     public SortedSet<ulong> CutOff { get; } = [];
 
-    /// <summary>Workers that do not start what they are told to.</summary>
-    public SortedSet<ulong> Lazy { get; } = [];
+    /// <summary>Workers that do not start newly assigned shards.</summary>
+    public SortedSet<ulong> FailingToStart { get; } = [];
 
-    /// <summary>Workers whose answers are lost on the way.</summary>
-    public SortedSet<ulong> Deaf { get; } = [];
+    /// <summary>Workers whose heartbeat responses get lost.</summary>
+    public SortedSet<ulong> LosingResponses { get; } = [];
 
-    /// <summary>Whether shards take writes: each beat of a leader is one.</summary>
+    /// <summary>Whether shards receive writes. If so, each heartbeat of a leader adds one write.</summary>
     public bool Writes { get; set; } = true;
 
-    /// <summary>What a worker says of the load of a replica of a shard; null when workers say nothing.</summary>
+    /// <summary>
+    /// The load that a worker reports for a shard, by worker id and shard id. Null means that no load is reported.
+    /// </summary>
     public Func<ulong, ulong, ShardLoad>? LoadOf { get; set; }
 
-    /// <summary>Replicas that were added to groups.</summary>
+    /// <summary>The number of replicas that were added to groups.</summary>
     public int Added { get; private set; }
 
-    /// <summary>What no worker should ever have had to do.</summary>
-    public List<string> Harm { get; } = [];
+    /// <summary>Harmful instructions that the driver gave to workers. Tests expect none.</summary>
+    public List<string> Violations { get; } = [];
 
     public Group this[ulong shard] => groups[shard];
 
-    /// <summary>All shards are led and everybody knows it.</summary>
-    public HonestWorkers Found()
+    /// <summary>Runs until every shard has a leader that the driver knows about.</summary>
+    public HonestWorkers Bootstrap()
     {
         Run(30_000);
         cluster.Current.Shards.Values.Should().OnlyContain(shard => shard.Bootstrapped);
         return this;
     }
 
-    /// <summary>Time passes: workers beat, and the leader's duties run.</summary>
+    /// <summary>Advances the clock while workers send heartbeats and the driver runs its periodic tasks.</summary>
     public void Run(long ms)
     {
         for (var end = cluster.UnixMs + ms; cluster.UnixMs < end;)
@@ -72,7 +74,7 @@ internal sealed class HonestWorkers(TestCluster cluster)
         }
     }
 
-    /// <summary>One beat of a worker, which then does as told.</summary>
+    /// <summary>Sends one heartbeat of a worker and then applies the assignment list in the response.</summary>
     public void Beat(ulong id)
     {
         var due = cluster.UnixMs - lastMembership.GetValueOrDefault(id) >= MembershipMs;
@@ -94,10 +96,10 @@ internal sealed class HonestWorkers(TestCluster cluster)
                 one => new ShardProgressReport(one.Shard, one.Group.IndexOf(id), epochs.GetValueOrDefault((id, one.Shard))))],
             ShardLoads = LoadOf is null ? [] : [.. running.Select(one => LoadOf(id, one.Shard))],
         });
-        NoteSilent();
-        if (!Deaf.Contains(id))
+        RecordSilentWorkers();
+        if (!LosingResponses.Contains(id))
         {
-            Obey(id);
+            ApplyAssignments(id);
         }
     }
 
@@ -125,11 +127,11 @@ internal sealed class HonestWorkers(TestCluster cluster)
         if (MovePlanner.Plan(cluster.Current) is { IsEmpty: false } moves)
         {
             var outcome = cluster.Do(new StartMoves(moves));
-            outcome.Id.Should().Be((ulong)moves.Length, "every planned move must be allowed by the state it was planned from: {0}", outcome.Message);
+            outcome.Id.Should().Be((ulong)moves.Length, "a planned move must be valid in the state that it was planned from: {0}", outcome.Message);
         }
     }
 
-    /// <summary>A worker restarts: what its process knew is gone.</summary>
+    /// <summary>Restarts a worker, which loses its in-memory state.</summary>
     public void Restart(ulong id)
     {
         foreach (var key in epochs.Keys.Where(key => key.Worker == id).ToArray())
@@ -145,7 +147,7 @@ internal sealed class HonestWorkers(TestCluster cluster)
         cluster.Register((int)id);
     }
 
-    private void NoteSilent()
+    private void RecordSilentWorkers()
     {
         ulong[] silent = [.. cluster.Current.Workers.Values.Where(worker => !worker.Healthy).Select(worker => worker.Id)];
         foreach (var shard in cluster.Current.MovingShards.Select(id => cluster.Current.Shards[id]))
@@ -167,7 +169,7 @@ internal sealed class HonestWorkers(TestCluster cluster)
         }
     }
 
-    private void Obey(ulong id)
+    private void ApplyAssignments(ulong id)
     {
         var list = cluster.List(id).EnumerateArray().ToArray();
         if (list.Length == 0)
@@ -175,18 +177,18 @@ internal sealed class HonestWorkers(TestCluster cluster)
             return;
         }
 
-        var told = list.ToDictionary(item => item.GetProperty("shard_info").GetProperty("shard_id").GetUInt64());
-        foreach (var (shard, group) in RunningOn(id).Where(one => !told.ContainsKey(one.Shard)).ToArray())
+        var assigned = list.ToDictionary(item => item.GetProperty("shard_info").GetProperty("shard_id").GetUInt64());
+        foreach (var (shard, group) in RunningOn(id).Where(one => !assigned.ContainsKey(one.Shard)).ToArray())
         {
             if (group.Members.Contains(id))
             {
-                Harm.Add($"worker {id} was told to delete shard {shard} while it was a member");
+                Violations.Add($"worker {id} was told to delete shard {shard} while it was a member");
             }
 
             group.Stop(id);
         }
 
-        foreach (var (shard, item) in told)
+        foreach (var (shard, item) in assigned)
         {
             Host(id, shard, item);
         }
@@ -196,7 +198,7 @@ internal sealed class HonestWorkers(TestCluster cluster)
     {
         var info = item.GetProperty("shard_info");
         ulong[] replicas = [.. info.GetProperty("replicas").EnumerateArray().Select(one => one.GetUInt64())];
-        if (Lazy.Contains(id) && !(groups.TryGetValue(shard, out var known) && known.Running.Contains(id)))
+        if (FailingToStart.Contains(id) && !(groups.TryGetValue(shard, out var known) && known.Running.Contains(id)))
         {
             return;
         }
@@ -216,11 +218,11 @@ internal sealed class HonestWorkers(TestCluster cluster)
         if (group.Leader == id && group.HasQuorum(IsLive))
         {
             Reconcile(id, shard, group, replicas);
-            ObeyPreference(id, info, group);
+            ApplyPreferredLeader(id, info, group);
         }
     }
 
-    private void ObeyPreference(ulong id, JsonElement info, Group group)
+    private void ApplyPreferredLeader(ulong id, JsonElement info, Group group)
     {
         if (cluster.Worker(id).Capabilities.Contains(WorkerCapability.LeaderTransfer)
             && info.TryGetProperty("preferred_leader", out var preferred))
@@ -242,7 +244,7 @@ internal sealed class HonestWorkers(TestCluster cluster)
             Added++;
             if (!group.Add(added))
             {
-                Harm.Add($"worker {added} was to be added to shard {shard} again");
+                Violations.Add($"worker {added} was added to shard {shard} although it is a former member");
             }
         }
 
@@ -251,12 +253,13 @@ internal sealed class HonestWorkers(TestCluster cluster)
             group.Remove(extra);
         }
 
-        // What was asked for when all was well may be carried out late, after a member has died: nobody can rule that out.
+        // A member may die after the driver ordered a change and before the group applies it. The driver cannot prevent
+        // that, so it is only at fault if it already knew that the member was silent.
         var missing = group.Members.Where(one => !group.Running.Contains(one) || !IsLive(one)).ToArray();
         var knownSilent = silentAt.GetValueOrDefault((shard, epochs[(id, shard)]), []);
         if (!group.HasQuorum(IsLive) && missing.Any(knownSilent.Contains))
         {
-            Harm.Add($"shard {shard} lost its quorum by a change: of {string.Join(", ", group.Members)} are not there {string.Join(", ", missing)}");
+            Violations.Add($"shard {shard} lost its quorum in a membership change: members {string.Join(", ", group.Members)}, missing {string.Join(", ", missing)}");
         }
     }
 }

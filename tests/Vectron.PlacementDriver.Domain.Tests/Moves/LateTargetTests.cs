@@ -5,31 +5,33 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 
-/// <summary>A dead replica is removed first: its successor has nothing yet, and much may happen to it meanwhile.</summary>
+/// <summary>
+/// A repair removes the dead replica before it gives the shard to the target. These tests change the target in between.
+/// </summary>
 public sealed class LateTargetTests
 {
     [Fact]
     public void Target_ThatWasRemovedMeanwhile_IsNotGivenTheShard()
     {
-        var cluster = RemovingTheDead();
+        var cluster = RemovingDeadReplica();
         cluster.Do(new RemoveWorker(4)).IsAccepted.Should().BeTrue();
 
-        LetGo(cluster);
+        ConfirmRemoval(cluster);
 
         cluster.Shard(1).Hosts.Should().Equal(2UL, 3UL);
         Explainer.Explain(cluster.Current, cluster.Shard(1)).Sentences.Should().NotBeEmpty();
         cluster.Shard(1).IsFormerHost(1).Should().BeTrue();
-        cluster.Shard(1).IsFormerHost(4).Should().BeFalse("it never had anything");
+        cluster.Shard(1).IsFormerHost(4).Should().BeFalse("worker 4 never held the shard");
     }
 
     [Fact]
-    public void Target_ThatOnlyServesSearchesMeanwhile_NeverBecomesAReplica()
+    public void Target_ThatBecomesSearchOnlyMeanwhile_NeverBecomesAReplica()
     {
-        var cluster = RemovingTheDead();
+        var cluster = RemovingDeadReplica();
         cluster.Register(4, "", WorkerCapability.SearchOnly).IsAccepted.Should().BeTrue();
         cluster.Beat(4);
 
-        LetGo(cluster);
+        ConfirmRemoval(cluster);
         for (var i = 0; i < 3; i++)
         {
             OneMove.Beat(cluster, 4, epoch: 2);
@@ -41,7 +43,7 @@ public sealed class LateTargetTests
     }
 
     [Fact]
-    public void Target_ThatOnlyServesSearchesBeforeTheRemoval_EndsTheMove()
+    public void Target_ThatBecomesSearchOnlyBeforeTheRemoval_EndsTheMove()
     {
         var cluster = RepairDue();
         cluster.Register(4, "", WorkerCapability.SearchOnly).IsAccepted.Should().BeTrue();
@@ -53,8 +55,8 @@ public sealed class LateTargetTests
 
     private static TestCluster RepairDue()
     {
-        var cluster = OneMove.Led();
-        cluster.LetDown(1);
+        var cluster = OneMove.WithLeader();
+        cluster.MarkDown(1);
         OneMove.Beat(cluster, 3, epoch: 1);
         OneMove.Beat(cluster, 2, epoch: 1);
         cluster.Beat(4);
@@ -63,7 +65,7 @@ public sealed class LateTargetTests
         return cluster;
     }
 
-    private static TestCluster RemovingTheDead()
+    private static TestCluster RemovingDeadReplica()
     {
         var cluster = RepairDue();
         OneMove.Beat(cluster, 2, epoch: 1);
@@ -71,7 +73,7 @@ public sealed class LateTargetTests
         return cluster;
     }
 
-    private static void LetGo(TestCluster cluster)
+    private static void ConfirmRemoval(TestCluster cluster)
     {
         OneMove.Beat(cluster, 2, epoch: 2);
         OneMove.Beat(cluster, 2, epoch: 2, members: [2, 3]);

@@ -14,7 +14,7 @@ public sealed class ManualMoveTests
 
         workers.Run(300_000);
 
-        cluster.ShouldBeWell(workers);
+        cluster.ShouldBeHealthy(workers);
         cluster.Shard(1).Replicas.Should().Contain(target).And.NotContain(source);
     }
 
@@ -25,7 +25,7 @@ public sealed class ManualMoveTests
     [InlineData(1, 5, 4, "worker 5 has no replica of shard 1")]
     [InlineData(1, 1, 2, "worker 2 has shard 1 already")]
     [InlineData(1, 1, 4, "a new replica of shard 1 might be empty")]
-    public void Move_AgainstARule_IsRefusedWithIt(ulong shard, ulong source, ulong target, string reason) =>
+    public void Move_ThatBreaksARule_IsRefusedWithTheReason(ulong shard, ulong source, ulong target, string reason) =>
         new OneShard().Cluster.Do(new MoveReplica(shard, source, target)).Message.ToString().Should().StartWith(reason);
 
     [Fact]
@@ -54,7 +54,7 @@ public sealed class ManualMoveTests
         cluster.Do(new CancelMove(1)).Should().Be(CommandOutcome.Accepted(hasJoined ? target : 0));
         workers.Run(300_000);
 
-        cluster.ShouldBeWell(workers);
+        cluster.ShouldBeHealthy(workers);
         cluster.Shard(1).Replicas.Should().Contain(source).And.NotContain(target);
         cluster.Shard(1).FormerHosts.Should().ContainSingle().Which.WasMember.Should().Be(hasJoined);
         cluster.Worker(target).StartFailedUnixMs.Should().Be(0);
@@ -70,11 +70,11 @@ public sealed class ManualMoveTests
     }
 
     [Fact]
-    public void Cancel_OnceTheRemovalWasServed_IsRefused()
+    public void Cancel_AfterTheRemovalWasOrdered_IsRefused()
     {
         OneMove.Removing().Do(new CancelMove(1)).Message.ToString().Should().Contain("was already told to remove worker 1");
-        OneMove.Led().Do(new CancelMove(1)).Message.ToString().Should().Be("shard 1 has no move in progress");
-        OneMove.Led().Do(new CancelMove(9)).Reason.Should().Be(RejectionReason.NotFound);
+        OneMove.WithLeader().Do(new CancelMove(1)).Message.ToString().Should().Be("shard 1 has no move in progress");
+        OneMove.WithLeader().Do(new CancelMove(9)).Reason.Should().Be(RejectionReason.NotFound);
     }
 
     [Fact]

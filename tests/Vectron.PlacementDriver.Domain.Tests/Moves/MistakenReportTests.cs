@@ -3,13 +3,13 @@ using static Vectron.PlacementDriver.Domain.Tests.Moves.OneMove;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 
-/// <summary>A worker that reports something impossible once does not hold a move for ever.</summary>
+/// <summary>One impossible report from a worker does not block a move forever.</summary>
 public sealed class MistakenReportTests
 {
     [Theory]
     [InlineData(ulong.MaxValue)]
     [InlineData((1UL << 48) + 1)]
-    public void Membership_UnderAnImpossibleChange_IsPassedOverAndTheNextOneCounts(ulong change)
+    public void Membership_WithAnImpossibleChangeId_IsIgnoredAndTheNextReportCounts(ulong change)
     {
         var cluster = Adding();
         Beat(cluster, 2, epoch: 2);
@@ -26,7 +26,7 @@ public sealed class MistakenReportTests
     [InlineData(ulong.MaxValue)]
     [InlineData(1UL << 63)]
     [InlineData(1UL << 40)]
-    public void Progress_ThatOneMemberReportsOnceByMistake_DoesNotHoldTheMove(ulong mistaken)
+    public void Progress_ReportedWronglyOnce_DoesNotBlockTheMove(ulong mistaken)
     {
         var cluster = CatchingUp();
         Beat(cluster, 2, epoch: 2, index: 100);

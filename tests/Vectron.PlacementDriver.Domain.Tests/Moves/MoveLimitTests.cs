@@ -6,17 +6,18 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 
-/// <summary>How many moves may be on their way at once: in all, per leader, per worker and per zone.</summary>
+/// <summary>The limits on concurrent moves: in total, per leader, per worker and per zone.</summary>
 public sealed class MoveLimitTests
 {
-    // Shards 1 to 3 are on workers 1 to 3, the first led by 2; 4 and 5 hold nothing and stand in zone "z". Shard 1 moves from 1 to 4.
+    // Shards 1 to 3 are on workers 1 to 3, and worker 2 leads shard 1. Workers 4 and 5 are empty and in zone "z". Shard
+    // 1 is already moving from worker 1 to worker 4.
     [Theory]
     [InlineData("max_moves", 3UL, 2UL, 5UL, "1 moves are on their way, which is the most")]
     [InlineData("max_moves_per_leader", 2UL, 3UL, 5UL, "shards that worker 2 leads have 1 moves on their way, which is the most")]
     [InlineData("max_moves_per_worker", 3UL, 1UL, 5UL, "worker 1 has 1 moves on their way, which is the most")]
     [InlineData("max_moves_per_worker", 3UL, 2UL, 4UL, "worker 4 has 1 moves on their way, which is the most")]
     [InlineData("max_moves_per_zone", 3UL, 2UL, 5UL, "zone 'z' has 1 moves on their way, which is the most")]
-    public void Start_BeyondALimit_IsRefusedNamingIt(string setting, ulong leader, ulong source, ulong target, string why)
+    public void Start_BeyondALimit_IsRefusedAndNamesTheLimit(string setting, ulong leader, ulong source, ulong target, string why)
     {
         var second = new MoveStart(2, MoveKind.Drain, source, target, 1, CodedMessage.OfText("second"));
         var limited = Create(leader);
@@ -27,7 +28,7 @@ public sealed class MoveLimitTests
 
         outcome.Reason.Should().Be(RejectionReason.Outdated);
         outcome.Message.Should().Be(why);
-        Start(free, second).Should().Be(CommandOutcome.Accepted(1), "nothing but this limit is against it");
+        Start(free, second).Should().Be(CommandOutcome.Accepted(1), "only this limit blocks the move");
     }
 
     [Fact]
@@ -39,11 +40,11 @@ public sealed class MoveLimitTests
             .Should().Be(CommandOutcome.Accepted(2));
 
         cluster.Current.MovingShards.Should().Equal(1, 2);
-        MovePlanner.Plan(cluster.Current).Should().BeEmpty("nor does a plan ask for more");
+        MovePlanner.Plan(cluster.Current).Should().BeEmpty("the planner respects the same limit");
     }
 
     [Fact]
-    public void Leader_OfTwoChangesUnderWay_IsNotToldOfAThird()
+    public void Leader_WithTwoMembershipChangesInProgress_IsNotGivenAThird()
     {
         var cluster = Create(leaderOfTheOthers: 3);
         cluster.Do(new StartMoves([.. new ulong[] { 1, 2, 3 }.Select(shard => new MoveStart(shard, MoveKind.Drain, 1, 4, 1, CodedMessage.OfText("why")))]))
@@ -51,7 +52,7 @@ public sealed class MoveLimitTests
         Beat(cluster, 1, 2, 2, 2);
         Beat(cluster, 2, 2, 2, 2);
         Beat(cluster, 3, 2, 2, 2);
-        cluster.Shard(3).LeaderId.Should().Be(2, "leadership has come together at worker 2 meanwhile");
+        cluster.Shard(3).LeaderId.Should().Be(2, "worker 2 now leads all three shards");
         Beat(cluster, 4, 2, 2, 2);
 
         Beat(cluster, 2, 2, 2, 2);
@@ -62,12 +63,12 @@ public sealed class MoveLimitTests
     }
 
     [Fact]
-    public void PlanWhole_AfterTwoDeaths_BeginsWithTheShardsOfFewestLiveReplicas()
+    public void PlanWhole_AfterTwoWorkersDie_StartsWithTheShardsThatHaveFewestLiveReplicas()
     {
         var cluster = TestCluster.WithWorkers(9, new ClusterSettings { ShardsPerCollection = 18, ReplicationFactor = 5 });
         cluster.Create("docs");
-        cluster.Lead();
-        cluster.LetDown(3, 7);
+        cluster.ReportLeaders();
+        cluster.MarkDown(3, 7);
         foreach (var (id, worker) in cluster.Current.Workers.Where(one => !one.Value.IsDown))
         {
             cluster.Do(TestCluster.Heartbeat(id) with

@@ -8,48 +8,51 @@ using static Vectron.PlacementDriver.Domain.Tests.Moves.OneMove;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 
-/// <summary>Time-outs of a move of shard 1 from worker 1 to worker 4: more patience each time, and what comes after the last.</summary>
+/// <summary>
+/// Timeouts of a move of shard 1 from worker 1 to worker 4. Each retry doubles the timeout. What happens after the last
+/// retry depends on the phase.
+/// </summary>
 public sealed class MoveTimeoutsTests
 {
-    private static readonly long PatienceMs = ClusterSettings.Default.MovePatienceMs;
+    private static readonly long TimeoutMs = ClusterSettings.Default.MovePatienceMs;
 
     [Fact]
-    public void Start_WithoutNews_IsTriedThreeTimesMoreWithTwiceThePatienceAndThenGivenUp()
+    public void Start_WithoutProgress_IsRetriedThreeTimesWithBackoffAndThenAbandoned()
     {
         var cluster = Starting();
 
         ExpectRetries(cluster, 1, 2, 4);
-        ExpectAfter(cluster, 8 * PatienceMs, MoveAction.GiveUp);
+        ExpectAfter(cluster, 8 * TimeoutMs, MoveAction.GiveUp);
 
         cluster.Shard(1).Move.Should().BeNull();
         cluster.Shard(1).Replicas.Should().Equal(Members);
-        cluster.Shard(1).FormerHosts.Should().ContainSingle(former => former.WorkerId == 4 && !former.WasMember, "it may try again later");
+        cluster.Shard(1).FormerHosts.Should().ContainSingle(former => former.WorkerId == 4 && !former.WasMember, "worker 4 may be tried again later");
     }
 
     [Fact]
-    public void Start_ThatFailsAgainAndAgain_IsRememberedOnce()
+    public void Start_ThatFailsRepeatedly_IsRecordedOnce()
     {
-        var cluster = Led();
+        var cluster = WithLeader();
         for (var attempt = 0; attempt < 3; attempt++)
         {
             cluster.UnixMs += MoveLimits.SparedAfterFailureMs;
             cluster.Do(TestCluster.Heartbeat(4));
             cluster.Do(new StartMoves([new MoveStart(1, MoveKind.Drain, 1, 4, 1, CodedMessage.OfText("why"))])).Should().Be(CommandOutcome.Accepted(1));
             ExpectRetries(cluster, 1, 2, 4);
-            ExpectAfter(cluster, 8 * PatienceMs, MoveAction.GiveUp);
+            ExpectAfter(cluster, 8 * TimeoutMs, MoveAction.GiveUp);
         }
 
         cluster.Shard(1).FormerHosts.Should().ContainSingle().Which.UnixMs.Should().Be(cluster.UnixMs);
     }
 
     [Fact]
-    public void Add_WithoutNews_IsTriedSixTimesMoreBeforeItIsTakenBack()
+    public void Add_WithoutProgress_IsRetriedSixTimesAndThenRolledBack()
     {
         var cluster = Adding();
 
         ExpectRetries(cluster, 1, 2, 4, 8, 16, 32);
         cluster.Shard(1).Move!.Phase.Should().Be(MovePhase.Adding);
-        ExpectAfter(cluster, 64 * PatienceMs, MoveAction.RollBack);
+        ExpectAfter(cluster, 64 * TimeoutMs, MoveAction.RollBack);
 
         cluster.Shard(1).Move.Should().BeEquivalentTo(new { Phase = MovePhase.RemovalDue, SourceId = 4UL, TargetId = 0UL, IsRollBack = true });
     }
@@ -57,7 +60,7 @@ public sealed class MoveTimeoutsTests
     [Theory]
     [InlineData(false, MoveAction.Retry)]
     [InlineData(true, MoveAction.RollBack)]
-    public void CatchUp_OfAReplicaThatHangs_IsGivenUpOnlyWhereAnotherWorkerCanGetIt(bool hasAnother, MoveAction expected)
+    public void CatchUp_OfAHungReplica_IsRolledBackOnlyIfAnotherWorkerIsEligible(bool hasAnother, MoveAction expected)
     {
         var cluster = CatchingUp();
         if (hasAnother)
@@ -69,7 +72,7 @@ public sealed class MoveTimeoutsTests
         cluster.Do(new MarkHungReplicas([new HungReplicas(4, [1])]));
 
         ExpectRetries(cluster, 1, 2, 4, 8, 16, 32);
-        ExpectAfter(cluster, 64 * PatienceMs, expected);
+        ExpectAfter(cluster, 64 * TimeoutMs, expected);
     }
 
     [Fact]
@@ -78,19 +81,19 @@ public sealed class MoveTimeoutsTests
         var cluster = RemovalDue();
         cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
         cluster.Put(cluster.Shard(1) with { CompleteCopies = [1, 2, 3, 4] });
-        cluster.UnixMs += PatienceMs;
+        cluster.UnixMs += TimeoutMs;
         cluster.Register(4);
 
         ExpectAfter(cluster, 0, MoveAction.Retry);
     }
 
     [Fact]
-    public void RollBack_WhileAnotherReplicaDied_TakesThatOneOutAsARepair()
+    public void RollBack_AfterAnotherReplicaDied_RemovesTheDeadOneAsARepair()
     {
         var cluster = Adding();
         ExpectRetries(cluster, 1, 2, 4, 8, 16, 32);
-        ExpectAfter(cluster, 64 * PatienceMs, MoveAction.RollBack);
-        cluster.LetDown(3);
+        ExpectAfter(cluster, 64 * TimeoutMs, MoveAction.RollBack);
+        cluster.MarkDown(3);
 
         ExpectAfter(cluster, 0, MoveAction.RemoveInstead);
 
@@ -98,7 +101,7 @@ public sealed class MoveTimeoutsTests
     }
 
     [Fact]
-    public void Removal_ThatWasTold_IsNeverTakenBackAndPatienceDoublesSixTimesAtMost()
+    public void Removal_OnceOrdered_IsNeverRolledBackAndTheTimeoutDoublesAtMostSixTimes()
     {
         var cluster = Removing();
 
@@ -109,10 +112,10 @@ public sealed class MoveTimeoutsTests
     }
 
     [Fact]
-    public void Removal_WhileAnotherReplicaDied_TakesThatOneOutInstead()
+    public void Removal_AfterAnotherReplicaDied_RemovesTheDeadOneInstead()
     {
         var cluster = RemovalDue();
-        cluster.LetDown(3);
+        cluster.MarkDown(3);
 
         ExpectAfter(cluster, 0, MoveAction.RemoveInstead);
         foreach (var id in new ulong[] { 1, 4, 2 })
@@ -120,12 +123,12 @@ public sealed class MoveTimeoutsTests
             Beat(cluster, id, epoch: 2, index: 10);
         }
 
-        cluster.Shard(1).Replicas.Should().Equal([1, 2, 4], "the live replica that was to leave is needed now");
+        cluster.Shard(1).Replicas.Should().Equal([1, 2, 4], "the live source replica is still needed");
         cluster.Shard(1).Move.Should().BeEquivalentTo(new { Kind = MoveKind.Repair, Phase = MovePhase.Removing, SourceId = 3UL });
     }
 
     [Fact]
-    public void Trim_WhoseReplicaIsWantedAgain_IsGivenUpSoThatTheShardIsFree()
+    public void Trim_AfterTheFactorIsRaisedAgain_IsAbandoned()
     {
         var cluster = TestCluster.WithWorkers(5, new ClusterSettings { ShardsPerCollection = 1, ReplicationFactor = 5 });
         cluster.Create("docs");
@@ -150,11 +153,11 @@ public sealed class MoveTimeoutsTests
         }
     }
 
-    private static void ExpectRetries(TestCluster cluster, params int[] patiences)
+    private static void ExpectRetries(TestCluster cluster, params int[] multipliers)
     {
-        foreach (var patience in patiences)
+        foreach (var multiplier in multipliers)
         {
-            ExpectAfter(cluster, patience * PatienceMs, MoveAction.Retry);
+            ExpectAfter(cluster, multiplier * TimeoutMs, MoveAction.Retry);
         }
     }
 

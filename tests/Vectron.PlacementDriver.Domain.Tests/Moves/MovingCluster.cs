@@ -2,23 +2,28 @@ using Vectron.PlacementDriver.Domain.Settings;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 
-/// <summary>A cluster whose workers really hold what they are told to.</summary>
+/// <summary>Builds a cluster with simulated workers that run their assigned shards.</summary>
 internal static class MovingCluster
 {
     public static ClusterSettings Settings { get; } = new() { ShardsPerCollection = 8, DownAfterMs = 60_000 };
 
-    /// <summary>Workers 1 to <paramref name="workers"/> and the collection "docs", founded.</summary>
+    /// <summary>
+    /// Creates workers 1 to <paramref name="workers"/> and the collection "docs", and waits until its shards have
+    /// leaders.
+    /// </summary>
     public static (TestCluster Cluster, HonestWorkers Workers) Create(int workers, ClusterSettings? settings = null)
     {
         var cluster = TestCluster.WithWorkers(workers, settings ?? Settings);
         cluster.Create("docs").IsAccepted.Should().BeTrue();
-        return (cluster, new HonestWorkers(cluster).Found());
+        return (cluster, new HonestWorkers(cluster).Bootstrap());
     }
 
-    /// <summary>Everything is as it should be, in the driver's state and in the groups.</summary>
-    public static void ShouldBeWell(this TestCluster cluster, HonestWorkers workers)
+    /// <summary>
+    /// Asserts that all moves are finished, all shards are fully replicated, and the groups match the driver's state.
+    /// </summary>
+    public static void ShouldBeHealthy(this TestCluster cluster, HonestWorkers workers)
     {
-        workers.Harm.Should().BeEmpty();
+        workers.Violations.Should().BeEmpty();
         cluster.Current.MovingShards.Should().BeEmpty();
         cluster.Current.MisreplicatedShards.Should().BeEmpty();
         foreach (var shard in cluster.Current.Shards.Values)
@@ -26,13 +31,13 @@ internal static class MovingCluster
             shard.Replicas.Should().OnlyContain(id => cluster.Worker(id).IsServing);
             shard.Published.Should().BeNull();
             workers[shard.Id].Members.Should().BeEquivalentTo(shard.Replicas);
-            // An empty list is ignored, so the last shard of a worker cannot be stopped.
+            // Workers ignore an empty list, so a worker keeps running its last shard.
             workers[shard.Id].Running.Where(id => !workers.Dead.Contains(id) && !cluster.Worker(id).Shards.IsEmpty)
                 .Should().BeSubsetOf(shard.Replicas);
         }
     }
 
-    /// <summary>The most and the fewest replicas of any worker that serves and stays.</summary>
+    /// <summary>The fewest and the most replicas on any serving worker that is not draining.</summary>
     public static (int Fewest, int Most) Spread(this TestCluster cluster)
     {
         var loads = cluster.Current.Workers.Values.Where(one => one.IsServing && !one.IsDraining).Select(one => one.Shards.Count).ToArray();

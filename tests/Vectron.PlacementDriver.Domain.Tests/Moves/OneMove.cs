@@ -5,12 +5,15 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 
-/// <summary>One shard on workers 1 to 3 with leader 2, whose replica on 1 is to go to worker 4, in each phase.</summary>
+/// <summary>
+/// Builds a cluster in each phase of one move. The shard is on workers 1 to 3, worker 2 leads it, and its replica on
+/// worker 1 moves to worker 4.
+/// </summary>
 internal static class OneMove
 {
     public static ulong[] Members { get; } = [1, 2, 3];
 
-    public static TestCluster Unled()
+    public static TestCluster WithoutLeader()
     {
         var cluster = TestCluster.WithWorkers(
             4, new ClusterSettings { ShardsPerCollection = 1, CatchUpWaitMs = 30_000 });
@@ -19,9 +22,9 @@ internal static class OneMove
         return cluster;
     }
 
-    public static TestCluster Led()
+    public static TestCluster WithLeader()
     {
-        var cluster = Unled();
+        var cluster = WithoutLeader();
         cluster.UnixMs += cluster.Current.Settings.CatchUpIdleMs;
         foreach (var id in Members)
         {
@@ -34,7 +37,7 @@ internal static class OneMove
 
     public static TestCluster Starting()
     {
-        var cluster = Led();
+        var cluster = WithLeader();
         cluster.Do(new StartMoves([new MoveStart(1, MoveKind.Drain, 1, 4, 1, CodedMessage.OfText("why"))])).Should().Be(CommandOutcome.Accepted(1));
         Beat(cluster, 1, epoch: 1);
         Beat(cluster, 3, epoch: 1);

@@ -6,14 +6,14 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 
-/// <summary>Random faults and requests; then everybody is well again, and everything must become so.</summary>
+/// <summary>Injects random faults and operator requests. After the faults end, the cluster must recover.</summary>
 public sealed class RandomFaultTests
 {
     private const int Workers = 8;
 
-    private const int Few = 4;
+    private const int ShortRuns = 4;
 
-    /// <summary>How many random stories the long test plays. A failing one names the seed that plays it again.</summary>
+    /// <summary>The variable that sets the number of random runs in the long test. A failing run prints its seed.</summary>
     private const string RunsVariable = "VECTRON_FAULT_RUNS";
 
     private static readonly int Runs = int.Parse(Environment.GetEnvironmentVariable(RunsVariable) ?? "25", CultureInfo.InvariantCulture);
@@ -22,11 +22,11 @@ public sealed class RandomFaultTests
         Gen.Select(Gen.Int[0, 9], Gen.ULong[1, Workers], Gen.Int[1, 30]);
 
     [Fact]
-    public void AnyFaults_NeverHarmAndEndInFullRedundancy() => Play(Few);
+    public void RandomFaults_CauseNoHarmAndEndInFullRedundancy() => Play(ShortRuns);
 
     [Fact]
     [Trait("Category", "Long")]
-    public void AnyFaults_InManyStories_NeverHarmAndEndInFullRedundancy() => Play(Runs);
+    public void RandomFaults_InManyRuns_CauseNoHarmAndEndInFullRedundancy() => Play(Runs);
 
     private static void Play(int runs) => Event.Array[1, 12].Sample(
         events =>
@@ -34,7 +34,7 @@ public sealed class RandomFaultTests
             var (cluster, workers) = MovingCluster.Create(Workers);
             foreach (var (kind, worker, steps) in events)
             {
-                Befall(cluster, workers, kind, worker);
+                Inject(cluster, workers, kind, worker);
                 for (var step = 0; step < steps; step++)
                 {
                     workers.Run(5_000);
@@ -42,12 +42,12 @@ public sealed class RandomFaultTests
                 }
             }
 
-            workers.Lazy.Clear();
-            workers.Deaf.Clear();
+            workers.FailingToStart.Clear();
+            workers.LosingResponses.Clear();
             workers.CutOff.Clear();
             workers.Dead.Clear();
             workers.Run(7_200_000);
-            workers.Harm.Should().BeEmpty();
+            workers.Violations.Should().BeEmpty();
             cluster.Current.MovingShards.Should().BeEmpty();
             cluster.Current.MisreplicatedShards.All(id => HasNoCandidate(cluster, id)).Should().BeTrue();
             foreach (var shard in cluster.Current.Shards.Values)
@@ -57,7 +57,7 @@ public sealed class RandomFaultTests
         },
         iter: runs);
 
-    // Many deaths and drains may use up all workers: groups take nobody back.
+    // Many failures and drains may use up all candidates, because a group never readmits a former member.
     private static bool HasNoCandidate(TestCluster cluster, ulong shardId)
     {
         var context = new PlacementContext(cluster.Current);
@@ -65,8 +65,8 @@ public sealed class RandomFaultTests
             new PlacementQuestion(context, worker, cluster.Shard(shardId), MoveKind.FillUp)) != Verdict.Yes);
     }
 
-    // At most two are not well at once, so that every shard keeps a majority of its three.
-    private static void Befall(TestCluster cluster, HonestWorkers workers, int kind, ulong worker)
+    // At most one worker is dead or cut off and at most one fails to start shards, so every shard keeps its majority.
+    private static void Inject(TestCluster cluster, HonestWorkers workers, int kind, ulong worker)
     {
         switch (kind)
         {
@@ -82,15 +82,15 @@ public sealed class RandomFaultTests
             case 4:
                 workers.CutOff.Clear();
                 break;
-            case 5 when workers.Lazy.Count == 0:
-                workers.Lazy.Add(worker);
+            case 5 when workers.FailingToStart.Count == 0:
+                workers.FailingToStart.Add(worker);
                 break;
             case 6:
-                workers.Lazy.Clear();
-                workers.Deaf.Clear();
+                workers.FailingToStart.Clear();
+                workers.LosingResponses.Clear();
                 break;
-            case 7 when workers.Deaf.Count == 0:
-                workers.Deaf.Add(worker);
+            case 7 when workers.LosingResponses.Count == 0:
+                workers.LosingResponses.Add(worker);
                 break;
             case 8:
                 cluster.Do(new DrainWorker(worker));
@@ -103,7 +103,7 @@ public sealed class RandomFaultTests
 
     private static void Check(TestCluster cluster, HonestWorkers workers)
     {
-        workers.Harm.Should().BeEmpty();
+        workers.Violations.Should().BeEmpty();
         foreach (var shard in cluster.Current.Shards.Values)
         {
             shard.Replicas.Length.Should().BeInRange(2, 4);

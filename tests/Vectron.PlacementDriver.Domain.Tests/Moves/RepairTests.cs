@@ -4,11 +4,11 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 
-/// <summary>From the death of a worker to full redundancy.</summary>
+/// <summary>Repairs, from the death of a worker back to full redundancy.</summary>
 public sealed class RepairTests
 {
     [Fact]
-    public void Worker_ThatDies_IsReplacedInAllItsShardsAndRemovedFirst()
+    public void Worker_ThatDies_IsRemovedFirstAndThenReplacedInAllItsShards()
     {
         var (cluster, workers) = MovingCluster.Create(5);
         var held = cluster.Worker(1).Shards;
@@ -20,16 +20,17 @@ public sealed class RepairTests
             move => move.Kind == MoveKind.Repair && move.RemovesFirst && move.SourceId == 1);
         workers.Run(1_200_000);
 
-        cluster.ShouldBeWell(workers);
+        cluster.ShouldBeHealthy(workers);
         cluster.Worker(1).Shards.Should().BeEmpty();
         held.Select(cluster.Shard).Should().OnlyContain(shard =>
             shard.Replicas.Length == 3 && shard.FormerHosts.Any(former => former.WorkerId == 1 && former.WasMember));
     }
 
     [Fact]
-    public void Worker_ThatDies_NeverMakesAFourthReplica()
+    public void Worker_ThatDies_NeverCausesAFourthReplica()
     {
-        // Balancing does add before it removes. The reserve leaves it nothing to move among four workers.
+        // Balancing adds a replica before it removes one. Reserving a spare worker prevents balancing among the
+        // remaining four.
         var (cluster, workers) = MovingCluster.Create(5, MovingCluster.Settings with { ReserveSpareWorker = 1 });
         workers.Dead.Add(1);
 
@@ -58,14 +59,14 @@ public sealed class RepairTests
 
         cluster.Current.MovingShards.Should().NotContain(waiting);
         workers.Run(1_200_000);
-        cluster.ShouldBeWell(workers);
+        cluster.ShouldBeHealthy(workers);
     }
 
     [Fact]
-    public void Worker_ThatRegistersBeforeItsRemoval_IsNotRemovedBeforeItCouldBringItsReplicaBack()
+    public void Worker_ThatRegistersBeforeItsRemoval_GetsTimeToStartItsReplica()
     {
-        var cluster = OneMove.Led();
-        cluster.LetDown(1);
+        var cluster = OneMove.WithLeader();
+        cluster.MarkDown(1);
         OneMove.Members.Skip(1).ToList().ForEach(id => OneMove.Beat(cluster, id, epoch: 1));
         cluster.Do(TestCluster.Heartbeat(4));
         cluster.Do(new StartMoves([new MoveStart(1, MoveKind.Repair, 1, 4, 1, CodedMessage.OfText("why"))])).Should().Be(CommandOutcome.Accepted(1));
@@ -77,14 +78,14 @@ public sealed class RepairTests
         MoveObstacle.Find(cluster.Current, cluster.Shard(1)).Should().Be("worker 1 is not down, and may bring its replica back");
         OneMove.Beat(cluster, 1, epoch: 1);
 
-        cluster.Shard(1).Move.Should().BeNull("the worker that was to be replaced came back");
+        cluster.Shard(1).Move.Should().BeNull("the source worker came back");
     }
 
     [Fact]
     public void Worker_ThatKeepsRestartingWithoutRunningItsReplicas_IsReplaced()
     {
         var (cluster, workers) = MovingCluster.Create(5);
-        workers.Lazy.Add(1);
+        workers.FailingToStart.Add(1);
 
         for (var restart = 0; restart < 180; restart++)
         {
@@ -93,7 +94,7 @@ public sealed class RepairTests
         }
 
         cluster.Current.Shards.Values.Should().OnlyContain(shard => shard.Replicas.Length == 3 && !shard.Replicas.Contains(1UL));
-        workers.Harm.Should().BeEmpty();
+        workers.Violations.Should().BeEmpty();
     }
 
     [Fact]
@@ -102,21 +103,21 @@ public sealed class RepairTests
         var (cluster, workers) = MovingCluster.Create(5);
         var held = cluster.Worker(1).Shards;
         cluster.Do(new SetWorkerMaintenance(1, cluster.UnixMs + 3_600_000));
-        workers.Lazy.Add(1);
+        workers.FailingToStart.Add(1);
         workers.Restart(1);
 
         workers.Run(1_800_000);
 
         cluster.Worker(1).Shards.Should().Equal(held);
-        workers.Harm.Should().BeEmpty();
+        workers.Violations.Should().BeEmpty();
     }
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Worker_BackFromALongSilence_GetsTheWholeTimeToStartItsReplica(bool restarts)
+    public void Worker_BackFromALongSilence_GetsTheFullTimeoutToStartItsReplica(bool restarts)
     {
-        var cluster = OneMove.Led();
+        var cluster = OneMove.WithLeader();
         var downAfterMs = cluster.Current.Settings.DownAfterMs;
         IsDeadAfter(0).Should().BeFalse();
         cluster.UnixMs += 3 * downAfterMs;
@@ -138,7 +139,7 @@ public sealed class RepairTests
     }
 
     [Fact]
-    public void Worker_ThatIsCutOffFromTheDriverAlone_KeepsAllItsShards()
+    public void Worker_ThatIsCutOffOnlyFromTheDriver_KeepsAllItsShards()
     {
         var (cluster, workers) = MovingCluster.Create(5);
         var led = cluster.Current.Shards.Values.Where(shard => shard.LeaderId == 1).Select(shard => shard.Id).ToArray();
@@ -151,7 +152,7 @@ public sealed class RepairTests
         cluster.Worker(1).IsDown.Should().BeTrue();
         led.Select(cluster.Shard).Should().OnlyContain(shard => shard.Replicas.Contains(1UL) && shard.Move == null);
         cluster.Worker(1).Shards.Should().HaveCount(held.Count);
-        workers.Harm.Should().BeEmpty();
+        workers.Violations.Should().BeEmpty();
     }
 
     [Fact]
@@ -165,38 +166,38 @@ public sealed class RepairTests
 
         cluster.Shard(1).Epoch.Should().Be(1);
         cluster.Shard(1).Move.Should().BeNull();
-        workers.Harm.Should().BeEmpty();
+        workers.Violations.Should().BeEmpty();
     }
 
     [Fact]
-    public void Shard_WithTwoOfFiveDead_LosesOneReplicaAndHasTheOtherReplaced()
+    public void Shard_WithTwoOfFiveReplicasDead_IsFullyRepaired()
     {
         var (cluster, workers) = MovingCluster.Create(9, MovingCluster.Settings with { ReplicationFactor = 5, ShardsPerCollection = 1 });
         workers.Dead.UnionWith(cluster.Shard(1).Replicas.Take(2));
 
         workers.Run(2_400_000);
 
-        cluster.ShouldBeWell(workers);
+        cluster.ShouldBeHealthy(workers);
     }
 
     [Fact]
-    public void Target_ThatNeverStartsTheShard_IsGivenUpAndAnotherFound()
+    public void Target_ThatNeverStartsTheShard_IsReplacedByAnother()
     {
         var (cluster, workers) = MovingCluster.Create(5);
         workers.Dead.Add(1);
-        workers.Lazy.UnionWith([4, 5]);
+        workers.FailingToStart.UnionWith([4, 5]);
         workers.Run(60_000);
-        workers.Lazy.Remove(5);
+        workers.FailingToStart.Remove(5);
 
         workers.Run(3_600_000);
 
-        workers.Harm.Should().BeEmpty();
+        workers.Violations.Should().BeEmpty();
         cluster.Current.Shards.Values.Count(shard => shard.Replicas.Contains(1UL) || shard.Replicas.Length < 3)
             .Should().BeLessThan(8);
     }
 
     [Fact]
-    public void Target_ThatDiesWhileItIsAdded_IsTakenOutAgainAndReplaced()
+    public void Target_ThatDiesWhileItIsAdded_IsRemovedAndReplaced()
     {
         var (cluster, workers) = MovingCluster.Create(6, MovingCluster.Settings with { ShardsPerCollection = 1 });
         var source = cluster.Shard(1).Replicas[1];
@@ -210,7 +211,7 @@ public sealed class RepairTests
         workers.Dead.Add(target);
         workers.Run(1_200_000);
 
-        cluster.ShouldBeWell(workers);
+        cluster.ShouldBeHealthy(workers);
         cluster.Shard(1).Replicas.Should().NotContain([source, target]);
     }
 }

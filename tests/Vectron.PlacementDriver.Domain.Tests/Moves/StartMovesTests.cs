@@ -4,7 +4,7 @@ using static Vectron.PlacementDriver.Domain.Tests.Moves.OneMove;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 
-/// <summary>What may not begin.</summary>
+/// <summary>Moves that the state machine refuses to start.</summary>
 public sealed class StartMovesTests
 {
     [Fact]
@@ -27,7 +27,7 @@ public sealed class StartMovesTests
     [InlineData(0UL, 0UL, 1UL, "names neither source nor target")]
     public void Start_ThatTheStateDoesNotAllow_IsRefused(ulong source, ulong target, ulong epoch, string why)
     {
-        var cluster = Led();
+        var cluster = WithLeader();
 
         var outcome = cluster.Do(new StartMoves([new MoveStart(1, MoveKind.Drain, source, target, epoch, CodedMessage.Empty)]));
 
@@ -39,7 +39,7 @@ public sealed class StartMovesTests
     [Fact]
     public void Start_InAShardThatNeverHadALeader_IsRefused()
     {
-        var cluster = Unled();
+        var cluster = WithoutLeader();
 
         cluster.Do(new StartMoves([new MoveStart(1, MoveKind.Drain, 1, 4, 1, CodedMessage.Empty)])).Message.Should().Contain("frozen");
     }

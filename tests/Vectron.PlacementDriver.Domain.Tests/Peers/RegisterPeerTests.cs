@@ -7,7 +7,7 @@ public sealed class RegisterPeerTests
     private static readonly RegisterPeer Good = new(2, "node-2:6001", "node-2:7001", "i", "0.1.0");
 
     [Fact]
-    public void Apply_NewOrMovedNode_IsKnownByItsLastAddress()
+    public void Apply_NewOrMovedNode_StoresItsLatestAddress()
     {
         var cluster = new TestCluster();
         cluster.Do(Good);
@@ -18,7 +18,7 @@ public sealed class RegisterPeerTests
     }
 
     [Fact]
-    public void Apply_SameAgain_ChangesNothing()
+    public void Apply_SameRegistrationAgain_ChangesNothing()
     {
         var cluster = new TestCluster();
         cluster.Do(Good);
@@ -29,7 +29,7 @@ public sealed class RegisterPeerTests
     }
 
     [Fact]
-    public void Apply_WrongValue_IsRefused()
+    public void Apply_InvalidValue_IsRefused()
     {
         RegisterPeer[] wrong =
         [

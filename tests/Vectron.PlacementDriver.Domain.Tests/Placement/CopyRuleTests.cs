@@ -9,7 +9,10 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Placement;
 
-/// <summary>No complete copy is given up for one that may be empty. Five workers, one shard on 1, 2 and 3, led by 2.</summary>
+/// <summary>
+/// A complete copy is never replaced by one that may be empty. The cluster has five workers and one shard on workers 1,
+/// 2 and 3, led by 2.
+/// </summary>
 public sealed class CopyRuleTests
 {
     private const string Advice = "See docs/vectron-workers.md";
@@ -39,7 +42,7 @@ public sealed class CopyRuleTests
     [InlineData(0, true)]
     [InlineData(99, true)]
     [InlineData(100, false)]
-    public void DrainWorker_DependsOnWhetherTheWholeLogIsThere(ulong index, bool isAccepted)
+    public void DrainWorker_IsAcceptedOnlyBeforeTheLogIsCompacted(ulong index, bool isAccepted)
     {
         var young = TestCluster.WithWorkers(5, new() { ShardsPerCollection = 1 });
         young.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
@@ -53,7 +56,7 @@ public sealed class CopyRuleTests
     }
 
     [Fact]
-    public void DrainWorker_AfterEveryWorkerRestarted_IsRefusedAsBefore()
+    public void DrainWorker_AfterEveryWorkerRestarted_IsStillRefused()
     {
         for (var number = 1; number <= 5; number++)
         {
@@ -65,7 +68,7 @@ public sealed class CopyRuleTests
 
         Report(index: 0);
 
-        cluster.Do(new DrainWorker(1)).IsAccepted.Should().BeFalse("what they reported before still counts");
+        cluster.Do(new DrainWorker(1)).IsAccepted.Should().BeFalse("the indexes reported before the restart still count");
     }
 
     [Fact]
@@ -102,10 +105,10 @@ public sealed class CopyRuleTests
     [Fact]
     public void Plan_ForAWorkerThatIsSilentForLong_KeepsItsReplica()
     {
-        cluster.LetDown(1);
+        cluster.MarkDown(1);
         Report(index: 151, 2, 3);
 
-        MovePlanner.Plan(cluster.Current).Should().BeEmpty("its disk may hold a complete copy, and it could never return");
+        MovePlanner.Plan(cluster.Current).Should().BeEmpty("its disk may hold a complete copy, and a removed member can never rejoin");
     }
 
     [Fact]
@@ -125,7 +128,7 @@ public sealed class CopyRuleTests
     {
         var three = TestCluster.WithWorkers(3, new() { ShardsPerCollection = 1 });
         three.Create("docs");
-        three.Lead();
+        three.ReportLeaders();
         three.Do(new DeclareDiskLost(3));
         three.Register(3).Id.Should().Be(4);
         three.Beat(4);
@@ -148,7 +151,7 @@ public sealed class CopyRuleTests
     }
 
     [Fact]
-    public void Member_ThatRestartedBeforeWithoutAWriteSince_CountsAsIncompleteWhenItMissedMuch()
+    public void Member_ThatRestartsTwiceAndMissesManyWritesTheSecondTime_CountsAsIncomplete()
     {
         cluster.Register(3);
         cluster.UnixMs += 10_000;
@@ -164,7 +167,7 @@ public sealed class CopyRuleTests
     }
 
     [Fact]
-    public void Member_ThatTookLongToStart_CountsAsIncompleteWhenItMissedMuchMeanwhile()
+    public void Member_ThatMissesManyWritesDuringASlowStart_CountsAsIncomplete()
     {
         cluster.Register(3);
         cluster.UnixMs += 10_000;
@@ -178,7 +181,7 @@ public sealed class CopyRuleTests
     }
 
     [Fact]
-    public void Member_ThatHungWhileMuchWasWritten_CountsAsIncompleteWhenItGoesOn()
+    public void Member_ThatHangsDuringManyWrites_CountsAsIncompleteWhenItResumes()
     {
         Report(index: 300, 1, 2);
         cluster.Do(new MarkHungReplicas([new HungReplicas(3, [1])]));
@@ -195,11 +198,11 @@ public sealed class CopyRuleTests
         Report(index: 300, 1, 2);
         cluster.Do(new MarkHungReplicas([new HungReplicas(3, [1])]));
 
-        CopyRule.IsComplete(cluster.Current, Shard, 3).Should().BeTrue("an error is better than the answer of an empty replica");
+        CopyRule.IsComplete(cluster.Current, Shard, 3).Should().BeTrue("an error is better than an answer from an empty replica");
     }
 
     [Fact]
-    public void Member_ThatGotTheSnapshotOfAnEmptyLeader_CountsAsIncompleteWhateverItsWorkerAnnounces()
+    public void Member_ThatGotItsSnapshotFromAnEmptyLeader_CountsAsIncompleteDespiteFullSnapshots()
     {
         AnnounceFullSnapshots();
         cluster.UnixMs += 10_000;
@@ -216,11 +219,11 @@ public sealed class CopyRuleTests
     }
 
     [Fact]
-    public void Member_ThatMissedLittle_CountsAsCompleteAgain()
+    public void Member_ThatMissedFewWrites_CountsAsCompleteAgain()
     {
         cluster.Register(3);
         Report(index: 200, 1, 2);
-        CopyRule.IsComplete(cluster.Current, Shard, 3).Should().BeFalse("nobody knows yet");
+        CopyRule.IsComplete(cluster.Current, Shard, 3).Should().BeFalse("the driver does not know yet how much it missed");
         cluster.UnixMs += 10_000;
         Report(index: 200, 1, 2, 3);
 
@@ -240,7 +243,7 @@ public sealed class CopyRuleTests
     }
 
     [Fact]
-    public void Route_WhileOnlyAPossiblyEmptyReplicaServes_NamesASilentOne()
+    public void Route_WhileOnlyAPossiblyEmptyReplicaServes_NamesASilentCompleteOne()
     {
         cluster.Register(2);
         Report(index: 300, 1, 3);
@@ -249,7 +252,7 @@ public sealed class CopyRuleTests
         cluster.Silence(1, 3);
         Report(index: 300, 2);
 
-        ShardRouter.RouteOf(cluster.Current, Shard).Shard.LeaderId.Should().Be(1, "it answers with an error, and 2 would not find what is there");
+        ShardRouter.RouteOf(cluster.Current, Shard).Shard.LeaderId.Should().Be(1, "an error from worker 1 is better than missing results from worker 2");
         ShardRouter.Find(cluster.Current, cluster.Current.Collections.Values.Single(), "").Worker.Should().BeNull();
     }
 
@@ -259,11 +262,11 @@ public sealed class CopyRuleTests
         cluster.Register(3);
         Report(index: 300, 1, 2);
         cluster.UnixMs += 10_000;
-        Count(1, 290);
-        Count(3, 150);
+        ReportVectorCount(1, 290);
+        ReportVectorCount(3, 150);
         CopyRule.IsComplete(cluster.Current, Shard, 3).Should().BeFalse();
 
-        Count(3, 290);
+        ReportVectorCount(3, 290);
 
         CopyRule.IsComplete(cluster.Current, Shard, 3).Should().BeTrue();
     }
@@ -276,7 +279,7 @@ public sealed class CopyRuleTests
         }
     }
 
-    private void Count(ulong worker, long vectors) => cluster.Do(OneMove.Report(worker, epoch: 1, index: 300, leader: 2) with
+    private void ReportVectorCount(ulong worker, long vectors) => cluster.Do(OneMove.Report(worker, epoch: 1, index: 300, leader: 2) with
     {
         ShardLoads = [new ShardLoad(1, vectors, 0)],
     });

@@ -9,7 +9,10 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Placement;
 
-/// <summary>Each decider with a worker that it allows and one that it does not, in a cluster of five with shard 1 on 1 to 3.</summary>
+/// <summary>
+/// Tests each decider with a worker that it allows and one that it refuses. The cluster has five workers, and shard 1
+/// is on workers 1 to 3.
+/// </summary>
 public sealed class DeciderTests
 {
     private readonly TestCluster cluster = TestCluster.WithWorkers(5, new ClusterSettings { ShardsPerCollection = 1 });
@@ -17,72 +20,72 @@ public sealed class DeciderTests
     public DeciderTests() => cluster.Create("docs");
 
     [Fact]
-    public void Explain_OfAGoodWorker_SaysYesInEverySentence() =>
+    public void Explain_EligibleWorker_GetsYesFromEveryDecider() =>
         Explain(5).Should().OnlyContain(decision => decision.Verdict == Verdict.Yes && decision.Sentence.Length > 10);
 
     [Fact]
-    public void Explain_WithoutAShard_AsksTheDecidersAboutWorkersAlone() =>
+    public void Explain_WithoutAShard_AsksOnlyTheWorkerDeciders() =>
         DeciderChain.Explain(new PlacementQuestion(new PlacementContext(cluster.Current), cluster.Worker(5)))
             .Should().HaveCount(DeciderChain.AboutWorkers.Length);
 
     [Fact]
-    public void Joined_OfAWorkerWithoutABeat_SaysNo()
+    public void Joined_WorkerWithoutAHeartbeat_SaysNo()
     {
         cluster.Register(5);
 
-        Refuses(5, "joined", "worker 5 has registered and not sent a heartbeat yet");
+        ShouldRefuse(5, "joined", "worker 5 has registered and not sent a heartbeat yet");
     }
 
     [Fact]
-    public void Alive_OfASilentWorker_SaysNo()
+    public void Alive_SilentWorker_SaysNo()
     {
         cluster.Silence(5);
 
-        Refuses(5, "alive", "worker 5 is silent for 30 s");
+        ShouldRefuse(5, "alive", "worker 5 is silent for 30 s");
     }
 
     [Fact]
-    public void Staying_OfADrainingWorker_SaysNo()
+    public void Staying_DrainingWorker_SaysNo()
     {
         cluster.Do(new DrainWorker(5)).IsAccepted.Should().BeTrue();
 
-        Refuses(5, "staying", "worker 5 is draining");
+        ShouldRefuse(5, "staying", "worker 5 is draining");
     }
 
     [Fact]
-    public void Role_OfAWorkerThatOnlyServesSearches_SaysNo()
+    public void Role_SearchOnlyWorker_SaysNo()
     {
         cluster.Register(6, "", WorkerCapability.SearchOnly);
         cluster.Beat(6);
 
-        Refuses(6, "role", "worker 6 only serves searches");
+        ShouldRefuse(6, "role", "worker 6 only serves searches");
     }
 
     [Fact]
-    public void History_OfAWorkerThatRunsAStrangeShard_SaysNo()
+    public void History_WorkerThatRunsAnUnassignedShard_SaysNo()
     {
         cluster.Do(TestCluster.Heartbeat(5) with { RunningShards = [1] });
 
-        Refuses(5, "history", "worker 5 runs shard 1, which was never given to it");
+        ShouldRefuse(5, "history", "worker 5 runs shard 1, which was never given to it");
     }
 
     [Fact]
-    public void Disk_OfAFullWorker_SaysNo()
+    public void Disk_NearlyFull_SaysNo()
     {
         cluster.Do(TestCluster.Heartbeat(5) with { Load = WorkerLoad.None with { DiskMilliPercent = 90_500 } });
 
-        Refuses(5, "disk", "the disk of worker 5 is 90 % full, less than 85 % is needed");
+        ShouldRefuse(5, "disk", "the disk of worker 5 is 90 % full, less than 85 % is needed");
     }
 
     [Fact]
-    public void Member_OfAReplica_SaysNo() => Refuses(2, "member", "worker 2 has shard 1 already");
+    public void Member_WorkerThatAlreadyHasTheShard_SaysNo() => ShouldRefuse(2, "member", "worker 2 has shard 1 already");
 
     [Fact]
-    public void FormerMember_ByItsId_SaysNo()
+    public void FormerMember_SameWorkerId_SaysNo()
     {
         var shard = cluster.Shard(1) with { FormerHosts = [new FormerHost(5, "elsewhere:1", true, 1)] };
 
-        Refuses(5, "former-member", "worker 5 at worker-5:9191 was a member of the group of shard 1 before, and a group takes nobody back. With an empty disk and a new id it could join: vectron-pd worker disk-lost 5", shard);
+        ShouldRefuse(5, "former-member", "worker 5 at worker-5:9191 was a member of the group of shard 1 before, and a group takes nobody back. With an empty disk and a new id it could join: vectron-pd worker disk-lost 5", shard);
     }
 
     [Fact]
@@ -92,11 +95,11 @@ public sealed class DeciderTests
         cluster.Register(2).Id.Should().Be(6);
         cluster.Beat(6);
 
-        Refuses(6, "former-member", "worker 6 is at worker-2:9191, the address of another member of the group of shard 1, which has to leave first");
+        ShouldRefuse(6, "former-member", "worker 6 is at worker-2:9191, the address of another member of the group of shard 1, which has to leave first");
     }
 
     [Fact]
-    public void FailedStart_OfLately_SaysNo()
+    public void FailedStart_RecentFailure_SaysNo()
     {
         var shard = cluster.Shard(1) with { FormerHosts = [new FormerHost(5, "worker-5:9191", false, cluster.UnixMs - 1)] };
 
@@ -108,7 +111,7 @@ public sealed class DeciderTests
     [InlineData("", "a,b", "", "worker 5 lacks one of the zones a, b, which collection 'docs' asks for")]
     [InlineData("", "", "c", "worker 5 lacks a zone other than 'c', which collection 'docs' asks for")]
     [InlineData("avx512", "a,c", "b", null)]
-    public void Rules_OfACollectionThatAsksForOtherWorkers_SayNo(string capabilities, string use, string avoid, string? sentence)
+    public void Rules_SayNoUnlessTheWorkerMeetsThem(string capabilities, string use, string avoid, string? sentence)
     {
         cluster.Register(5, "c", "avx512");
         cluster.Beat(5);
@@ -123,7 +126,7 @@ public sealed class DeciderTests
     }
 
     [Fact]
-    public void Spread_OfABalancingMoveIntoAnotherReplicasZone_SaysNo()
+    public void Spread_BalancingMoveIntoAnotherReplicasZone_SaysNo()
     {
         cluster.Register(2, "b");
         cluster.Beat(2);
@@ -140,7 +143,7 @@ public sealed class DeciderTests
     }
 
     [Fact]
-    public void Spare_OfTheLastUnusedWorker_SaysNoToBalancingOnlyWhileItIsReserved()
+    public void Spare_LastUnusedWorker_SaysNoOnlyToBalancingAndOnlyIfReserved()
     {
         cluster.Silence(4);
         Decide(5, cluster.Shard(1), MoveKind.Rebalance, 1).Single(decision => decision.Decider == "spare").Verdict.Should().Be(Verdict.Yes);
@@ -168,7 +171,7 @@ public sealed class DeciderTests
     public void Names_AreDistinct() =>
         DeciderChain.AboutWorkers.Concat(DeciderChain.AboutShards).Select(decider => decider.Name).Should().OnlyHaveUniqueItems();
 
-    private void Refuses(ulong worker, string decider, string sentence, Shard? shard = null) =>
+    private void ShouldRefuse(ulong worker, string decider, string sentence, Shard? shard = null) =>
         Decide(worker, shard ?? cluster.Shard(1)).Where(decision => decision.Verdict != Verdict.Yes)
             .Should().Equal(new Decision(decider, Verdict.No, sentence));
 

@@ -4,14 +4,14 @@ using Vectron.PlacementDriver.Domain.Tests.Moves;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Placement;
 
-/// <summary>First members of a shard that start their replica only after the others have begun to serve.</summary>
+/// <summary>Initial members of a shard that start their replica after the others have begun to serve.</summary>
 public sealed class LateFirstMemberTests
 {
     [Fact]
-    public void Heartbeat_OfAFirstMemberThatStartsAfterTheFirstEntries_LeavesItUnproven()
+    public void InitialMember_ThatStartsAfterTheLogWasCompacted_IsNotComplete()
     {
-        var late = CreateOnWorkersThatAreOlder();
-        ReportOfOthers(late, index: 150);
+        var late = CreateShardAfterWorkersStarted();
+        ReportFromWorkers2And3(late, index: 150);
 
         late.Beat(1);
         OneMove.Beat(late, 1, epoch: 1, index: 150);
@@ -20,27 +20,27 @@ public sealed class LateFirstMemberTests
     }
 
     [Fact]
-    public void Heartbeat_OfAFirstMemberThatStartsLateButHasTheWholeLog_ProvesIt()
+    public void InitialMember_ThatStartsLateButGetsTheWholeLog_IsComplete()
     {
-        var late = CreateOnWorkersThatAreOlder();
-        ReportOfOthers(late, index: 20);
+        var late = CreateShardAfterWorkersStarted();
+        ReportFromWorkers2And3(late, index: 20);
 
         late.Beat(1);
-        late.Shard(1).CompleteCopies!.Value.Should().Equal([2, 3], "it does not run yet");
+        late.Shard(1).CompleteCopies!.Value.Should().Equal([2, 3], "worker 1 does not run the shard yet");
         OneMove.Beat(late, 1, epoch: 1, index: 30);
 
         late.Shard(1).CompleteCopies!.Value.Should().Equal(1, 2, 3);
     }
 
     [Fact]
-    public void Heartbeat_OfAFirstMemberThatWasAwayDuringTheFirstEntries_LeavesItUnproven()
+    public void InitialMember_ThatWasAwayDuringTheFirstWrites_IsNotComplete()
     {
-        var late = CreateOnWorkersThatAreOlder();
+        var late = CreateShardAfterWorkersStarted();
         OneMove.Beat(late, 1, epoch: 1, index: 0);
         late.UnixMs += 60_000;
         late.Register(1);
         OneMove.Beat(late, 1, epoch: 1, index: 0);
-        ReportOfOthers(late, index: 150);
+        ReportFromWorkers2And3(late, index: 150);
 
         late.UnixMs += 20_000;
         OneMove.Beat(late, 1, epoch: 1, index: 150);
@@ -49,14 +49,14 @@ public sealed class LateFirstMemberTests
     }
 
     [Fact]
-    public void Heartbeat_OfAFirstMemberThatHasYetToGetItsSnapshot_LeavesItUnproven()
+    public void InitialMember_ThatStillNeedsASnapshot_IsNotComplete()
     {
-        var late = CreateOnWorkersThatAreOlder();
+        var late = CreateShardAfterWorkersStarted();
         OneMove.Beat(late, 1, epoch: 1, index: 20);
-        ReportOfOthers(late, index: 20);
+        ReportFromWorkers2And3(late, index: 20);
         late.UnixMs += 60_000;
         late.Register(1);
-        ReportOfOthers(late, index: 300);
+        ReportFromWorkers2And3(late, index: 300);
 
         late.UnixMs += 20_000;
         OneMove.Beat(late, 1, epoch: 1, index: 20);
@@ -65,9 +65,9 @@ public sealed class LateFirstMemberTests
     }
 
     [Fact]
-    public void Plan_ForASilentFirstMemberThatStartedLate_KeepsItsReplica()
+    public void Plan_ForASilentInitialMemberThatStartedLate_KeepsItsReplica()
     {
-        var late = CreateOnWorkersThatAreOlder(workers: 5);
+        var late = CreateShardAfterWorkersStarted(workers: 5);
         var replicas = late.Shard(1).Replicas;
         OneMove.Beat(late, replicas[1], epoch: 1, index: 150);
         OneMove.Beat(late, replicas[2], epoch: 1, index: 150);
@@ -75,20 +75,20 @@ public sealed class LateFirstMemberTests
         OneMove.Beat(late, replicas[0], epoch: 1, index: 150);
         late.Shard(1).CompleteCopies!.Value.Should().NotContain(replicas[0]);
 
-        late.LetDown(replicas[0]);
+        late.MarkDown(replicas[0]);
         OneMove.Beat(late, replicas[1], epoch: 1, index: 151);
         OneMove.Beat(late, replicas[2], epoch: 1, index: 151);
 
         MovePlanner.Plan(late.Current).Should().BeEmpty("it may have received the whole log before its first heartbeat");
     }
 
-    private static void ReportOfOthers(TestCluster late, ulong index)
+    private static void ReportFromWorkers2And3(TestCluster late, ulong index)
     {
         OneMove.Beat(late, 2, epoch: 1, index);
         OneMove.Beat(late, 3, epoch: 1, index);
     }
 
-    private static TestCluster CreateOnWorkersThatAreOlder(int workers = 3)
+    private static TestCluster CreateShardAfterWorkersStarted(int workers = 3)
     {
         var cluster = TestCluster.WithWorkers(workers, new() { ShardsPerCollection = 1, DownAfterMs = 60_000 });
         cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));

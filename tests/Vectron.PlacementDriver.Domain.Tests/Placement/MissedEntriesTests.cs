@@ -12,10 +12,10 @@ public sealed class MissedEntriesTests
 {
     private TestCluster cluster = TestCluster.WithWorkers(3, new() { ShardsPerCollection = 1 });
 
-    public MissedEntriesTests() => Found(index: 150);
+    public MissedEntriesTests() => CreateShard(index: 150);
 
     [Fact]
-    public void Leader_ThatHungBeforeTheOthersWentOn_CountsAsIncompleteWhenItGoesOnToo()
+    public void Leader_ThatHangsWhileTheOthersAdvance_CountsAsIncompleteWhenItResumes()
     {
         cluster.Do(new MarkHungReplicas([new HungReplicas(2, [1])]));
         Report(index: 300, 1, 3);
@@ -29,11 +29,11 @@ public sealed class MissedEntriesTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Member_ThatMissesEverythingFromTheFirstWriteOn_CountsAsIncomplete(bool isSilent)
+    public void Member_ThatMissesAllWrites_CountsAsIncomplete(bool isSilent)
     {
         cluster = TestCluster.WithWorkers(3, new() { ShardsPerCollection = 1 });
         cluster.UnixMs += 1_000;
-        Found(index: 0);
+        CreateShard(index: 0);
         if (isSilent)
         {
             cluster.Silence(3);
@@ -102,7 +102,7 @@ public sealed class MissedEntriesTests
     }
 
     [Fact]
-    public void Member_WhoseHeartbeatIsOvertakenByManyWrites_StaysComplete()
+    public void Member_WithAStaleHeartbeatAfterManyWrites_StaysComplete()
     {
         Report(index: 300, 1, 2);
 
@@ -112,14 +112,14 @@ public sealed class MissedEntriesTests
     }
 
     [Fact]
-    public void Heartbeat_WhileAnotherMemberKnowsNoLeader_IsWritten()
+    public void Heartbeat_WhileAnotherMemberKnowsNoLeader_IsWrittenToTheLog()
     {
         var heartbeat = OneMove.Report(1, epoch: 1, index: 300, leader: 2);
         SteadyHeartbeat.Evaluate(cluster.Current, heartbeat, heard: null, cluster.UnixMs).Should().NotBeNull();
 
         ReportNoLeader(3);
 
-        SteadyHeartbeat.Evaluate(cluster.Current, heartbeat, heard: null, cluster.UnixMs).Should().BeNull("3 is judged by its index");
+        SteadyHeartbeat.Evaluate(cluster.Current, heartbeat, heard: null, cluster.UnixMs).Should().BeNull("this index is needed to tell how much worker 3 missed");
     }
 
     [Fact]
@@ -135,25 +135,25 @@ public sealed class MissedEntriesTests
         cluster.UnixMs += 5_000;
         Report(index: 300, 1, 2, 3);
 
-        IsComplete(3).Should().BeFalse("the former process of 2 may have sent it a snapshot without vectors");
+        IsComplete(3).Should().BeFalse("before its upgrade, worker 2 may have sent a snapshot without vectors");
         cluster.UnixMs += 5_000;
         Report(index: 300, 2);
         IsComplete(2).Should().BeTrue("it missed nothing");
     }
 
     [Fact]
-    public void Member_ThatHoldsAsManyVectorsAsASilentOneOnceHad_DoesNotCountAsComplete()
+    public void Member_ThatMatchesTheStaleVectorCountOfASilentOne_IsNotComplete()
     {
         cluster.Put(cluster.Shard(1) with { CompleteCopies = [3] });
-        Count(3, 290);
+        ReportVectorCount(3, 290);
         cluster.Silence(3);
 
-        Count(1, 300);
+        ReportVectorCount(1, 300);
 
-        IsComplete(1).Should().BeFalse("3 may have got more since then");
+        IsComplete(1).Should().BeFalse("worker 3 may have received more vectors since its last report");
     }
 
-    private void Found(ulong index)
+    private void CreateShard(ulong index)
     {
         cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
         cluster.Create("docs");
@@ -174,6 +174,6 @@ public sealed class MissedEntriesTests
 
     private void ReportNoLeader(ulong worker, ulong index = 150) => cluster.Do(OneMove.Report(worker, epoch: 1, index, leader: 0));
 
-    private void Count(ulong worker, long vectors) =>
+    private void ReportVectorCount(ulong worker, long vectors) =>
         cluster.Do(OneMove.Report(worker, epoch: 1, index: 300, leader: 2) with { ShardLoads = [new ShardLoad(1, vectors, 0)] });
 }

@@ -13,7 +13,7 @@ public sealed class ReplicaPlacerTests
         Gen.Select(Gen.Int[1, 40], Gen.Int[1, 64], Pick.OneOf(1, 3, 5, 7));
 
     [Fact]
-    public void Place_EqualWorkers_DiffersByAtMostOneReplicaAndOneLead() => Sizes.Sample((workers, shards, factor) =>
+    public void Place_EqualWorkers_ReplicaCountsDifferByAtMostOne() => Sizes.Sample((workers, shards, factor) =>
     {
         var sets = Place(Equal(workers), shards, factor);
 
@@ -24,7 +24,7 @@ public sealed class ReplicaPlacerTests
     });
 
     [Fact]
-    public void Place_WorkersInAnyOrder_GivesTheSame() =>
+    public void Place_WorkersInAnyOrder_GivesTheSamePlacement() =>
         Gen.Select(Sizes, Gen.Int).Sample((sizes, seed) =>
         {
             var workers = Enumerable.Range(1, sizes.Workers)
@@ -49,7 +49,7 @@ public sealed class ReplicaPlacerTests
         });
 
     [Fact]
-    public void Place_ZonesOfUnequalSize_IsEvenThoughLargeZonesGetOneReplicaOfAShardOnly()
+    public void Place_ZonesOfUnequalSize_StillSpreadsReplicasEvenly()
     {
         var zones = (int[])[1, 2, 3, 0, 0, 1];
         var workers = zones.Select((zone, i) => Worker(i + 1, zone: $"z{zone}")).ToImmutableArray();
@@ -97,7 +97,7 @@ public sealed class ReplicaPlacerTests
     }
 
     [Fact]
-    public void Place_MemoryThatWobbles_CountsAsEqual()
+    public void Place_SlightlyDifferentMemory_CountsAsEqual()
     {
         var workers = ImmutableArray.Create(
             Worker(1, memory: 13_456_648), Worker(2, memory: 13_399_000), Worker(3, memory: 13_500_100));
@@ -106,7 +106,7 @@ public sealed class ReplicaPlacerTests
     }
 
     [Fact]
-    public void Place_OneWorkerWithUnknownMemory_TakesAllAsEqual()
+    public void Place_OneWorkerWithUnknownMemory_TreatsAllAsEqual()
     {
         var workers = ImmutableArray.Create(Worker(1, memory: 99_000_000), Worker(2), Worker(3, memory: 1));
 
@@ -114,7 +114,7 @@ public sealed class ReplicaPlacerTests
     }
 
     [Fact]
-    public void Place_ManyWorkers_NoCollectionSitsOnOneSetAndPairsAreSpread()
+    public void Place_ManyWorkers_SpreadsEachCollectionAndEachPairOfReplicas()
     {
         var cluster = TestCluster.WithWorkers(30);
         for (var i = 0; i < 20; i++)
@@ -131,7 +131,7 @@ public sealed class ReplicaPlacerTests
         var pairs = cluster.Current.Shards.Values.SelectMany(shard =>
             shard.Replicas.SelectMany(one => shard.Replicas.Where(other => one < other).Select(other => (one, other))));
         pairs.CountBy(pair => pair).Max(pair => pair.Value).Should()
-            .BeLessThanOrEqualTo(6, "960 pairs over 435 possible ones are two or three each when spread evenly");
+            .BeLessThanOrEqualTo(6, "an even spread of 960 replica pairs over 435 worker pairs gives two or three each");
     }
 
     [Fact]
@@ -148,7 +148,7 @@ public sealed class ReplicaPlacerTests
     }
 
     [Fact]
-    public void Place_NewWorkerBesideLoadedOnes_GetsAReplicaOfEveryShard()
+    public void Place_NewWorkerAmongLoadedOnes_GetsAReplicaOfEveryShard()
     {
         var cluster = TestCluster.WithWorkers(4);
         cluster.Create("a");

@@ -15,12 +15,12 @@ public sealed class DeterminismTests
         var machine = new PlacementStateMachine();
         var log = History.Run(history, machine);
 
-        return Elsewhere(() => SnapshotCodec.Hash(Replay(log, 0, PlacementSnapshot.Empty)))
+        return InAnotherCultureAndTimeZone(() => SnapshotCodec.Hash(Replay(log, 0, PlacementSnapshot.Empty)))
             == SnapshotCodec.Hash(machine.Current);
     });
 
     [Fact]
-    public void Apply_LogThatWentThroughItsBytes_GivesTheSameHash() => History.Any.Sample(history =>
+    public void Apply_SerializedAndDeserializedLog_GivesTheSameHash() => History.Any.Sample(history =>
     {
         var machine = new PlacementStateMachine();
         var log = History.Run(history, machine);
@@ -36,7 +36,7 @@ public sealed class DeterminismTests
     });
 
     [Fact]
-    public void Restore_SnapshotInTheMiddle_EndsLikeTheFullReplay() =>
+    public void Restore_SnapshotFromTheMiddleOfTheLog_GivesTheSameHashAsAFullReplay() =>
         Gen.Select(History.Any, Gen.Int[0, 60]).Sample((history, cut) =>
         {
             var machine = new PlacementStateMachine();
@@ -52,7 +52,7 @@ public sealed class DeterminismTests
         });
 
     [Fact]
-    public void Apply_SameCommandsInEntriesOfOne_GivesTheSameStateButForTheIndex() => History.Any.Sample(history =>
+    public void Apply_OneCommandPerEntry_GivesTheSameStateExceptForTheIndex() => History.Any.Sample(history =>
     {
         var machine = new PlacementStateMachine();
         var log = History.Run(history, machine);
@@ -75,19 +75,19 @@ public sealed class DeterminismTests
         return machine.Current;
     }
 
-    // The runtime is built without other cultures' tables, so one that differs in everything numbers need is made up.
-    private static T Elsewhere<T>(Func<T> work)
+    // The runtime has no culture data, so this builds a custom culture with unusual number and date formats.
+    private static T InAnotherCultureAndTimeZone<T>(Func<T> work)
     {
         var culture = CultureInfo.CurrentCulture;
         var zone = Environment.GetEnvironmentVariable("TZ");
-        var strange = (CultureInfo)CultureInfo.InvariantCulture.Clone();
-        strange.NumberFormat.NegativeSign = "~";
-        strange.NumberFormat.NumberDecimalSeparator = "'";
-        strange.NumberFormat.NumberGroupSeparator = "_";
-        strange.DateTimeFormat.DateSeparator = "#";
+        var unusual = (CultureInfo)CultureInfo.InvariantCulture.Clone();
+        unusual.NumberFormat.NegativeSign = "~";
+        unusual.NumberFormat.NumberDecimalSeparator = "'";
+        unusual.NumberFormat.NumberGroupSeparator = "_";
+        unusual.DateTimeFormat.DateSeparator = "#";
         try
         {
-            CultureInfo.CurrentCulture = strange;
+            CultureInfo.CurrentCulture = unusual;
             Environment.SetEnvironmentVariable("TZ", "Pacific/Kiritimati");
             TimeZoneInfo.ClearCachedData();
             return work();

@@ -3,18 +3,18 @@ using CsCheck;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Properties;
 
-/// <summary>A random log: what is in each entry and when it was made.</summary>
+/// <summary>Generates random logs: the commands and the time of each entry.</summary>
 internal static class History
 {
     /// <summary>Entries of up to four steps each; the leader's clock mostly goes forward.</summary>
     public static Gen<(long PassedMs, Step[] Steps)[]> Any { get; } =
         Gen.Select(Gen.Long[-2_000, 20_000], Steps.AnyWithMoves.Array[1, 4]).Array[1, 60];
 
-    /// <summary>Runs it and shows each entry with the states before and after.</summary>
+    /// <summary>Applies a history and passes each entry to a callback, with the states before and after it.</summary>
     public static IReadOnlyList<CommandBatch> Run(
         (long PassedMs, Step[] Steps)[] history,
         PlacementStateMachine machine,
-        Action<PlacementSnapshot, CommandBatch, ImmutableArray<CommandOutcome>, PlacementSnapshot>? look = null)
+        Action<PlacementSnapshot, CommandBatch, ImmutableArray<CommandOutcome>, PlacementSnapshot>? inspect = null)
     {
         var log = new List<CommandBatch>();
         var unixMs = 1_000_000L;
@@ -25,7 +25,7 @@ internal static class History
             var batch = new CommandBatch(unixMs, [.. steps.Select((step, i) => ToProposal(step(before), log.Count, i))]);
             log.Add(batch);
             var outcomes = machine.Apply(batch, log.Count);
-            look?.Invoke(before, batch, outcomes, machine.Current);
+            inspect?.Invoke(before, batch, outcomes, machine.Current);
         }
 
         return log;

@@ -3,20 +3,22 @@ using CsCheck;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Properties;
 
-/// <summary>The map does what a sorted dictionary does, however its ids lie and however often it is taken out.</summary>
+/// <summary>
+/// The map behaves like a sorted dictionary, for any distribution of ids and any number of snapshots from a builder.
+/// </summary>
 public sealed class IdDictionaryTests
 {
-    private static readonly ulong[] Corners = [0, 31, 32, 1_023, 1_024, ulong.MaxValue];
+    private static readonly ulong[] Boundaries = [0, 31, 32, 1_023, 1_024, ulong.MaxValue];
 
-    // Dense ones as the cluster gives them, those after a restore, and the ends of what there is.
+    // Dense ids as the cluster assigns them, high ids as after a restore, and boundary values.
     private static readonly Gen<ulong> Id = Gen.OneOf(
         Gen.ULong[1, 70], Gen.ULong[1, 2_000], Gen.ULong[1_048_570, 1_048_600], Gen.ULong,
-        Gen.Int[0, Corners.Length - 1].Select(i => Corners[i]));
+        Gen.Int[0, Boundaries.Length - 1].Select(i => Boundaries[i]));
 
     private static readonly Gen<(int What, ulong Id)[]> Changes = Gen.Select(Gen.Int[0, 9], Id).Array[0, 300];
 
     [Fact]
-    public void Changes_LeaveWhatADictionaryHolds() => Changes.Sample(changes =>
+    public void RandomChanges_MatchASortedDictionary() => Changes.Sample(changes =>
     {
         var (model, map) = (ImmutableSortedDictionary<ulong, string>.Empty, new IdDictionary<string>());
         foreach (var (what, id) in changes)
@@ -28,10 +30,10 @@ public sealed class IdDictionaryTests
     });
 
     [Fact]
-    public void ABuilder_LeavesTheMapsThatWereTakenOut() => Changes.Sample(changes =>
+    public void Builder_DoesNotChangeMapsThatItBuiltEarlier() => Changes.Sample(changes =>
     {
         var (model, builder) = (ImmutableSortedDictionary<ulong, string>.Empty, new IdDictionary<string>().ToBuilder());
-        var taken = new List<(IdDictionary<string> Map, ImmutableSortedDictionary<ulong, string> Model)>();
+        var snapshots = new List<(IdDictionary<string> Map, ImmutableSortedDictionary<ulong, string> Model)>();
         foreach (var (what, id) in changes)
         {
             switch (what)
@@ -49,7 +51,7 @@ public sealed class IdDictionaryTests
                     model = model.Clear();
                     break;
                 default:
-                    taken.Add((builder.ToImmutable(), model));
+                    snapshots.Add((builder.ToImmutable(), model));
                     break;
             }
 
@@ -57,13 +59,13 @@ public sealed class IdDictionaryTests
         }
 
         builder.Should().Equal(model);
-        taken.Add((builder.ToImmutable(), model));
-        taken.ForEach(pair => CheckSame(pair.Map, pair.Model, changes));
-        taken[^1].Map.ToBuilder().ToImmutable().Should().BeSameAs(taken[^1].Map);
+        snapshots.Add((builder.ToImmutable(), model));
+        snapshots.ForEach(pair => CheckSame(pair.Map, pair.Model, changes));
+        snapshots[^1].Map.ToBuilder().ToImmutable().Should().BeSameAs(snapshots[^1].Map);
     });
 
     [Fact]
-    public void Add_OfAnIdThatIsThere_IsRefusedByName()
+    public void Add_ExistingId_ThrowsAndNamesTheId()
     {
         var map = new IdDictionary<string>().Add(7, "seven");
 

@@ -8,9 +8,9 @@ using Xunit.Abstractions;
 namespace Vectron.PlacementDriver.Domain.Tests.Properties;
 
 /// <summary>
-/// One long random history, the same in every process: its hash covers the state after each thousandth entry and every
-/// outcome. <c>determinism.sh</c> runs it in processes of different time zone, language and garbage collector and
-/// compares. VECTRON_COMMANDS says how long it is, VECTRON_HASH_FILE where the hash goes.
+/// Applies one long, seeded history and hashes every outcome and the state after every 1,000th entry.
+/// <c>determinism.sh</c> compares the hash across processes with different time zones, languages and garbage
+/// collectors. VECTRON_COMMANDS sets the length, and VECTRON_HASH_FILE names the file that receives the hash.
 /// </summary>
 public sealed class LongHistoryTests(ITestOutputHelper output)
 {

@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Properties;
 
-/// <summary>The state machine beside a model that knows ids, names and nothing else.</summary>
+/// <summary>Compares the state machine with a simple model that tracks only ids and names.</summary>
 public sealed class ModelTests
 {
     [Fact]
@@ -27,7 +27,7 @@ public sealed class ModelTests
             {
                 machine.Current.NextWorkerId.Should().BeGreaterThan(model.NextWorkerId);
                 machine.Current.NextShardId.Should().BeGreaterThan(model.NextShardId);
-                model.GoOnWith(machine.Current);
+                model.CopyCounters(machine.Current);
             }
 
             outcome.Reason.Should().Be(expected.Reason, "of {0}: {1}", command, outcome.Message);
@@ -48,11 +48,11 @@ public sealed class ModelTests
 
         public ulong NextShardId { get; private set; } = 1;
 
-        // Of what the model does not know it expects what it sees.
+        // For commands that the model does not cover, it accepts the actual outcome.
         public (RejectionReason? Reason, ulong Id) Expect(Command command, PlacementSnapshot state, CommandOutcome actual) => command switch
         {
             RegisterWorker register => ExpectRegister(register, state),
-            RecordHeartbeat beat => Listens(state, beat.WorkerId) ? (null, beat.WorkerId) : (RejectionReason.NotFound, 0),
+            RecordHeartbeat beat => AcceptsHeartbeats(state, beat.WorkerId) ? (null, beat.WorkerId) : (RejectionReason.NotFound, 0),
             CreateCollection create => (ExpectCreate(create, state), 0),
             DeleteCollection delete => (ExpectDelete(delete, state), 0),
             UpdateSettings update => ExpectUpdate(update, state),
@@ -60,7 +60,7 @@ public sealed class ModelTests
             _ => (actual.Reason, actual.Id),
         };
 
-        // Whom an address belongs to the state says; StateInvariantTests hold that it never says it of two.
+        // The owner of an address is read from the state. StateInvariantTests checks that each address has only one.
         private (RejectionReason?, ulong) ExpectRegister(RegisterWorker register, PlacementSnapshot state)
         {
             var known = state.WorkerIdsByRaftAddress.TryGetValue(register.RaftAddress, out var owner) ? Find(state, owner) : null;
@@ -85,8 +85,8 @@ public sealed class ModelTests
             return state.Workers.Count >= settings.MaxWorkers ? (RejectionReason.LimitReached, 0) : (null, NextWorkerId++);
         }
 
-        // The counters jump when a freeze is left.
-        public void GoOnWith(PlacementSnapshot state) => (NextWorkerId, NextShardId) = (state.NextWorkerId, state.NextShardId);
+        // The id counters jump when a freeze ends.
+        public void CopyCounters(PlacementSnapshot state) => (NextWorkerId, NextShardId) = (state.NextWorkerId, state.NextShardId);
 
         private RejectionReason? ExpectDelete(DeleteCollection delete, PlacementSnapshot state) =>
             !Collections.ContainsKey(delete.Name) ? RejectionReason.NotFound
@@ -96,7 +96,7 @@ public sealed class ModelTests
         private static Worker Find(PlacementSnapshot state, ulong id) =>
             state.Workers.GetValueOrDefault(id) ?? state.AbsentWorkers[id].Worker;
 
-        private static bool Listens(PlacementSnapshot state, ulong id) => state.Workers.TryGetValue(id, out var worker)
+        private static bool AcceptsHeartbeats(PlacementSnapshot state, ulong id) => state.Workers.TryGetValue(id, out var worker)
             ? !worker.IsRetired
             : state.AbsentWorkers.TryGetValue(id, out var absent) && !absent.Removed;
 

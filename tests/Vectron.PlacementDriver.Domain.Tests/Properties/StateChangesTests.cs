@@ -3,11 +3,11 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Properties;
 
-/// <summary>Whoever starts with one state and takes every change has the next one: nothing is left out.</summary>
+/// <summary>Applying the reported changes to one state gives exactly the next state.</summary>
 public sealed class StateChangesTests
 {
     [Fact]
-    public void Changes_OfAnyHistory_MakeOfEachStateTheNext() => Steps.Any.Array[1, 80].Array[1, 6].Sample(entries =>
+    public void Changes_OfAnyHistory_TurnEachStateIntoTheNext() => Steps.Any.Array[1, 80].Array[1, 6].Sample(entries =>
     {
         var machine = new PlacementStateMachine();
         var copy = PlacementSnapshot.Empty;
@@ -21,8 +21,8 @@ public sealed class StateChangesTests
 
             changes.FromRevision.Should().Be(from);
             changes.Revision.Should().Be(machine.Current.Revision);
-            copy = Take(copy, changes);
-            copy.Workers.Values.Select(Quiet).Should().Equal(machine.Current.Workers.Values.Select(Quiet));
+            copy = ApplyChanges(copy, changes);
+            copy.Workers.Values.Select(WithoutHeartbeatData).Should().Equal(machine.Current.Workers.Values.Select(WithoutHeartbeatData));
             copy.Shards.Should().Equal(machine.Current.Shards);
             copy.Collections.Should().Equal(machine.Current.Collections);
             copy.Peers.Should().Equal(machine.Current.Peers);
@@ -31,7 +31,7 @@ public sealed class StateChangesTests
     });
 
     [Fact]
-    public void Changes_OfABeatThatTellsNothingNew_AreNone()
+    public void Changes_OfAHeartbeatWithOnlyNewLoad_AreEmpty()
     {
         var cluster = new TestCluster();
         var id = cluster.Do(new RegisterWorker("a:1", "a:2", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), "")).Id;
@@ -53,28 +53,28 @@ public sealed class StateChangesTests
         machine.LastChanges.Should().BeNull();
     }
 
-    private static Worker Quiet(Worker worker) => worker with { LastHeartbeatUnixMs = 0, Load = WorkerLoad.None };
+    private static Worker WithoutHeartbeatData(Worker worker) => worker with { LastHeartbeatUnixMs = 0, Load = WorkerLoad.None };
 
-    private static PlacementSnapshot Take(PlacementSnapshot copy, StateChanges changes) => copy with
+    private static PlacementSnapshot ApplyChanges(PlacementSnapshot copy, StateChanges changes) => copy with
     {
-        Workers = Take(copy.Workers, changes.Workers, worker => worker.Id),
-        Shards = Take(copy.Shards, changes.Shards, shard => shard.Id),
-        Collections = Take(copy.Collections, changes.Collections, collection => collection.Name),
-        Peers = Take(copy.Peers, changes.Peers, peer => peer.NodeId),
+        Workers = ApplyChanges(copy.Workers, changes.Workers, worker => worker.Id),
+        Shards = ApplyChanges(copy.Shards, changes.Shards, shard => shard.Id),
+        Collections = ApplyChanges(copy.Collections, changes.Collections, collection => collection.Name),
+        Peers = ApplyChanges(copy.Peers, changes.Peers, peer => peer.NodeId),
         Settings = changes.Settings?.After ?? copy.Settings,
     };
 
-    private static IdDictionary<T> Take<T>(IdDictionary<T> known, IEnumerable<EntityChange<T>> changes, Func<T, ulong> key)
+    private static IdDictionary<T> ApplyChanges<T>(IdDictionary<T> known, IEnumerable<EntityChange<T>> changes, Func<T, ulong> key)
         where T : class =>
-        changes.Aggregate(known, (taken, change) =>
-            change.After is { } now ? taken.SetItem(key(now), now) : taken.Remove(key(change.Before!)));
+        changes.Aggregate(known, (result, change) =>
+            change.After is { } now ? result.SetItem(key(now), now) : result.Remove(key(change.Before!)));
 
-    private static System.Collections.Immutable.ImmutableSortedDictionary<TKey, T> Take<TKey, T>(
+    private static System.Collections.Immutable.ImmutableSortedDictionary<TKey, T> ApplyChanges<TKey, T>(
         System.Collections.Immutable.ImmutableSortedDictionary<TKey, T> known,
         IEnumerable<EntityChange<T>> changes,
         Func<T, TKey> key)
         where TKey : notnull
         where T : class =>
-        changes.Aggregate(known, (taken, change) =>
-            change.After is { } now ? taken.SetItem(key(now), now) : taken.Remove(key(change.Before!)));
+        changes.Aggregate(known, (result, change) =>
+            change.After is { } now ? result.SetItem(key(now), now) : result.Remove(key(change.Before!)));
 }

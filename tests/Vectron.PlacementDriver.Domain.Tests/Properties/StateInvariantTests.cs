@@ -7,18 +7,18 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Properties;
 
-/// <summary>What must hold after every log entry, whatever clients and workers say.</summary>
+/// <summary>Invariants that must hold after every log entry, whatever clients and workers send.</summary>
 public sealed class StateInvariantTests
 {
     [Fact]
-    public void Apply_AnyHistory_KeepsEveryIdPointingAtSomething() => AfterEachEntry((_, after) =>
+    public void Apply_AnyHistory_KeepsReferencesAndIndexesConsistent() => AfterEachEntry((_, after) =>
     {
         foreach (var worker in after.Workers.Values)
         {
             Holds(worker.IsRetired || after.WorkerIdsByRaftAddress[worker.RaftAddress] == worker.Id, "address index");
             Holds(!worker.IsRetired || (worker.IsDown && !worker.Healthy && !worker.IsServing), "a retired id is out of use");
-            Holds(!worker.Healthy || !worker.IsDown, "nobody is healthy and down");
-            Holds(!after.AbsentWorkers.ContainsKey(worker.Id), "listed or absent");
+            Holds(!worker.Healthy || !worker.IsDown, "no worker is both healthy and down");
+            Holds(!after.AbsentWorkers.ContainsKey(worker.Id), "no worker is both listed and absent");
             Holds(after.SearchOnlyWorkerIds.Contains(worker.Id) == worker.IsSearchOnly, "search index");
             Holds(!worker.IsSearchOnly || worker.Shards.IsEmpty, "search-only workers hold nothing");
             Holds(worker.Shards.All(id => after.Shards[id].IsHost(worker.Id)), "shards of workers");
@@ -38,7 +38,7 @@ public sealed class StateInvariantTests
                 after.MisreplicatedShards.Contains(shard.Id) == (!shard.Retiring && shard.Replicas.Length != shard.ReplicationFactor),
                 "misreplicated index");
             Holds(shard.Replicas.All(id => !shard.FormerHosts.Any(former => former.WasMember && former.WorkerId == id)), "former members");
-            Holds(shard.Bootstrapped == (shard.LeaderId != 0), "founded once led");
+            Holds(shard.Bootstrapped == (shard.LeaderId != 0), "bootstrapped exactly when it has a leader");
             Holds(shard.Retiring || after.Collections[shard.Collection].Routes.ShardIds.Contains(shard.Id), "routed");
         }
 
@@ -46,7 +46,7 @@ public sealed class StateInvariantTests
         {
             Holds(absent.Worker.Shards.IsEmpty, "absent workers hold nothing");
             Holds(absent.Worker.IsRetired || after.WorkerIdsByRaftAddress[absent.Worker.RaftAddress] == absent.Worker.Id, "absent address");
-            Holds(absent.Removed || !absent.Worker.IsRetired, "the retired do not come back by a beat");
+            Holds(absent.Removed || !absent.Worker.IsRetired, "a heartbeat cannot bring back a retired worker");
         }
 
         var known = after.Workers.Values.Concat(after.AbsentWorkers.Values.Select(gone => gone.Worker));
@@ -58,7 +58,7 @@ public sealed class StateInvariantTests
     });
 
     [Fact]
-    public void Apply_AnyHistory_NeverGoesBackAndNeverReusesAnId() => AfterEachEntry((before, after) =>
+    public void Apply_AnyHistory_NeverDecreasesACounterOrReusesAnId() => AfterEachEntry((before, after) =>
     {
         Holds(after.ClockUnixMs >= before.ClockUnixMs, "clock");
         Holds(after.Revision >= before.Revision, "revision");
@@ -73,14 +73,14 @@ public sealed class StateInvariantTests
             if (before.Shards.TryGetValue(shard.Id, out var earlier))
             {
                 Holds(shard.Epoch >= earlier.Epoch, "shard epoch");
-                Holds(shard.Bootstrapped || !earlier.Bootstrapped, "founded for ever");
-                Holds(!earlier.Retiring || shard.Retiring, "retired for ever");
+                Holds(shard.Bootstrapped || !earlier.Bootstrapped, "a shard stays bootstrapped");
+                Holds(!earlier.Retiring || shard.Retiring, "a shard stays retiring");
                 Holds(
                     after.Freeze is null || before.Freeze is null || shard.Replicas.AsSpan().SequenceEqual(earlier.Replicas.AsSpan()),
                     "nothing moves while frozen");
                 Holds(
                     shard.Epoch > earlier.Epoch || shard.Replicas.AsSpan().SequenceEqual(earlier.Replicas.AsSpan()),
-                    "an epoch stands for one membership");
+                    "a membership change raises the epoch");
                 Holds(
                     earlier.FormerHosts.All(former => former.WasMember ? shard.FormerHosts.Contains(former) : shard.IsFormerHost(former.WorkerId)),
                     "former hosts are kept");
@@ -93,7 +93,7 @@ public sealed class StateInvariantTests
     });
 
     [Fact]
-    public void Apply_AnyHistory_EqualRevisionsMeanEqualListsAndEpochsTellOfNewInstructions() => AfterEachEntry((before, after) =>
+    public void Apply_AnyHistory_ChangedListsRaiseTheRevisionAndNewInstructionsRaiseTheEpoch() => AfterEachEntry((before, after) =>
     {
         foreach (var worker in after.Workers.Values)
         {
@@ -102,10 +102,10 @@ public sealed class StateInvariantTests
             if (before.Workers.TryGetValue(worker.Id, out var earlier))
             {
                 var earlierList = ListOf(before, earlier);
-                Holds(worker.AssignmentsRevision != earlier.AssignmentsRevision || list == earlierList, "revision of lists");
+                Holds(worker.AssignmentsRevision != earlier.AssignmentsRevision || list == earlierList, "a changed list has a new revision");
                 Holds(
                     after.AssignmentsEpoch > before.AssignmentsEpoch || WithoutLeaders(list) == WithoutLeaders(earlierList),
-                    "epoch of instructions");
+                    "new instructions raise the assignments epoch");
             }
         }
     });
@@ -124,15 +124,15 @@ public sealed class StateInvariantTests
                     || (!before.Shards[left].Bootstrapped && !after.Shards.ContainsKey(left))
                     || !after.Collections.ContainsKey(before.Shards[left].Collection)
                     || after.Collections[before.Shards[left].Collection].Routes.LowestShardId > left,
-                    "a shard left by accident");
+                    "a shard leaves a list only for a known reason");
             }
         }
     });
 
-    private static void AfterEachEntry(Action<PlacementSnapshot, PlacementSnapshot> look) =>
+    private static void AfterEachEntry(Action<PlacementSnapshot, PlacementSnapshot> check) =>
         History.Any.Sample(history =>
         {
-            History.Run(history, new PlacementStateMachine(), (before, _, _, after) => look(before, after));
+            History.Run(history, new PlacementStateMachine(), (before, _, _, after) => check(before, after));
         });
 
     private static string ListOf(PlacementSnapshot state, Worker worker)
@@ -157,7 +157,7 @@ public sealed class StateInvariantTests
     {
         if (!condition)
         {
-            throw new InvalidOperationException($"broken: {what}");
+            throw new InvalidOperationException($"invariant violated: {what}");
         }
     }
 }

@@ -5,14 +5,16 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Properties;
 
-/// <summary>A heartbeat that is called steady changes nothing else when it is carried out, whatever happened before.</summary>
+/// <summary>
+/// After any history, applying a heartbeat that was classified as steady changes only the worker's heartbeat data.
+/// </summary>
 public sealed class SteadyHeartbeatPropertyTests
 {
     private const ulong Workers = 7;
     private const int Kinds = 6;
 
     [Fact]
-    public void Judge_InAnyHistory_CallsSteadyOnlyWhatChangesNothingButTheBeat()
+    public void Evaluate_InAnyHistory_SteadyHeartbeatsChangeOnlyHeartbeatData()
     {
         var steady = 0;
         var others = 0;
@@ -26,9 +28,9 @@ public sealed class SteadyHeartbeatPropertyTests
                 {
                     var heartbeat = Beat(state, id, kinds[id]);
                     var unixMs = state.ClockUnixMs + passedMs;
-                    if (SteadyHeartbeat.Evaluate(state, heartbeat, heard: null, unixMs) is { } judged)
+                    if (SteadyHeartbeat.Evaluate(state, heartbeat, heard: null, unixMs) is { } evaluated)
                     {
-                        RequireSteady(state, heartbeat, judged, unixMs);
+                        RequireSteady(state, heartbeat, evaluated, unixMs);
                         Interlocked.Increment(ref steady);
                     }
                     else
@@ -39,11 +41,11 @@ public sealed class SteadyHeartbeatPropertyTests
             });
         });
 
-        steady.Should().BePositive("a rule that calls nothing steady is never wrong");
+        steady.Should().BePositive("the test proves nothing if no heartbeat is steady");
         others.Should().BePositive();
     }
 
-    // Mostly a worker that sees what it saw before; its load may have changed.
+    // Builds a heartbeat that usually repeats the worker's previous report, possibly with a different load.
     private static RecordHeartbeat Beat(PlacementSnapshot state, ulong id, int kind)
     {
         var beat = Steps.BeatOf(state, id, kind);
@@ -58,7 +60,7 @@ public sealed class SteadyHeartbeatPropertyTests
             };
     }
 
-    private static void RequireSteady(PlacementSnapshot state, RecordHeartbeat heartbeat, Worker judged, long unixMs)
+    private static void RequireSteady(PlacementSnapshot state, RecordHeartbeat heartbeat, Worker evaluated, long unixMs)
     {
         var machine = new PlacementStateMachine();
         machine.Restore(state);
@@ -67,13 +69,14 @@ public sealed class SteadyHeartbeatPropertyTests
 
         outcome.Should().Be(CommandOutcome.Accepted(heartbeat.WorkerId));
         var after = machine.Current;
-        Rest(after, judged.Id).Should().Be(Rest(state, judged.Id));
-        var applied = after.Workers[judged.Id];
-        judged.Should().BeEquivalentTo(applied);
+        HashWithoutHeartbeatData(after, evaluated.Id).Should().Be(HashWithoutHeartbeatData(state, evaluated.Id));
+        var applied = after.Workers[evaluated.Id];
+        evaluated.Should().BeEquivalentTo(applied);
     }
 
-    // All that is stored, but for what every entry and every beat renew. Keys expire with any entry.
-    private static string Rest(PlacementSnapshot state, ulong workerId) => SnapshotCodec.Hash(state with
+    // Hashes the state without the fields that every entry or heartbeat updates. Idempotency keys are left out too,
+    // because any entry can expire them.
+    private static string HashWithoutHeartbeatData(PlacementSnapshot state, ulong workerId) => SnapshotCodec.Hash(state with
     {
         AppliedIndex = 1,
         Revision = 1,

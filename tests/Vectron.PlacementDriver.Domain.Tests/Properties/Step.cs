@@ -1,7 +1,7 @@
 namespace Vectron.PlacementDriver.Domain.Tests.Properties;
 
 /// <summary>
-/// A random event in the life of a cluster. It becomes a command by looking at the state, so that reports are often
-/// plausible and sometimes lies.
+/// A random event in a cluster. It builds its command from the current state, so that most reports are plausible and
+/// some are false.
 /// </summary>
 internal delegate Command Step(PlacementSnapshot state);

@@ -120,7 +120,7 @@ internal static class Steps
         (3, Unfreeze),
         (1, Update));
 
-    /// <summary>The same with moves planned, made up, reviewed.</summary>
+    /// <summary>Like <see cref="Any"/>, plus planned and invalid moves, move reviews, scrubs and upgrades.</summary>
     public static Gen<Step> AnyWithMoves { get; } = Gen.Frequency((96, Any), (32, Move), (1, Raise), (6, Scrub));
 
     private static Gen<Step> Scrub => Gen.Select(AnyWorker, AnyShard.Array[1, 4], Gen.Bool, (id, shards, marks) => (Step)(state =>
@@ -128,10 +128,10 @@ internal static class Steps
         : marks ? new MarkCopies(id, [.. shards])
         : new ConfirmCopies(id, state.Revision, [.. state.Shards.Values.Select(shard => new CheckedShard(shard.Id, shard.Epoch))])));
 
-    // From here on what is kept has another form.
+    // Raising the feature level changes the format of the stored state.
     private static Gen<Step> Raise => Gen.Const<Step>(_ => new RaiseFeatureLevel(FeatureLevels.Newest));
 
-    /// <summary>What a worker reports that runs all of its shards and sees one of the replicas lead each.</summary>
+    /// <summary>The heartbeat of a worker that runs all its shards and names one replica of each as the leader.</summary>
     public static RecordHeartbeat BeatOf(PlacementSnapshot state, ulong id, int leader)
     {
         var shards = state.Workers.GetValueOrDefault(id)?.Shards ?? [];

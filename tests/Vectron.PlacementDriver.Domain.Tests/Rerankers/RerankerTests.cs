@@ -21,7 +21,7 @@ public sealed class RerankerTests
     }
 
     [Fact]
-    public void Register_BeyondTheLimit_IsRefusedButKnownOnesMayReturn()
+    public void Register_BeyondTheLimit_IsRefusedExceptForKnownRerankers()
     {
         cluster.Do(UpdateSettings.To(new ClusterSettings { MaxWorkers = 1 }));
         Register("a:1");
@@ -33,21 +33,21 @@ public sealed class RerankerTests
     [Theory]
     [InlineData("", "reranker grpc_address is required")]
     [InlineData("a", "reranker grpc_address 'a' must be host:port")]
-    public void Register_WrongAddress_IsRefused(string address, string expected) =>
+    public void Register_InvalidAddress_IsRefused(string address, string expected) =>
         Register(address).Message.Should().StartWith(expected);
 
     [Fact]
-    public void Heartbeat_OfAnUnknownOne_IsNotFound() =>
+    public void Heartbeat_FromAnUnknownReranker_IsNotFound() =>
         cluster.Do(new RecordRerankerHeartbeat(3, WorkerLoad.None)).Reason.Should().Be(RejectionReason.NotFound);
 
     [Fact]
-    public void Silence_MakesItUnhealthyThenGone()
+    public void Silence_MarksTheRerankerUnhealthyAndLaterRemovesIt()
     {
         Register("a:1");
         Find(29_999).Should().BeEmpty();
         Mark(30_000);
         cluster.Current.Rerankers[1].Healthy.Should().BeFalse();
-        Find(30_001).Should().BeEmpty("it is known");
+        Find(30_001).Should().BeEmpty("it is already marked unhealthy");
 
         cluster.Do(new RecordRerankerHeartbeat(1, WorkerLoad.None with { CpuMilliPercent = 7 }));
         cluster.Current.Rerankers[1].Healthy.Should().BeTrue();
@@ -59,7 +59,7 @@ public sealed class RerankerTests
     }
 
     [Fact]
-    public void Silence_HeardFromSinceTheFinding_StaysHealthy()
+    public void Silence_HeartbeatArrivedAfterTheCheck_StaysHealthy()
     {
         Register("a:1");
         var finding = Find(30_000);
@@ -73,7 +73,7 @@ public sealed class RerankerTests
     }
 
     [Fact]
-    public void FindSilent_LeaderHasNotListenedLongEnough_FindsNobody()
+    public void FindSilent_LeaderHasNotListenedLongEnough_FindsNone()
     {
         Register("a:1");
 

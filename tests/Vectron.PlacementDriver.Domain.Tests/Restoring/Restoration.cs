@@ -7,13 +7,13 @@ using Vectron.PlacementDriver.Domain.Settings;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Restoring;
 
-/// <summary>Short ways to send a backup to a cluster under test.</summary>
+/// <summary>Helpers that send a backup to a cluster under test.</summary>
 internal static class Restoration
 {
-    /// <summary>Who the new cluster is.</summary>
+    /// <summary>The identity of the new cluster.</summary>
     public static ClusterIdentity NewIdentity { get; } = new(8, new string('8', 32));
 
-    /// <summary>A cluster that was just born.</summary>
+    /// <summary>A newly initialized cluster.</summary>
     public static TestCluster NewCluster()
     {
         var cluster = new TestCluster();
@@ -21,11 +21,11 @@ internal static class Restoration
         return cluster;
     }
 
-    /// <summary>A state as a backup, compressed, in parts.</summary>
+    /// <summary>Serializes a state as a backup, compresses it and splits it into parts.</summary>
     public static ImmutableArray<ImmutableArray<byte>> PartsOf(PlacementSnapshot backup, int partBytes = 1_000) =>
         PartsOf(SampleBytes(backup), partBytes);
 
-    /// <summary>A file, compressed, in parts.</summary>
+    /// <summary>Compresses a file and splits it into parts.</summary>
     public static ImmutableArray<ImmutableArray<byte>> PartsOf(byte[] file, int partBytes = 1_000)
     {
         using var compressed = new MemoryStream();
@@ -47,7 +47,7 @@ internal static class Restoration
     public static string Sha256(ImmutableArray<ImmutableArray<byte>> parts) =>
         Convert.ToHexStringLower(SHA256.HashData([.. parts.SelectMany(part => part)]));
 
-    /// <summary>Begins and sends all parts.</summary>
+    /// <summary>Begins a restore and sends all parts.</summary>
     public static ulong Send(this TestCluster cluster, ImmutableArray<ImmutableArray<byte>> parts)
     {
         var begun = cluster.Do(new BeginRestore("tape 7"));
@@ -60,7 +60,7 @@ internal static class Restoration
         return begun.Id;
     }
 
-    /// <summary>Restores a backup from its beginning to its end.</summary>
+    /// <summary>Runs a complete restore.</summary>
     public static CommandOutcome Restore(this TestCluster cluster, PlacementSnapshot backup)
     {
         var parts = PartsOf(backup);

@@ -10,7 +10,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Restoring;
 
-/// <summary>A backup becomes the state of a new cluster.</summary>
+/// <summary>Restoring a backup into a new cluster.</summary>
 public sealed class RestoreTests
 {
     private const ulong Step = 1 << 20;
@@ -39,12 +39,12 @@ public sealed class RestoreTests
         restored.Freeze!.Reason.Should().Be("it was restored from a backup: tape 7");
         restored.Incoming.Should().BeNull();
         Content(restored, Step).Should().Equal(Content(backup, 0));
-        SnapshotCodec.Read(new MemoryStream(SampleSnapshot.Write(restored))).Should().BeEquivalentTo(restored, "it is as sound as any state");
+        SnapshotCodec.Read(new MemoryStream(SampleSnapshot.Write(restored))).Should().BeEquivalentTo(restored, "the restored state must survive serialization like any other");
         return true;
     }, iter: 60);
 
     [Fact]
-    public void Restore_OnTwoNodesOneOfWhichStartedFromASnapshotHalfway_GivesTheSameHash()
+    public void Restore_OnANodeThatLoadedASnapshotHalfway_GivesTheSameHash()
     {
         var parts = Restoration.PartsOf(Backup(), partBytes: 200);
         var id = cluster.Send(parts);
@@ -57,13 +57,13 @@ public sealed class RestoreTests
 
         parts.Length.Should().BeGreaterThan(3);
         SnapshotCodec.Hash(other.Current).Should().Be(SnapshotCodec.Hash(cluster.Current));
-        cluster.Machine.LastChanges.Should().BeNull("whoever watches needs a whole picture");
+        cluster.Machine.LastChanges.Should().BeNull("watchers need the full state after a restore");
         SampleSnapshot.Write(cluster.Current).Length.Should().BeLessThan(
             SampleSnapshot.Write(Backup()).Length + 2_000, "the parts are gone");
     }
 
     [Fact]
-    public void Begin_InAClusterThatHadAnythingEver_IsRefused()
+    public void Begin_InAClusterThatWasEverUsed_IsRefused()
     {
         var used = new (string What, Command[] Commands)[]
         {
@@ -90,7 +90,7 @@ public sealed class RestoreTests
     }
 
     [Fact]
-    public void Restore_WhileItComes_NobodyGetsAnId()
+    public void Restore_InProgress_AssignsNoIds()
     {
         cluster.Do(new BeginRestore(""));
 
@@ -102,7 +102,7 @@ public sealed class RestoreTests
     }
 
     [Fact]
-    public void Parts_RepeatedMissingOrOfAnotherRestore_AreTakenOnceOrRefused()
+    public void Parts_RepeatedMissingOrFromAnotherRestore_AreStoredOnceOrRefused()
     {
         var first = cluster.Do(new BeginRestore("")).Id;
         cluster.Do(new AddRestorePart(first, 0, [1, 2])).IsAccepted.Should().BeTrue();
@@ -143,7 +143,7 @@ public sealed class RestoreTests
     }
 
     [Fact]
-    public void Abandon_LeavesTheClusterAsNewAsBefore()
+    public void Abandon_LeavesTheClusterEmpty()
     {
         var id = cluster.Send(Restoration.PartsOf(Backup()));
         cluster.Do(new AbandonRestore(id, 0, "")).Reason.Should().Be(RejectionReason.Outdated);
@@ -156,7 +156,7 @@ public sealed class RestoreTests
     }
 
     [Fact]
-    public void Abandon_AfterWorkersOfTheBackupWereHeard_StaysFrozen()
+    public void Abandon_AfterHeartbeatsFromTheBackupsWorkers_StaysFrozen()
     {
         var id = cluster.Do(new BeginRestore("")).Id;
         cluster.Do(TestCluster.Heartbeat(3)).IsAccepted.Should().BeFalse();
@@ -164,7 +164,7 @@ public sealed class RestoreTests
         cluster.Do(new AbandonRestore(id, 0, "")).IsAccepted.Should().BeTrue();
 
         cluster.Current.Freeze!.SeenWorkerId.Should().Be(3);
-        cluster.Do(new BeginRestore("")).IsAccepted.Should().BeTrue("it is new all the same");
+        cluster.Do(new BeginRestore("")).IsAccepted.Should().BeTrue("the cluster still counts as new");
     }
 
     [Fact]
@@ -198,7 +198,7 @@ public sealed class RestoreTests
     }
 
     [Fact]
-    public void Finish_OfAStateThatCannotBe_NamesWhatIsWrong()
+    public void Finish_InconsistentState_NamesTheProblem()
     {
         var state = Backup();
         var cases = new (PlacementSnapshot Backup, string Expected)[]
@@ -218,12 +218,12 @@ public sealed class RestoreTests
             cluster.Restore(backup).Message.Should().Contain(expected);
         }
 
-        cluster.Restore(state).IsAccepted.Should().BeTrue("no attempt did harm");
-        cluster.Do(new BeginRestore("")).Message.Should().StartWith("cluster 8 is not new", "and once is enough");
+        cluster.Restore(state).IsAccepted.Should().BeTrue("the failed attempts changed nothing");
+        cluster.Do(new BeginRestore("")).Message.Should().StartWith("cluster 8 is not new", "a cluster can be restored only once");
     }
 
     [Fact]
-    public void Finish_OfABackupWhoseClockIsAhead_LetsTheClockNotRunBackwards()
+    public void Finish_BackupWhoseClockIsAhead_KeepsTheLaterTime()
     {
         var backup = Backup() with { ClockUnixMs = 9_000_000_000 };
 
@@ -252,7 +252,7 @@ public sealed class RestoreTests
         return source.Current;
     }
 
-    // Everything but counters, identity and what the freeze adds, with epochs lowered.
+    // The state without its counters, its identity and the freeze. Shard epochs are reduced by the given amount.
     private static string[] Content(PlacementSnapshot state, ulong lowered) =>
     [
         .. state.Workers.Values.Select(worker => Line(worker with { AssignmentsRevision = 0 })),

@@ -6,30 +6,30 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Scheduling;
 
-/// <summary>Leaders of shards, evened out where workers can hand leadership over.</summary>
+/// <summary>Leader balancing among workers that support leadership transfer.</summary>
 public sealed class LeaderPlannerTests
 {
     [Fact]
-    public void Leaders_OfWorkersThatCanHandOver_BecomeEven()
+    public void Leaders_WithLeadershipTransfer_AreBalanced()
     {
         var (cluster, workers) = Cluster(WorkerCapability.LeaderTransfer);
-        Led(cluster, 1).Should().Be(9, "the lowest of each group leads at first");
+        CountLed(cluster, 1).Should().Be(9, "the member with the lowest id leads each group at first");
 
         workers.Run(600_000);
 
-        new[] { Led(cluster, 1), Led(cluster, 2), Led(cluster, 3) }.Should().Equal(3, 3, 3);
+        new[] { CountLed(cluster, 1), CountLed(cluster, 2), CountLed(cluster, 3) }.Should().Equal(3, 3, 3);
         cluster.Current.Shards.Values.Should().OnlyContain(shard => shard.PreferredLeaderId == 0 && shard.Epoch == 1);
-        workers.Harm.Should().BeEmpty();
+        workers.Violations.Should().BeEmpty();
     }
 
     [Fact]
-    public void Leaders_OfWorkersThatCannot_StayWhereTheyAre()
+    public void Leaders_WithoutLeadershipTransfer_StayWhereTheyAre()
     {
         var (cluster, workers) = Cluster();
 
         workers.Run(600_000);
 
-        Led(cluster, 1).Should().Be(9);
+        CountLed(cluster, 1).Should().Be(9);
         LeaderPlanner.Plan(cluster.Current).Should().BeEmpty();
     }
 
@@ -40,11 +40,11 @@ public sealed class LeaderPlannerTests
         cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
         PutCopies(cluster, 1, 3);
 
-        LeaderPlanner.Plan(cluster.Current).Should().NotBeEmpty().And.OnlyContain(wish => wish.LeaderId == 3);
+        LeaderPlanner.Plan(cluster.Current).Should().NotBeEmpty().And.OnlyContain(preference => preference.LeaderId == 3);
     }
 
     [Fact]
-    public void Plan_WhereTheLeaderMightBeEmpty_HandsOverWhateverItWeighs()
+    public void Plan_LeaderMightBeEmpty_TransfersLeadershipRegardlessOfBalance()
     {
         var (cluster, _) = Cluster(1, WorkerCapability.LeaderTransfer);
         cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
@@ -56,19 +56,19 @@ public sealed class LeaderPlannerTests
     }
 
     [Fact]
-    public void Plan_WhereAReplicaHangs_GivesLeadershipToAnotherOne()
+    public void Plan_PreferredLeaderHangs_ChoosesAnotherReplica()
     {
         var (cluster, _) = Cluster(1, WorkerCapability.LeaderTransfer);
         cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
         PutCopies(cluster, 2, 3);
-        var wish = LeaderPlanner.Plan(cluster.Current).Should().ContainSingle().Subject;
-        cluster.Do(new PreferLeaders([wish]));
+        var preference = LeaderPlanner.Plan(cluster.Current).Should().ContainSingle().Subject;
+        cluster.Do(new PreferLeaders([preference]));
 
-        cluster.Do(new MarkHungReplicas([new HungReplicas(wish.LeaderId, [1])]));
+        cluster.Do(new MarkHungReplicas([new HungReplicas(preference.LeaderId, [1])]));
 
         cluster.Do(new PreferLeaders(LeaderPlanner.Plan(cluster.Current)));
-        cluster.Shard(1).PreferredLeaderId.Should().Be(0, "it never takes over");
-        LeaderPlanner.Plan(cluster.Current).Should().ContainSingle().Which.LeaderId.Should().NotBe(wish.LeaderId);
+        cluster.Shard(1).PreferredLeaderId.Should().Be(0, "a hung replica would never take over");
+        LeaderPlanner.Plan(cluster.Current).Should().ContainSingle().Which.LeaderId.Should().NotBe(preference.LeaderId);
     }
 
     private static void PutCopies(TestCluster cluster, params ulong[] complete)
@@ -96,6 +96,6 @@ public sealed class LeaderPlannerTests
         return (cluster, workers);
     }
 
-    private static int Led(TestCluster cluster, ulong worker) =>
+    private static int CountLed(TestCluster cluster, ulong worker) =>
         cluster.Current.Shards.Values.Count(shard => shard.LeaderId == worker);
 }

@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Scheduling;
 
-/// <summary>Replicas change places for what they weigh, and then stay where they are.</summary>
+/// <summary>Load-based balancing moves replicas until the load is even, and then stops.</summary>
 public sealed class LoadPlannerTests
 {
     private const long Hour = 3_600_000;
@@ -17,20 +17,20 @@ public sealed class LoadPlannerTests
         var (cluster, workers) = Cluster(workers: 6, shards: 24);
         workers.LoadOf = (_, shard) => new ShardLoad(shard, IsHeavy(cluster, shard) ? 10_000_000 : 1_000_000, 0);
         workers.Run(60_000);
-        var before = Worst(cluster);
+        var before = HighestLoadPercent(cluster);
 
         workers.Run(2 * Hour);
 
         var moved = workers.Added;
-        Worst(cluster).Should().BeLessThan(before).And.BeLessThanOrEqualTo(125, "of its share in percent a worker carries at most that");
+        HighestLoadPercent(cluster).Should().BeLessThan(before).And.BeLessThanOrEqualTo(125, "no worker may carry more than 125 % of its share");
         cluster.Spread().Should().Match<(int Fewest, int Most)>(spread => spread.Most - spread.Fewest <= 1);
         workers.Run(2 * Hour);
-        workers.Added.Should().Be(moved, "what is even stays so");
-        workers.Harm.Should().BeEmpty();
+        workers.Added.Should().Be(moved, "a balanced cluster stays balanced");
+        workers.Violations.Should().BeEmpty();
     }
 
     [Fact]
-    public void Replicas_WhoseReportsWaver_StayWhereTheyAre()
+    public void Replicas_WithFluctuatingLoad_StayWhereTheyAre()
     {
         var random = new Random(7);
         var (cluster, workers) = Cluster(workers: 6, shards: 24);
@@ -42,7 +42,7 @@ public sealed class LoadPlannerTests
     }
 
     [Fact]
-    public void Replicas_OnWorkersOfTwiceTheMemory_AreTheirShareAndStay()
+    public void Replicas_OnWorkersWithTwiceTheMemory_CountAsTheirFairShareAndStay()
     {
         var cluster = TestCluster.WithWorkers(0, new ClusterSettings { ShardsPerCollection = 24, DownAfterMs = 60_000 });
         for (var number = 1; number <= 6; number++)
@@ -53,7 +53,7 @@ public sealed class LoadPlannerTests
         }
 
         cluster.Create("docs");
-        var workers = new HonestWorkers(cluster).Found();
+        var workers = new HonestWorkers(cluster).Bootstrap();
         workers.Run(Hour);
         cluster.Current.Workers.Values.Select(one => one.Shards.Count).Should().Equal(9, 9, 9, 9, 18, 18);
         var moved = workers.Added;
@@ -79,7 +79,7 @@ public sealed class LoadPlannerTests
     }
 
     [Fact]
-    public void Leaders_OfHotShards_SpreadWhereWorkersCanHandOver()
+    public void Leaders_OfHotShards_AreSpreadByLeadershipTransfer()
     {
         var (cluster, workers) = Cluster(workers: 3, shards: 9, WorkerCapability.LeaderTransfer);
         workers.Run(600_000);
@@ -91,12 +91,12 @@ public sealed class LoadPlannerTests
         workers.Run(Hour);
 
         hot.Select(id => cluster.Shard(id).LeaderId).Should().OnlyHaveUniqueItems("each worker leads one hot shard");
-        LeaderPlanner.Plan(cluster.Current).Should().BeEmpty("and nothing goes back");
+        LeaderPlanner.Plan(cluster.Current).Should().BeEmpty("no leader moves back");
         workers.Added.Should().Be(0, "leaders move, replicas stay");
     }
 
     [Fact]
-    public void Leaders_WhoseReportsWaver_StayWhereTheyAre()
+    public void Leaders_WithFluctuatingLoad_StayWhereTheyAre()
     {
         var random = new Random(7);
         var (cluster, workers) = Cluster(workers: 3, shards: 9, WorkerCapability.LeaderTransfer);
@@ -113,11 +113,11 @@ public sealed class LoadPlannerTests
     }
 
     [Fact]
-    public void Shards_ThatAnswerMuch_LeaveAWorkerThatCannotHandOverLeadership()
+    public void HotShards_WithoutLeadershipTransfer_AreMovedOffTheirWorker()
     {
         var (cluster, workers) = Cluster(workers: 8, shards: 16);
         ulong[] hot = [.. cluster.Current.Shards.Values.Where(shard => shard.LeaderId == 1).Select(shard => shard.Id).Take(2)];
-        hot.Should().HaveCount(2, "the lowest of each group leads at first");
+        hot.Should().HaveCount(2, "the member with the lowest id leads each group at first");
         workers.LoadOf = (worker, shard) => new ShardLoad(
             shard, 1_000, cluster.Shard(shard).LeaderId != worker ? 0 : hot.Contains(shard) ? 400_000 : 20_000);
 
@@ -127,11 +127,11 @@ public sealed class LoadPlannerTests
         var moved = workers.Added;
         workers.Run(2 * Hour);
         workers.Added.Should().Be(moved);
-        workers.Harm.Should().BeEmpty();
+        workers.Violations.Should().BeEmpty();
     }
 
     [Fact]
-    public void Plan_SaysInSentencesWhatMovesAndWhy()
+    public void Plan_ExplainsWhatMovesAndWhy()
     {
         var (cluster, workers) = Cluster(workers: 6, shards: 24);
         workers.LoadOf = (_, shard) => new ShardLoad(shard, IsHeavy(cluster, shard) ? 10_000_000 : 1_000_000, 0);
@@ -148,7 +148,7 @@ public sealed class LoadPlannerTests
     }
 
     [Fact]
-    public void Beat_WithMetrics_KeepsTheOnesOfItsOwnReplicasSmoothed()
+    public void Heartbeat_WithShardLoads_StoresSmoothedValuesForItsOwnReplicasOnly()
     {
         var (cluster, _) = Cluster(workers: 3, shards: 2);
         var known = cluster.Worker(1).Shards;
@@ -159,7 +159,7 @@ public sealed class LoadPlannerTests
 
         cluster.Worker(1).ShardLoads.Should().Equal(new ShardLoad(1, 5, 0), new ShardLoad(2, 20, 6_000));
         cluster.Do(TestCluster.Heartbeat(1) with { RunningShards = [.. known] });
-        cluster.Worker(1).ShardLoads.Should().HaveCount(2, "a beat without metrics says nothing about them");
+        cluster.Worker(1).ShardLoads.Should().HaveCount(2, "a heartbeat without shard loads keeps the previous ones");
     }
 
     private static (TestCluster Cluster, HonestWorkers Workers) Cluster(int workers, int shards, params string[] capabilities)
@@ -172,14 +172,14 @@ public sealed class LoadPlannerTests
         }
 
         cluster.Create("docs");
-        return (cluster, new HonestWorkers(cluster).Found());
+        return (cluster, new HonestWorkers(cluster).Bootstrap());
     }
 
-    // Those that worker 1 began with have ten times the vectors of the others.
+    // The shards that started on worker 1 have ten times as many vectors as the others.
     private static bool IsHeavy(TestCluster cluster, ulong shard) => cluster.Shard(shard).BootstrapMembers.Contains(1UL);
 
-    // The most that any worker carries, in percent of the mean.
-    private static long Worst(TestCluster cluster)
+    // The highest load of any worker, as a percentage of the mean.
+    private static long HighestLoadPercent(TestCluster cluster)
     {
         var map = LoadMap.Of(cluster.Current);
         var carried = cluster.Current.Workers.Values.Select(worker => worker.Shards.Sum(map.BytesOf)).ToArray();

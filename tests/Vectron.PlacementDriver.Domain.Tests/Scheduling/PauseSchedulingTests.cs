@@ -20,7 +20,7 @@ public sealed class PauseSchedulingTests
     }
 
     [Fact]
-    public void Pause_Again_KeepsItsBeginningAndTakesTheReason()
+    public void Pause_Again_KeepsTheStartTimeAndUpdatesTheReason()
     {
         var since = cluster.UnixMs;
         cluster.Do(new PauseScheduling(SchedulingKind.Split, "one"));
@@ -46,7 +46,7 @@ public sealed class PauseSchedulingTests
     }
 
     [Fact]
-    public void Pause_UnknownKindOrBrokenReason_IsRefused()
+    public void Pause_UnknownKindOrInvalidReason_IsRefused()
     {
         cluster.Do(new PauseScheduling((SchedulingKind)99, "")).Reason.Should().Be(RejectionReason.InvalidArgument);
         cluster.Do(new ResumeScheduling((SchedulingKind)99)).Reason.Should().Be(RejectionReason.InvalidArgument);

@@ -7,14 +7,16 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Scheduling;
 
-/// <summary>Why a planner wants something goes into the log: as a code, or at level 1 in the words of the first release.</summary>
+/// <summary>
+/// The planner's reason is stored in the log: as a message code, or at feature level 1 as the first release's text.
+/// </summary>
 public sealed class PlanReasonTests
 {
     private const string Released =
         "worker 1 is draining; worker 4 with 0 replicas is the least loaded of 3 eligible that the deciders allow";
 
     [Fact]
-    public void Plan_AtTheFirstLevel_GivesTheWordsOfTheFirstRelease()
+    public void Plan_AtTheFirstLevel_GivesTheTextOfTheFirstRelease()
     {
         var command = PlanDrain(FeatureLevels.First);
 
@@ -23,7 +25,7 @@ public sealed class PlanReasonTests
     }
 
     [Fact]
-    public void Plan_SinceMessagesAreCodes_GivesACode()
+    public void Plan_AtTheCodedMessagesLevel_GivesACode()
     {
         var command = PlanDrain(FeatureLevels.CodedMessages);
 
@@ -32,7 +34,7 @@ public sealed class PlanReasonTests
     }
 
     [Fact]
-    public void Start_WithACode_KeepsItUntilItIsRead()
+    public void Start_WithACodedReason_StoresItAsACode()
     {
         var reason = MessageCode.PlanSplitByVectors.With(1, 5_000, 1_000);
         var split = new SplitMerge.SplittingCluster();
@@ -45,7 +47,7 @@ public sealed class PlanReasonTests
     private static StartMoves PlanDrain(int featureLevel)
     {
         var cluster = TestCluster.WithOneShard(3, featureLevel);
-        cluster.Lead();
+        cluster.ReportLeaders();
         cluster.Register(4);
         cluster.Beat(4);
         cluster.Do(new DrainWorker(1)).IsAccepted.Should().BeTrue();

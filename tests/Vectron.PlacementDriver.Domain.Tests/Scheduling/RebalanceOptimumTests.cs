@@ -6,13 +6,13 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Scheduling;
 
-/// <summary>Balancing beside references that try everything, or count what cannot be avoided.</summary>
+/// <summary>Compares balancing plans with a brute-force optimum and with a lower bound on the number of moves.</summary>
 public sealed class RebalanceOptimumTests
 {
     private static readonly Gen<(int Workers, int Shards)[]> Growth = Gen.Select(Gen.Int[0, 2], Gen.Int[1, 2]).Array[2, 3];
 
     [Fact]
-    public void PlanWhole_SmallCluster_NeedsAsManyMovesAsTheBestOfAllPlacements() => Growth.Sample(
+    public void PlanWhole_SmallCluster_NeedsNoMoreMovesThanTheOptimum() => Growth.Sample(
         growth =>
         {
             var cluster = Grow(growth, replicationFactor: 1, most: 5);
@@ -20,7 +20,7 @@ public sealed class RebalanceOptimumTests
 
             var moves = PlanToTheEnd(cluster.Current);
 
-            // With fewer workers the last unused one of each shard is kept.
+            // With fewer than four workers, the planner may keep each shard's last spare worker unused.
             if (cluster.Current.Workers.Count >= 4)
             {
                 moves.Count.Should().Be(LeastMovesByTryingAll(before, cluster.Current.Workers.Count));
@@ -29,7 +29,7 @@ public sealed class RebalanceOptimumTests
         iter: 200);
 
     [Fact]
-    public void PlanWhole_OfAnyGrowth_IsEvenAndNeverWorseAtAnyStepAndMovesOnlySurplus() =>
+    public void PlanWhole_AfterAnyGrowth_ImprovesWithEveryMoveAndEndsBalanced() =>
         Gen.Select(Gen.Int[1, 9], Gen.Int[1, 40]).Array[2, 5].Sample(
             growth =>
             {
@@ -41,7 +41,7 @@ public sealed class RebalanceOptimumTests
 
                 foreach (var move in moves)
                 {
-                    loads[move.SourceId].Should().BeGreaterThan(loads[move.TargetId] + 1, "otherwise a move makes nothing more even");
+                    loads[move.SourceId].Should().BeGreaterThan(loads[move.TargetId] + 1, "every move must improve the balance");
                     loads[move.SourceId]--;
                     loads[move.TargetId]++;
                 }
@@ -49,13 +49,13 @@ public sealed class RebalanceOptimumTests
                 if (cluster.Current.Workers.Count >= 6)
                 {
                     (loads.Values.Max() - loads.Values.Min()).Should().BeLessThanOrEqualTo(1);
-                    moves.Count.Should().BeLessThanOrEqualTo(least + Math.Max(least / 20, 1), "within 5 % of the least possible");
+                    moves.Count.Should().BeLessThanOrEqualTo(least + Math.Max(least / 20, 1), "the plan must be within 5 % of the minimum");
                 }
             },
             iter: 200);
 
     [Fact]
-    public void Plan_OfZones_NeverPutsReplicasCloserTogether() =>
+    public void Plan_WithZones_NeverReducesTheZonesOfAShard() =>
         Gen.Select(Gen.Int[1, 4], Gen.Int[1, 20]).Array[2, 5].Sample(
             growth =>
             {
@@ -94,7 +94,7 @@ public sealed class RebalanceOptimumTests
         (loads.Values.Max() - loads.Values.Min()).Should().BeLessThanOrEqualTo(1);
     }
 
-    // A shard moves once in a plan; what else it needs is in the plan after that.
+    // A plan moves each shard at most once, so further moves need another plan.
     private static List<MoveStart> PlanToTheEnd(PlacementSnapshot state)
     {
         var moves = new List<MoveStart>();

@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Scheduling;
 
-/// <summary>Three workers with eight shards get a fourth one.</summary>
+/// <summary>A fourth worker joins a cluster of three workers and eight shards.</summary>
 public sealed class SpareWorkerTests
 {
     [Fact]
@@ -18,18 +18,18 @@ public sealed class SpareWorkerTests
 
         workers.Run(900_000);
 
-        cluster.ShouldBeWell(workers);
+        cluster.ShouldBeHealthy(workers);
         cluster.Spread().Should().Be((6, 6));
         SpareSentences.Of(cluster.Current).Should().StartWith($"6 shards ({string.Join(", ", cluster.Worker(4).Shards.Take(5))} and 1 more) have no spare worker");
         Explainer.Explain(cluster.Current, cluster.Shard(cluster.Worker(4).Shards[0])).Sentences.Should().ContainMatch("Shard * has no spare worker*");
         BalanceSentences.Of(cluster.Current).Should().Be("the replicas are balanced: 4 eligible workers hold 6 each");
 
-        cluster.LetDown(4);
-        SpareSentences.Of(cluster.Current).Should().StartWith("6 shards", "now it is why their repairs wait");
+        cluster.MarkDown(4);
+        SpareSentences.Of(cluster.Current).Should().StartWith("6 shards", "the lack of a spare now blocks their repairs");
     }
 
     [Fact]
-    public void FifthWorker_IsGivenShardsThatKeepASpareFirst()
+    public void FifthWorker_GetsShardsThatStillHaveASpareFirst()
     {
         var (cluster, workers) = Grow();
         workers.Run(900_000);
@@ -46,7 +46,7 @@ public sealed class SpareWorkerTests
     {
         var cluster = TestCluster.WithWorkers(3, MovingCluster.Settings, FeatureLevels.LastSpareWorker - 1);
         cluster.Create("docs");
-        cluster.Lead();
+        cluster.ReportLeaders();
         cluster.Register(4);
         cluster.Beat(4);
 

@@ -15,7 +15,7 @@ public sealed class CommandBatchCodecTests
     public static TheoryData<string> Names => new(SampleCommands.ByName.Keys);
 
     [Fact]
-    public void SampleCommands_HoldEveryCommand()
+    public void SampleCommands_IncludeEveryCommandType()
     {
         var all = typeof(Command).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(Command)));
 
@@ -24,7 +24,7 @@ public sealed class CommandBatchCodecTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void Read_WhatWriteWrote_GivesTheSame(string name)
+    public void Read_WrittenBatch_RoundTrips(string name)
     {
         var batch = new CommandBatch(
             1_795_424_869_123,
@@ -35,7 +35,7 @@ public sealed class CommandBatchCodecTests
     }
 
     [Fact]
-    public void ReadOutcomes_WhatWriteOutcomesWrote_GivesTheSame()
+    public void ReadOutcomes_WrittenOutcomes_RoundTrip()
     {
         ImmutableArray<CommandOutcome> outcomes =
             [CommandOutcome.Accepted(7), CommandOutcome.Rejected(RejectionReason.NotFound, "collection 'x' not found")];
@@ -81,7 +81,7 @@ public sealed class CommandBatchCodecTests
     [InlineData("{\"shardId\":7,\"appliedIndex\":8.5,\"shardEpoch\":9}", false)]
     [InlineData("[7,8,9]", false)]
     [InlineData("7", false)]
-    public void Read_ReportOfAReplica_TakesEachMemberOnce(string report, bool isSound)
+    public void Read_ProgressReport_RequiresEachPropertyExactlyOnce(string report, bool isValid)
     {
         var heartbeat = TestCluster.Heartbeat(1) with { Progress = [new ShardProgressReport(7, 8, 9)] };
         var written = Encoding.UTF8.GetString(Bytes(output => CommandBatchCodec.Write(
@@ -92,7 +92,7 @@ public sealed class CommandBatchCodecTests
 
         var read = () => CommandBatchCodec.Read(changed);
 
-        if (isSound)
+        if (isValid)
         {
             read().Proposals.Single().Command.Should().BeOfType<RecordHeartbeat>().Which.Progress.Should().Equal(heartbeat.Progress);
         }
@@ -103,7 +103,7 @@ public sealed class CommandBatchCodecTests
     }
 
     [Fact]
-    public void Read_CutAnywhere_Throws()
+    public void Read_TruncatedAnywhere_Throws()
     {
         var whole = Bytes(output => CommandBatchCodec.Write(
             new CommandBatch(1, [new Proposal(ProposalId, SampleCommands.ByName["RecordHeartbeat"])]), FeatureLevels.First, output));

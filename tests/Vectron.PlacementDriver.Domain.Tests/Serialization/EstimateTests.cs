@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Serialization;
 
-/// <summary>What takes much room in an entry says so, before it is written.</summary>
+/// <summary>The size estimate of a large command covers the log entry that it produces.</summary>
 public sealed class EstimateTests
 {
     private const int Many = 1_000;
@@ -26,7 +26,7 @@ public sealed class EstimateTests
 
     [Theory]
     [MemberData(nameof(Long))]
-    public void EstimateBytes_OfALongCommand_IsAtLeastWhatItsEntryTakes(Command command)
+    public void EstimateBytes_LargeCommand_IsAtLeastTheSizeOfItsEntry(Command command)
     {
         var entry = new ArrayBufferWriter<byte>();
         CommandBatchCodec.Write(new CommandBatch(0, [new Proposal(Guid.Empty, command)]), FeatureLevels.First, entry);

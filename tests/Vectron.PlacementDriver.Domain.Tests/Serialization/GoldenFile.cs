@@ -3,9 +3,9 @@ using System.Text;
 namespace Vectron.PlacementDriver.Domain.Tests.Serialization;
 
 /// <summary>
-/// Bytes that an earlier version of the program wrote and that must be written and read the same for ever. When a
-/// format gets a new version, its files are added beside the old ones, which stay readable. To write them, run the
-/// tests with VECTRON_GOLDEN_DIR naming the Golden folder of this project.
+/// Files that an earlier version wrote. Every later version must read and write the same bytes. When a format gets a
+/// new version, add its files next to the old ones, which must stay readable. To write the files, run the tests with
+/// VECTRON_GOLDEN_DIR set to this project's Golden folder.
 /// </summary>
 internal static class GoldenFile
 {

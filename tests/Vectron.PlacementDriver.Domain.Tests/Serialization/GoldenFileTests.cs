@@ -33,7 +33,7 @@ public sealed class GoldenFileTests
             .Should().BeEquivalentTo(Batch(name), options => options.RespectingRuntimeTypes());
 
     [Fact]
-    public void Commands_ThatTheFirstReleaseDoesNotKnow_NameTheirLevel() =>
+    public void Commands_AddedAfterTheFirstRelease_DeclareTheirFeatureLevel() =>
         SampleCommands.ByName.Where(command => command.Value.SinceFeatureLevel() == FeatureLevels.First).Select(command => command.Key)
             .Should().BeSubsetOf(CommandsOfTheFirstRelease, "nodes of that release stop at a command that they do not know");
 
@@ -89,7 +89,7 @@ public sealed class GoldenFileTests
     }
 
     [Fact]
-    public void Write_SnapshotAtLevel2ForAnEarlierReader_HasItsFormatAndTheSameWords()
+    public void Write_SnapshotAtLevel2ForALevel1Reader_UsesFormat1AndTheSameText()
     {
         using var bytes = new MemoryStream();
         SnapshotCodec.Write(SampleSnapshot.WithCodedMessages, bytes, newestLevel: 1);
@@ -143,9 +143,10 @@ public sealed class GoldenFileTests
             .And.ContainAll("a scrub found that worker 3 lacks vectors", "workerRegistered");
     }
 
-    // The first release rejects members that it does not know, and a backup may be meant for it. Its sample has each that it knows.
+    // The first release rejects unknown members, and a backup may be restored into it. Its golden snapshot contains
+    // every member that it knows.
     [Fact]
-    public void Members_ThatCameLater_StayOutOfSnapshotsForTheFirstRelease()
+    public void Members_AddedLater_AreOmittedFromSnapshotsForTheFirstRelease()
     {
         var known = Encoding.UTF8.GetString(GoldenFile.Read("snapshot-v1.jsonl"));
         var (types, unmarked) = (new Queue<Type>([typeof(SnapshotLine)]), new List<string>());
@@ -171,7 +172,7 @@ public sealed class GoldenFileTests
         unmarked.Should().BeEmpty();
     }
 
-    // A command of a later level has that level's format.
+    // Each command is written in the format of the feature level that introduced it.
     private static string FileOf(string name) => $"batch-v{SampleCommands.ByName[name].SinceFeatureLevel()}-{name}.json";
 
     private static CommandBatch Batch(string name) => new(

@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Serialization;
 
-/// <summary>The fast reader of heartbeats gives what the serializer gives, or leaves the batch to it.</summary>
+/// <summary>The fast heartbeat reader either returns the same result as the serializer or falls back to it.</summary>
 public sealed class HeartbeatBatchReaderTests
 {
     private static readonly Guid Id = new("00112233-4455-6677-8899-aabbccddeeff");
@@ -45,7 +45,7 @@ public sealed class HeartbeatBatchReaderTests
     }
 
     [Fact]
-    public void TryReadEntry_AnythingElse_IsLeftToTheSerializer()
+    public void TryReadEntry_AnythingElse_FallsBackToTheSerializer()
     {
         byte[][] others =
         [
@@ -63,18 +63,18 @@ public sealed class HeartbeatBatchReaderTests
     [Fact]
     public void TryReadEntry_WithOneByteChangedAddedOrRemoved_NeverDiffersFromTheSerializer()
     {
-        var taken = 0;
+        var parsed = 0;
         foreach (var changed in Changes(Entry(Heartbeats)))
         {
             if (HeartbeatBatchReader.TryReadEntry(changed) is { } batch)
             {
-                taken++;
+                parsed++;
                 var expected = VersionedJson.Read(new(changed), DomainJson.Default.BatchDocument, "log entry", FeatureLevels.Newest);
                 Entry(batch.Proposals, batch.UnixMs).Should().Equal(Entry(expected.Proposals, expected.UnixMs));
             }
         }
 
-        taken.Should().BeGreaterThan(500);
+        parsed.Should().BeGreaterThan(500);
     }
 
     private static IEnumerable<byte[]> Changes(byte[] json)

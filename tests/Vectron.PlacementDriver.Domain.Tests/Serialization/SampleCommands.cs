@@ -17,7 +17,7 @@ using Vectron.PlacementDriver.Routing;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Serialization;
 
-/// <summary>One of each command, every member set to a value of its own.</summary>
+/// <summary>One sample of each command, with a distinct value in every member.</summary>
 internal static class SampleCommands
 {
     public static IReadOnlyDictionary<string, Command> ByName { get; } = new Dictionary<string, Command>

@@ -20,16 +20,16 @@ using Vectron.PlacementDriver.Routing;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Serialization;
 
-/// <summary>A state with one of everything, every member set to a value of its own.</summary>
+/// <summary>Sample states that use every kind of record, with a distinct value in every member.</summary>
 internal static class SampleSnapshot
 {
     public static PlacementSnapshot Whole { get; } = Build();
 
-    /// <summary>What a cluster at feature level 2 makes of a life with refusals, moves and lists in its messages.</summary>
-    public static PlacementSnapshot WithCodedMessages { get; } = Live(2);
+    /// <summary>A state at feature level 2 whose messages include rejections, moves and lists.</summary>
+    public static PlacementSnapshot WithCodedMessages { get; } = RunSampleCommands(2);
 
     /// <summary>A state with everything that feature level 3 adds.</summary>
-    public static PlacementSnapshot WithMarks { get; } = Mark();
+    public static PlacementSnapshot WithMarks { get; } = BuildWithMarks();
 
     public static byte[] Write(PlacementSnapshot snapshot)
     {
@@ -38,12 +38,12 @@ internal static class SampleSnapshot
         return output.ToArray();
     }
 
-    private static PlacementSnapshot Mark()
+    private static PlacementSnapshot BuildWithMarks()
     {
         var cluster = TestCluster.WithOneShard(featureLevel: FeatureLevels.MarkedCopies);
         cluster.Do(new UpdateSettings([new SettingValue("reserve_spare_worker", 1)]));
         cluster.Do(new CreateCollection("kept", 4, Distance.Dot) { Options = new(1, 1, CollectionPlacement.Anywhere, DeleteProtected: true, Forced: false) });
-        cluster.Lead();
+        cluster.ReportLeaders();
         cluster.Do(new MarkCopies(3, [1], ["a"]));
         cluster.Do(new SetWorkerMaintenance(2, cluster.UnixMs + 1));
         cluster.Do(new SetWorkerMaintenance(2, 0));
@@ -53,7 +53,7 @@ internal static class SampleSnapshot
         return cluster.Current;
     }
 
-    private static PlacementSnapshot Live(int featureLevel)
+    private static PlacementSnapshot RunSampleCommands(int featureLevel)
     {
         var machine = new PlacementStateMachine();
         var index = 0;

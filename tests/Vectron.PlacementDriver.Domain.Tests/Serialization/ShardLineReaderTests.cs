@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Tests.Fuzz;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Serialization;
 
-/// <summary>The fast reader of shard lines gives what the serializer gives, or leaves the line to it.</summary>
+/// <summary>The fast reader of shard lines either returns the same result as the serializer or falls back to it.</summary>
 public sealed class ShardLineReaderTests
 {
     private const string Placed =
@@ -21,7 +21,7 @@ public sealed class ShardLineReaderTests
     [Theory]
     [InlineData(Placed)]
     [InlineData(Led)]
-    public void TryRead_OrdinaryShard_GivesWhatTheSerializerGives(string line) =>
+    public void TryRead_OrdinaryShard_MatchesTheSerializer(string line) =>
         new ShardLineReader().TryRead(Bytes(line)).Should().BeEquivalentTo(Parse(Bytes(line)).Shard);
 
     [Fact]
@@ -40,24 +40,24 @@ public sealed class ShardLineReaderTests
     [InlineData(Moving)]
     [InlineData("""{"worker":{"id":1}}""")]
     [InlineData("")]
-    public void TryRead_AnythingElse_IsLeftToTheSerializer(string line) => new ShardLineReader().TryRead(Bytes(line)).Should().BeNull();
+    public void TryRead_AnythingElse_FallsBackToTheSerializer(string line) => new ShardLineReader().TryRead(Bytes(line)).Should().BeNull();
 
     [Fact]
     public void TryRead_ChangedLines_NeverDiffersFromTheSerializer()
     {
         var reader = new ShardLineReader();
-        var taken = 0;
+        var parsed = 0;
 
         _ = new Mutator([Bytes(Placed), Bytes(Led)], seed: 1).Run<UnreadableStateException>(line =>
         {
             if (reader.TryRead(line) is { } shard)
             {
-                taken++;
+                parsed++;
                 Write(shard).Should().Be(Write(Parse(line).Shard!));
             }
         });
 
-        taken.Should().BePositive();
+        parsed.Should().BePositive();
     }
 
     private static byte[] Bytes(string line) => Encoding.UTF8.GetBytes(line + "\n");

@@ -22,7 +22,7 @@ public sealed class SnapshotCodecTests
         SampleSnapshot.Write(SnapshotCodec.Read(new DrippingStream(Sample))).Should().Equal(Sample);
 
     [Fact]
-    public void Read_CutAnywhere_Throws()
+    public void Read_TruncatedAnywhere_Throws()
     {
         for (var length = 0; length < Sample.Length; length++)
         {

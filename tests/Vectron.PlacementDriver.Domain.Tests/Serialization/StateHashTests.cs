@@ -13,7 +13,7 @@ public sealed class StateHashTests
         StateHash.Of(SampleSnapshot.Whole).Should().Be(new StateHash(1, SnapshotCodec.Hash(SampleSnapshot.Whole)));
 
     [Fact]
-    public void Of_OtherWordsInTheState_IsTheSame()
+    public void Of_StateThatDiffersOnlyInMessages_IsTheSame()
     {
         var shard = State.Shards[1];
         var reworded = State with
@@ -36,7 +36,7 @@ public sealed class StateHashTests
     }
 
     [Fact]
-    public void Of_AnythingElseChanged_IsAnother()
+    public void Of_AnyOtherChange_IsDifferent()
     {
         var shard = State.Shards[1];
         PlacementSnapshot[] others =

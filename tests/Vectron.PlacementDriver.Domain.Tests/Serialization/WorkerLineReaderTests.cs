@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Serialization;
 
-/// <summary>The fast reader of worker lines gives what the serializer gives, or leaves the line to it.</summary>
+/// <summary>The fast reader of worker lines either returns the same result as the serializer or falls back to it.</summary>
 public sealed class WorkerLineReaderTests
 {
     private const string New = """{"worker":{"id":1,"grpcAddress":"w1:9090","raftAddress":"w1:9191","registeredUnixMs":1700000000000,"lastHeartbeatUnixMs":1700000000000}}""";
@@ -20,7 +20,7 @@ public sealed class WorkerLineReaderTests
     [Theory]
     [InlineData(New)]
     [InlineData(Serving)]
-    public void TryRead_OrdinaryWorker_GivesWhatTheSerializerGives(string line)
+    public void TryRead_OrdinaryWorker_MatchesTheSerializer(string line)
     {
         var worker = new WorkerLineReader().TryRead(Bytes(line));
 
@@ -33,15 +33,15 @@ public sealed class WorkerLineReaderTests
     [InlineData(Escaped)]
     [InlineData("""{"shard":{"id":1}}""")]
     [InlineData("")]
-    public void TryRead_AnythingElse_IsLeftToTheSerializer(string line) => new WorkerLineReader().TryRead(Bytes(line)).Should().BeNull();
+    public void TryRead_AnythingElse_FallsBackToTheSerializer(string line) => new WorkerLineReader().TryRead(Bytes(line)).Should().BeNull();
 
     [Theory]
     [InlineData(New)]
     [InlineData(Serving)]
-    public void TryRead_LineWithOneOtherByte_NeverDiffersFromTheSerializer(string line)
+    public void TryRead_LineWithOneByteChanged_NeverDiffersFromTheSerializer(string line)
     {
         var reader = new WorkerLineReader();
-        var taken = 0;
+        var parsed = 0;
         for (var place = 0; place < line.Length; place++)
         {
             foreach (var other in "09- \",:[]{}a\\\u007F")
@@ -50,13 +50,13 @@ public sealed class WorkerLineReaderTests
                 changed[place] = (byte)other;
                 if (reader.TryRead(changed) is { } worker)
                 {
-                    taken++;
+                    parsed++;
                     Write(worker).Should().Be(Write(Parse(changed).Worker!));
                 }
             }
         }
 
-        taken.Should().BeGreaterThan(line.Length);
+        parsed.Should().BeGreaterThan(line.Length);
     }
 
     private static byte[] Bytes(string line) => Encoding.UTF8.GetBytes(line + "\n");

@@ -8,7 +8,7 @@ public sealed class ClusterSettingsTests
     private static readonly ClusterIdentity Identity = new(7, "0123456789abcdef0123456789abcdef");
 
     [Fact]
-    public void Initialize_OnceOnly_FixesIdentityAndSettings()
+    public void Initialize_SetsIdentityAndSettingsOnlyOnce()
     {
         var cluster = new TestCluster(FeatureLevels.First);
         var settings = new ClusterSettings { ShardsPerCollection = 4 };
@@ -26,12 +26,12 @@ public sealed class ClusterSettingsTests
     [InlineData(1UL, "0123456789ABCDEF0123456789abcdef")]
     [InlineData(1UL, "0123456789abcdef0123456789abcde")]
     [InlineData(1UL, "")]
-    public void Initialize_WrongIdentity_IsRefused(ulong number, string uid) =>
+    public void Initialize_InvalidIdentity_IsRefused(ulong number, string uid) =>
         new TestCluster(FeatureLevels.First).Do(new InitializeCluster(new ClusterIdentity(number, uid), ClusterSettings.Default)).Reason
             .Should().Be(RejectionReason.InvalidArgument);
 
     [Fact]
-    public void Update_EveryValueWrong_NamesThemAll()
+    public void Update_ManyInvalidValues_NamesThemAll()
     {
         var cluster = new TestCluster(FeatureLevels.First);
 
@@ -68,7 +68,7 @@ public sealed class ClusterSettingsTests
     [InlineData(7, true)]
     [InlineData(8, false)]
     [InlineData(9, false)]
-    public void Update_ReplicationFactor_IsOddFromOneToSeven(int factor, bool accepted) =>
+    public void Update_ReplicationFactor_MustBeOddAndFromOneToSeven(int factor, bool accepted) =>
         new TestCluster(FeatureLevels.First).Do(UpdateSettings.To(new ClusterSettings { ReplicationFactor = factor })).IsAccepted
             .Should().Be(accepted);
 
@@ -83,7 +83,7 @@ public sealed class ClusterSettingsTests
     }
 
     [Fact]
-    public void Update_SomeSettings_LeavesTheOthersAndRemembersWhatWhenAndWho()
+    public void Update_SomeSettings_KeepsTheOthersAndRecordsChangeTimeAndAuthor()
     {
         var cluster = new TestCluster(FeatureLevels.First);
         cluster.Do(UpdateSettings.To(new ClusterSettings { MaxShards = 77 }));
@@ -97,17 +97,17 @@ public sealed class ClusterSettingsTests
     }
 
     [Fact]
-    public void Update_WrongNames_NamesThemAll() =>
+    public void Update_UnknownOrRepeatedNames_NamesThemAll() =>
         new TestCluster(FeatureLevels.First).Do(new UpdateSettings(
             [new SettingValue("max_worker", 5), new SettingValue("max_shards", 7), new SettingValue("max_shards", 8)])).Message
             .Should().Be("setting 'max_worker' does not exist; setting 'max_shards' is named twice");
 
     [Fact]
-    public void Update_Nothing_IsRefused() =>
+    public void Update_WithoutValues_IsRefused() =>
         new TestCluster(FeatureLevels.First).Do(new UpdateSettings([])).Reason.Should().Be(RejectionReason.InvalidArgument);
 
     [Fact]
-    public void Update_MoreOftenThanIsRemembered_ForgetsTheOldest()
+    public void Update_BeyondTheHistoryLimit_DropsTheOldestRevision()
     {
         var cluster = new TestCluster(FeatureLevels.First);
         for (var value = 1; value <= UpdateSettings.MaxRemembered + 2; value++)
@@ -120,7 +120,7 @@ public sealed class ClusterSettingsTests
     }
 
     [Fact]
-    public void Catalog_OfSettings_ReadsAndWritesEachValueByItsOwnName()
+    public void Catalog_ReadsAndWritesEachSettingByName()
     {
         typeof(ClusterSettings).GetProperties().Where(property => property.CanWrite)
             .Should().HaveCount(SettingCatalog.All.Length, "every setting can be changed by name");

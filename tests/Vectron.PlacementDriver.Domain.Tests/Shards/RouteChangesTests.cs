@@ -6,11 +6,11 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Shards;
 
-/// <summary>Whoever knows the routes of one state and applies every change knows those of the next one.</summary>
+/// <summary>Applying the route changes of a log entry to the previous routes gives exactly the new routes.</summary>
 public sealed class RouteChangesTests
 {
     [Fact]
-    public void Find_AtEveryStepOfADrainAMaintenanceAndARepair_LeavesNoChangeOut()
+    public void Find_DuringADrainMaintenanceAndRepair_ReportsEveryChange()
     {
         var (cluster, workers) = MovingCluster.Create(6);
         var known = Routes(cluster.Current);

@@ -9,7 +9,7 @@ public sealed class ShardLeadershipTests
     private ulong Leader => cluster.Shard(1).LeaderId;
 
     [Fact]
-    public void TakeView_FirstReport_IsBelievedAndEndsBootstrap()
+    public void LeaderReport_First_IsAcceptedAndEndsBootstrap()
     {
         var epoch = cluster.Current.AssignmentsEpoch;
 
@@ -17,8 +17,8 @@ public sealed class ShardLeadershipTests
 
         Leader.Should().Be(2);
         cluster.Shard(1).Bootstrapped.Should().BeTrue();
-        cluster.Shard(1).Epoch.Should().Be(1, "a leader is no change of membership");
-        cluster.Current.AssignmentsEpoch.Should().Be(epoch + 1, "nobody may bootstrap from now on");
+        cluster.Shard(1).Epoch.Should().Be(1, "electing a leader does not change the membership");
+        cluster.Current.AssignmentsEpoch.Should().Be(epoch + 1, "the lists no longer tell workers to bootstrap");
     }
 
     [Theory]
@@ -26,7 +26,7 @@ public sealed class ShardLeadershipTests
     [InlineData(1UL, 6UL)]
     [InlineData(1UL, 0UL)]
     [InlineData(1UL, ulong.MaxValue)]
-    public void TakeView_ReporterOrLeaderIsNoMember_IsIgnored(ulong reporter, ulong leader)
+    public void LeaderReport_ReporterOrLeaderIsNotAMember_IsIgnored(ulong reporter, ulong leader)
     {
         cluster.Register(6);
         cluster.Beat(6);
@@ -38,27 +38,27 @@ public sealed class ShardLeadershipTests
     }
 
     [Fact]
-    public void TakeView_LeaderStepsDownAndNewOneReportsItself_IsBelieved()
+    public void LeaderReport_OldLeaderStepsDownAndNewOneNamesItself_IsAccepted()
     {
         cluster.Beat(1, (1, 1));
         var lists = cluster.Worker(4).AssignmentsRevision;
         var epoch = cluster.Current.AssignmentsEpoch;
 
         cluster.Beat(1, (1, 2));
-        Leader.Should().Be(1, "who was named has not confirmed it");
+        Leader.Should().Be(1, "worker 2 has not confirmed that it leads");
         cluster.Beat(2, (1, 2));
 
         Leader.Should().Be(2);
         cluster.Worker(4).AssignmentsRevision.Should().BeGreaterThan(lists, "its list shows the leader");
-        cluster.Current.AssignmentsEpoch.Should().Be(epoch, "nobody acts differently");
+        cluster.Current.AssignmentsEpoch.Should().Be(epoch, "a leader change gives workers no new instructions");
     }
 
     [Fact]
-    public void TakeView_OldLeaderSaysNothingOfTheShardAny_NewOneIsBelieved()
+    public void LeaderReport_OldLeaderStopsReportingTheShard_NewOneIsAccepted()
     {
         cluster.Beat(1, (1, 1));
         cluster.Beat(1);
-        Leader.Should().Be(1, "no news is no new leader");
+        Leader.Should().Be(1, "a missing report does not name a new leader");
 
         cluster.Beat(2, (1, 2));
 
@@ -66,7 +66,7 @@ public sealed class ShardLeadershipTests
     }
 
     [Fact]
-    public void TakeView_OldLeaderIsUnhealthy_NewOneIsBelieved()
+    public void LeaderReport_OldLeaderIsUnhealthy_NewOneIsAccepted()
     {
         cluster.Beat(1, (1, 1));
         cluster.Silence(1);
@@ -77,7 +77,7 @@ public sealed class ShardLeadershipTests
     }
 
     [Fact]
-    public void TakeView_TwoNameThemselves_OneStaysUntilAMajorityDecides()
+    public void LeaderReport_TwoWorkersNameThemselves_TheFirstStaysUntilAMajorityDisagrees()
     {
         cluster.Beat(1, (1, 1));
         cluster.Beat(3, (1, 1));
@@ -86,17 +86,17 @@ public sealed class ShardLeadershipTests
         Leader.Should().Be(1);
 
         cluster.Beat(4, (1, 2));
-        Leader.Should().Be(1, "two of five name the other");
+        Leader.Should().Be(1, "only two of five name worker 2");
         cluster.Beat(5, (1, 2));
-        Leader.Should().Be(2, "three of five do");
+        Leader.Should().Be(2, "three of five name worker 2");
 
         cluster.Beat(1, (1, 1));
         cluster.Beat(3, (1, 1));
-        Leader.Should().Be(2, "a deposed leader and a follower behind the times make no majority");
+        Leader.Should().Be(2, "a deposed leader and a stale follower are not a majority");
     }
 
     [Fact]
-    public void TakeView_FollowersView_NeverMovesAConfirmedLeader()
+    public void LeaderReport_FromSingleFollowers_DoesNotReplaceAConfirmedLeader()
     {
         cluster.Beat(1, (1, 1));
 
@@ -107,7 +107,7 @@ public sealed class ShardLeadershipTests
     }
 
     [Fact]
-    public void TakeView_Membership_MeansToLead()
+    public void MembershipReport_ImpliesThatTheReporterLeads()
     {
         cluster.Do(TestCluster.Heartbeat(2) with { Memberships = [new ShardMembershipReport(1, 3, [1, 2, 3])] });
 
@@ -115,7 +115,7 @@ public sealed class ShardLeadershipTests
     }
 
     [Fact]
-    public void TakeView_MembershipAndAnotherLeaderInOneBeat_LeaderHasTheLastWord()
+    public void MembershipAndLeaderReportInOneHeartbeat_TheLeaderReportWins()
     {
         cluster.Do(TestCluster.Heartbeat(2) with
         {
@@ -127,7 +127,7 @@ public sealed class ShardLeadershipTests
     }
 
     [Fact]
-    public void TakeView_RepeatedContradiction_GivesTheSameWhateverTheOrder()
+    public void LeaderReports_ThatConflict_GiveTheSameResultInAnyOrder()
     {
         var other = TestCluster.WithOneShard(5);
 

@@ -24,13 +24,13 @@ public sealed class ShardRetirementTests
     }
 
     [Fact]
-    public void TakeHeartbeat_AllReplicasReportTheNewEpoch_ShardLeavesAllListsAtOnce()
+    public void Heartbeat_AllReplicasReportTheNewEpoch_ShardLeavesAllListsAtOnce()
     {
         cluster.Delete("docs");
 
         Progress(1, 2);
         Progress(2, 2);
-        cluster.ListJson(1).Should().Contain("\"shard_id\":1,", "the third does not know yet");
+        cluster.ListJson(1).Should().Contain("\"shard_id\":1,", "worker 3 has not reported the new epoch yet");
         Progress(3, 2);
 
         cluster.Current.Shards.Should().BeEmpty();
@@ -39,7 +39,7 @@ public sealed class ShardRetirementTests
     }
 
     [Fact]
-    public void TakeHeartbeat_LastShardsLeaveAtOnce_ListKeepsOneUntilThereIsAnother()
+    public void Heartbeat_ReleasesTheLastShards_ListKeepsOneUntilANewShardIsAssigned()
     {
         cluster.Create("other");
         cluster.Beat(1, (2, 1));
@@ -62,7 +62,7 @@ public sealed class ShardRetirementTests
     }
 
     [Fact]
-    public void TakeHeartbeat_LastShardLeavesAWorkerThatOutlivedAnother_ListHasEveryAddress()
+    public void Heartbeat_ReleasesTheLastShardAndAMemberIsForgotten_ListStillHasEveryAddress()
     {
         cluster.Do(new DeclareDiskLost(3));
         cluster.Delete("docs");
@@ -75,7 +75,7 @@ public sealed class ShardRetirementTests
     }
 
     [Fact]
-    public void TakeHeartbeat_LastShardsLeaveAtTheFirstLevel_ListIsEmpty()
+    public void Delete_LastShardAtTheFirstLevel_ListIsEmpty()
     {
         var first = TestCluster.WithOneShard(featureLevel: FeatureLevels.First);
         first.Silence(1, 2, 3);
@@ -86,7 +86,7 @@ public sealed class ShardRetirementTests
     }
 
     [Fact]
-    public void TakeHeartbeat_OldEpochOrNoMember_ReleasesNothing()
+    public void Heartbeat_WithAnOldEpochOrFromANonMember_ReleasesNothing()
     {
         cluster.Register(4);
         cluster.Delete("docs");
@@ -99,7 +99,7 @@ public sealed class ShardRetirementTests
     }
 
     [Fact]
-    public void TakeHeartbeat_OneReplicaIsUnhealthy_NobodyWaitsForIt()
+    public void UnhealthyReplica_DoesNotDelayTheRetirement()
     {
         cluster.Delete("docs");
         Progress(1, 2);
@@ -114,23 +114,23 @@ public sealed class ShardRetirementTests
     }
 
     [Fact]
-    public void TakeHeartbeat_NotRunningItLongAfterDeletion_Releases()
+    public void Heartbeat_WithoutTheShardLongAfterTheDeletion_ReleasesIt()
     {
         cluster.Delete("docs");
         cluster.UnixMs += 29_999;
         Running(1);
-        cluster.Shard(1).ReleasedBy.Should().BeEmpty("it may not have started it yet");
+        cluster.Shard(1).ReleasedBy.Should().BeEmpty("the worker may not have started the shard yet");
 
         cluster.UnixMs += 1;
         Running(1, 1);
-        cluster.Shard(1).ReleasedBy.Should().BeEmpty("it runs it");
+        cluster.Shard(1).ReleasedBy.Should().BeEmpty("the worker still runs the shard");
         Running(1);
 
         cluster.Shard(1).ReleasedBy.Should().Equal(1UL);
     }
 
     [Fact]
-    public void TakeHeartbeat_NotRunningItSoonAfterItsOwnStart_ReleasesNothing()
+    public void Heartbeat_WithoutTheShardRightAfterARestart_ReleasesNothing()
     {
         cluster.Delete("docs");
         cluster.UnixMs += 60_000;
@@ -138,7 +138,7 @@ public sealed class ShardRetirementTests
 
         Running(1);
 
-        cluster.Shard(1).ReleasedBy.Should().BeEmpty("the first beat of a process runs nothing");
+        cluster.Shard(1).ReleasedBy.Should().BeEmpty("the first heartbeat after a restart lists no shards");
     }
 
     [Fact]
@@ -172,7 +172,7 @@ public sealed class ShardRetirementTests
     }
 
     [Fact]
-    public void Delete_WhenNoReplicaLives_ShardIsGoneAtOnce()
+    public void Delete_WithoutALiveReplica_RemovesTheShardAtOnce()
     {
         cluster.Silence(1, 2, 3);
 

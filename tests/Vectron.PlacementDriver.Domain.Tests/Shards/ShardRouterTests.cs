@@ -12,7 +12,7 @@ public sealed class ShardRouterTests
     private readonly OneShard one = new();
 
     [Fact]
-    public void Route_AllServe_HasAll() => one.Targets.Should().Equal(1, 2, 3);
+    public void Route_AllReplicasServe_IncludesAll() => one.Targets.Should().Equal(1, 2, 3);
 
     [Fact]
     public void Route_LeavesOutSilentStoppedAndHungReplicas()
@@ -29,7 +29,7 @@ public sealed class ShardRouterTests
     }
 
     [Fact]
-    public void Route_LeavesOutARestartedReplicaUntilItIsKnownWhatItMissed()
+    public void Route_LeavesOutARestartedReplicaUntilItIsKnownToBeComplete()
     {
         one.Cluster.Register(3);
         one.Report(index: 160, 1, 2, 3);
@@ -39,27 +39,27 @@ public sealed class ShardRouterTests
         one.Report(index: 160, 3);
         one.Targets.Should().Equal(1, 2, 3);
 
-        one.LetThreeMissWrites();
+        one.LetWorker3MissWrites();
         one.Targets.Should().Equal(1, 2);
     }
 
     [Fact]
     public void Route_LeavesOutWorkersInMaintenanceUnlessAllAre()
     {
-        one.Maintain(2);
+        one.SetMaintenance(2);
         one.Targets.Should().Equal(1, 3);
 
-        one.Maintain(1);
-        one.Maintain(3);
+        one.SetMaintenance(1);
+        one.SetMaintenance(3);
         one.Targets.Should().Equal(1, 2, 3);
     }
 
     [Fact]
-    public void Route_AfterMaintenance_HasTheWorkerOnlyOnceItIsHeardFrom()
+    public void Route_AfterMaintenance_IncludesTheWorkerOnlyAfterItsNextHeartbeat()
     {
-        one.Maintain(2);
-        one.Maintain(2, begins: false);
-        one.Targets.Should().Equal([1, 3], "it may be stopped, and its silence takes 30 s to show");
+        one.SetMaintenance(2);
+        one.SetMaintenance(2, on: false);
+        one.Targets.Should().Equal([1, 3], "the worker may still be stopped, which takes 30 s to detect");
 
         one.Report(index: 150, 2);
 
@@ -67,14 +67,14 @@ public sealed class ShardRouterTests
     }
 
     [Fact]
-    public void Route_PrefersCompleteInMaintenanceThenSilentToIncomplete()
+    public void Route_RanksMaintenanceAboveSilentAndSilentAboveIncompleteReplicas()
     {
-        one.LetThreeMissWrites();
-        one.Maintain(1);
+        one.LetWorker3MissWrites();
+        one.SetMaintenance(1);
         one.Cluster.Silence(2);
         one.Targets.Should().Equal(1);
 
-        one.Maintain(1, begins: false);
+        one.SetMaintenance(1, on: false);
         one.Report(index: 300, 1);
         one.Cluster.Silence(1);
         one.Report(index: 300, 3);
@@ -86,15 +86,15 @@ public sealed class ShardRouterTests
     }
 
     [Fact]
-    public void Route_HasSearchOnlyWorkersThatServeAndAreNeitherMarkedNorInMaintenance()
+    public void Route_IncludesServingSearchOnlyWorkersUnlessMarkedOrInMaintenance()
     {
         one.AddSearchOnly();
         one.Targets.Should().Equal(1, 2, 3, 6);
 
-        one.Maintain(6);
+        one.SetMaintenance(6);
         one.Targets.Should().Equal(1, 2, 3);
 
-        one.Maintain(6, begins: false);
+        one.SetMaintenance(6, on: false);
         one.Cluster.Do(TestCluster.Heartbeat(6) with { RunningShards = [1] });
         one.Targets.Should().Equal(1, 2, 3, 6);
 
@@ -111,7 +111,7 @@ public sealed class ShardRouterTests
     }
 
     [Fact]
-    public void Route_AfterAMembershipChange_HasOnlyReplicasThatWereToldTheNewEpoch()
+    public void Route_AfterAMembershipChange_IncludesOnlyReplicasThatReceivedTheNewEpoch()
     {
         var cluster = OneMove.RemovalDue();
         cluster.UnixMs += 1_000;
@@ -124,12 +124,12 @@ public sealed class ShardRouterTests
     }
 
     [Fact]
-    public void Route_OfANewShard_HasAllFirstMembers()
+    public void Route_OfANewShard_IncludesAllInitialMembers()
     {
-        var cluster = OneMove.Unled();
+        var cluster = OneMove.WithoutLeader();
         cluster.Beat(1);
 
-        TargetsOf(cluster).Should().Equal([1, 2, 3], "worker 1 is the first to have heard of the shard, not the last to run it");
+        TargetsOf(cluster).Should().Equal([1, 2, 3], "worker 1 has only just received the shard, so it does not count as stopped");
     }
 
     [Fact]
@@ -137,10 +137,10 @@ public sealed class ShardRouterTests
     {
         Forecast(1).Should().Be((1, 0));
 
-        one.Maintain(1);
+        one.SetMaintenance(1);
         Forecast(1).Should().Be((0, 0));
 
-        one.Maintain(2);
+        one.SetMaintenance(2);
         Forecast(2).Should().Be((0, 1));
 
         (int Routed, int LosesQuorum) Forecast(ulong worker) =>

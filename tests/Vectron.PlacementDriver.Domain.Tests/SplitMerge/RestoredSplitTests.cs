@@ -4,7 +4,9 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.SplitMerge;
 
-/// <summary>A backup was made while shard 1 was split into shards 2 and 3, and is restored after the end of the split.</summary>
+/// <summary>
+/// A backup is taken while shard 1 is being split into shards 2 and 3. It is restored after the split has ended.
+/// </summary>
 public sealed class RestoredSplitTests
 {
     private readonly SplittingCluster split = new();
@@ -30,7 +32,7 @@ public sealed class RestoredSplitTests
     }
 
     [Fact]
-    public void LeaveFreeze_WhenTheSplitWasGivenUp_LeavesTheKeysWhereTheyAre()
+    public void LeaveFreeze_WhenTheSplitWasAbandoned_KeepsTheOldRoute()
     {
         Report(running: [1]);
 

@@ -9,11 +9,11 @@ using Vectron.PlacementDriver.Routing;
 
 namespace Vectron.PlacementDriver.Domain.Tests.SplitMerge;
 
-/// <summary>One shard becomes two, step by step.</summary>
+/// <summary>Splitting a shard in two, and merging two shards.</summary>
 public sealed class SplitTests
 {
     [Fact]
-    public void Split_FromPlanToEnd_KeepsTheKeysExactlyAndServesAtEveryStep()
+    public void Split_FromStartToFinish_CoversTheSameKeysAndServesAtEveryStep()
     {
         var split = new SplittingCluster();
         split.Begin();
@@ -23,12 +23,12 @@ public sealed class SplitTests
         cluster.Shard(2).Range.Should().Be(new KeyRange(0, ulong.MaxValue / 2));
         cluster.Shard(3).Range.Should().Be(new KeyRange((ulong.MaxValue / 2) + 1, ulong.MaxValue));
         cluster.Shard(2).Replicas[0].Should().NotBe(cluster.Shard(3).Replicas[0], "they are not led by the same worker");
-        var told = cluster.List(1).EnumerateArray().Single(item => item.GetProperty("shard_info").GetProperty("shard_id").GetUInt64() == 2);
-        told.GetProperty("shard_info").GetProperty("origins").EnumerateArray().Select(one => one.GetUInt64()).Should().Equal(1UL);
-        told.GetProperty("bootstrap").GetBoolean().Should().BeTrue();
+        var assigned = cluster.List(1).EnumerateArray().Single(item => item.GetProperty("shard_info").GetProperty("shard_id").GetUInt64() == 2);
+        assigned.GetProperty("shard_info").GetProperty("origins").EnumerateArray().Select(one => one.GetUInt64()).Should().Equal(1UL);
+        assigned.GetProperty("bootstrap").GetBoolean().Should().BeTrue();
 
         split.BeatAll();
-        split.Reshape!.Phase.Should().Be(ReshapePhase.Copying, "nobody says that it keeps up");
+        split.Reshape!.Phase.Should().Be(ReshapePhase.Copying, "no worker reports that the new shards have caught up");
         cluster.Shard(1).Epoch.Should().Be(1);
 
         split.Following = true;
@@ -42,15 +42,15 @@ public sealed class SplitTests
         split.BeatAll();
         split.BeatAll();
         split.Reshape!.Phase.Should().Be(ReshapePhase.Sealing, "an earlier seal proves nothing");
-        cluster.Shard(1).Published.Should().BeNull("the leader has shown that it knows");
+        cluster.Shard(1).Published.Should().BeNull("the leader has reported the new epoch");
 
         split.SealedEpochOf = origin => origin.Epoch;
         split.BeatAll();
         split.Reshape.Should().BeNull();
         split.Routes.Should().Equal(2UL, 3UL);
         split.BeatAll();
-        cluster.Current.Shards.Keys.Should().NotContain(1UL, "everybody has shown the epoch at which it retired");
-        cluster.Current.NextShardId.Should().Be(4, "and its id never comes back");
+        cluster.Current.Shards.Keys.Should().NotContain(1UL, "all replicas have reported the epoch that retired it");
+        cluster.Current.NextShardId.Should().Be(4, "shard ids are never reused");
         cluster.Current.History.Entries.Select(entry => entry.Text.ToString()).Should()
             .Contain("split of shard 1 into 2 and 3 begun: shard 1 holds 5000 vectors, 1000 are the limit")
             .And.ContainMatch("split of shard 1 into 2 and 3 completed after * s: the new shards have everything and serve its keys");
@@ -68,15 +68,15 @@ public sealed class SplitTests
         split.BeatAll();
 
         split.Cluster.Shard(1).Sealed.Should().BeTrue();
-        var (told, route) = (split.Cluster.Shard(1).Epoch, split.Cluster.Shard(1).RouteEpoch);
+        var (epoch, routeEpoch) = (split.Cluster.Shard(1).Epoch, split.Cluster.Shard(1).RouteEpoch);
         split.BeatAll();
 
-        (told, route).Should().Be((2, 1));
+        (epoch, routeEpoch).Should().Be((2, 1));
         split.Cluster.Shard(1).RouteEpoch.Should().Be(2);
     }
 
     [Fact]
-    public void Split_OfAShardWhoseWorkersCannot_IsRefusedNamingTheWorker()
+    public void Split_WorkerLacksTheCapability_IsRefusedAndNamesTheWorker()
     {
         var split = new SplittingCluster(capability: "write");
         split.BeatAll();
@@ -138,7 +138,7 @@ public sealed class SplitTests
     }
 
     [Fact]
-    public void Split_WhoseWorkerDies_IsGivenUpAndTheShardServesOn()
+    public void Split_WhoseWorkerDies_IsAbandonedAndTheShardKeepsServing()
     {
         var split = new SplittingCluster();
         split.Begin();
@@ -147,27 +147,27 @@ public sealed class SplitTests
         split.Cluster.Shard(1).Sealed.Should().BeTrue();
 
         split.Silent.Add(3);
-        split.Cluster.LetDown(3);
+        split.Cluster.MarkDown(3);
         split.BeatAll();
         ReshapeReview.FindDue(split.Cluster.Current, split.Cluster.UnixMs).Should().Equal(1UL);
         split.Cluster.Do(new ReviewReshapes([1]));
 
         split.Reshape.Should().BeNull();
         split.Routes.Should().Equal(1UL);
-        split.Cluster.ListJson(1).Should().Contain("\"origins\":[1]", "whoever hears of a new shard only now must know what it was");
+        split.Cluster.ListJson(1).Should().Contain("\"origins\":[1]", "a worker that first sees a new shard now still needs its origin");
         split.Cluster.Shard(1).Should().Match<Shard>(shard => !shard.Sealed && shard.Epoch == 3 && shard.ReshapeId == 0);
         split.BeatAll();
         split.Cluster.Current.Shards.Keys.Should().Equal([1UL], "the new shards leave their workers");
         split.Silent.Clear();
         split.BeatAll();
-        split.Plan().Should().BeEmpty("for a while it is left alone");
+        split.Plan().Should().BeEmpty("a failed split is not retried immediately");
         split.Cluster.UnixMs += ReshapeRule.SparedAfterFailureMs;
         split.BeatAll();
         split.Plan().Should().ContainSingle();
     }
 
     [Fact]
-    public void Split_WithoutNews_IsGivenUpAfterItsPatience()
+    public void Split_WithoutProgress_IsAbandonedAtItsDeadline()
     {
         var split = new SplittingCluster();
         split.Begin();
@@ -177,7 +177,7 @@ public sealed class SplitTests
     }
 
     [Fact]
-    public void Collection_DeletedInTheMiddle_TakesTheNewShardsAlong()
+    public void Collection_DeletedDuringASplit_AlsoDeletesTheNewShards()
     {
         var split = new SplittingCluster();
         split.Begin();
@@ -191,7 +191,7 @@ public sealed class SplitTests
     }
 
     [Fact]
-    public void Merge_OfNeighboursThatShrank_PutsTheirKeysTogether()
+    public void Merge_OfNeighboursThatShrank_JoinsTheirKeyRanges()
     {
         var split = new SplittingCluster();
         split.Begin();
@@ -209,7 +209,7 @@ public sealed class SplitTests
         split.Cluster.Shard(4).Range.Should().Be(new KeyRange(0, ulong.MaxValue));
         split.BeatAll();
         split.Cluster.Current.Shards.Keys.Should().Equal(4UL);
-        split.Plan().Should().BeEmpty("a new collection has one shard: fewer than that it never gets");
+        split.Plan().Should().BeEmpty("a collection never shrinks below its initial number of shards");
     }
 
     [Fact]

@@ -8,7 +8,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.SplitMerge;
 
-/// <summary>Three workers that hold every shard and report what the test wants them to.</summary>
+/// <summary>Three workers that hold every shard. Tests control what they report.</summary>
 internal sealed class SplittingCluster
 {
     public SplittingCluster(int shards = 1, string capability = WorkerCapability.Split, ClusterSettings? settings = null)
@@ -26,23 +26,25 @@ internal sealed class SplittingCluster
 
     public TestCluster Cluster { get; }
 
-    /// <summary>Vectors of a shard, as all replicas report.</summary>
+    /// <summary>The vector count that all replicas report for a shard.</summary>
     public Func<ulong, long> VectorsOf { get; set; } = _ => 5_000;
 
-    /// <summary>Whether new shards keep up with their origins.</summary>
+    /// <summary>Whether new shards report that they have caught up with their origins.</summary>
     public bool Following { get; set; }
 
-    /// <summary>The epoch at which new shards say that their origins are sealed.</summary>
+    /// <summary>The epoch at which new shards report their origin as sealed.</summary>
     public Func<Shard, ulong> SealedEpochOf { get; set; } = _ => 0;
 
-    /// <summary>Workers that say nothing.</summary>
+    /// <summary>Workers that send no heartbeats.</summary>
     public SortedSet<ulong> Silent { get; } = [];
 
     public ImmutableArray<ulong> Routes => Cluster.Current.Collections["docs"].Routes.ShardIds;
 
     public ShardReshape? Reshape => Cluster.Current.Reshapes.Values.SingleOrDefault();
 
-    /// <summary>Every worker beats as if it did what its list says; the first replica of each shard leads.</summary>
+    /// <summary>
+    /// Sends a heartbeat from each worker that matches its assignment list. The first replica of each shard leads.
+    /// </summary>
     public void BeatAll()
     {
         Cluster.UnixMs += 5_000;
@@ -62,10 +64,10 @@ internal sealed class SplittingCluster
         }
     }
 
-    /// <summary>What the leader of the driver would begin now.</summary>
+    /// <summary>The splits and merges that the driver would start now.</summary>
     public ImmutableArray<ReshapeStart> Plan() => ReshapePlanner.Plan(Cluster.Current, LoadMap.Of(Cluster.Current));
 
-    /// <summary>Begins what is planned.</summary>
+    /// <summary>Starts the planned splits and merges.</summary>
     public void Begin()
     {
         BeatAll();
@@ -74,7 +76,7 @@ internal sealed class SplittingCluster
         Cluster.Do(new StartReshapes(plan)).Should().Be(CommandOutcome.Accepted((ulong)plan.Length));
     }
 
-    /// <summary>Everything that was planned is carried out by workers that do it at once.</summary>
+    /// <summary>Completes the running split or merge.</summary>
     public void Finish()
     {
         Following = true;

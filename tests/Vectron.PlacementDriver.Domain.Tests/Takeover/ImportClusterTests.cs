@@ -9,7 +9,7 @@ using static Vectron.PlacementDriver.Domain.Tests.Takeover.ImportSamples;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Takeover;
 
-/// <summary>An empty cluster takes over from another driver, and its workers lose nothing by it.</summary>
+/// <summary>An empty cluster imports the state of another driver, and the workers keep all their data.</summary>
 public sealed class ImportClusterTests
 {
     private readonly TestCluster cluster = new();
@@ -42,9 +42,9 @@ public sealed class ImportClusterTests
         { "a part holds 10001 workers", Whole with { Workers = [.. Enumerable.Range(1, 9_998).Select(id => Worker((ulong)id))] } },
     };
 
-    /// <summary>Nodes of different builds may word the import's reason differently, and must decide alike.</summary>
+    /// <summary>Different builds may word the import's pause differently, so the outcome must not depend on that text.</summary>
     [Fact]
-    public void Pause_InTheWordsOfTheImportsOwnPause_ReplacesItsReason()
+    public void Pause_WithTheSameTextAsTheImportsPause_ReplacesItsReason()
     {
         cluster.Do(Whole);
         var pause = cluster.Current.Pauses[0];
@@ -55,7 +55,7 @@ public sealed class ImportClusterTests
     }
 
     [Fact]
-    public void Import_IntoAnEmptyCluster_KeepsIdsAndGoesBeyondEverythingElse()
+    public void Import_IntoAnEmptyCluster_KeepsIdsAndRaisesAllCounters()
     {
         cluster.Do(Whole).IsAccepted.Should().BeTrue();
 
@@ -79,7 +79,7 @@ public sealed class ImportClusterTests
     }
 
     [Fact]
-    public void Import_WhatWorkersAreTold_IsTheirShardsAndNeverToFoundThemAgain()
+    public void Import_AssignmentLists_KeepTheShardsAndDoNotBootstrapThem()
     {
         cluster.Do(Whole);
 
@@ -91,7 +91,7 @@ public sealed class ImportClusterTests
     }
 
     [Fact]
-    public void Register_OfAnImportedWorker_GivesItsIdAndANewOneGoesBeyond()
+    public void Register_ImportedWorkerKeepsItsIdAndANewWorkerGetsAHigherOne()
     {
         cluster.Do(Whole);
 
@@ -100,7 +100,7 @@ public sealed class ImportClusterTests
     }
 
     [Fact]
-    public void Beat_WithAShardThatTheOtherDriverGaveAfterwards_TellsThatWorkerNothing()
+    public void Heartbeat_WithAShardCreatedAfterTheImport_WithholdsTheWorkersList()
     {
         cluster.Do(Whole);
 
@@ -113,7 +113,7 @@ public sealed class ImportClusterTests
     }
 
     [Fact]
-    public void Beat_WithAShardThatTheOtherDriverDeletedBefore_LetsGoOfIt()
+    public void Heartbeat_WithAShardDeletedBeforeTheImport_GetsAListWithoutIt()
     {
         cluster.Do(Whole);
 
@@ -125,7 +125,7 @@ public sealed class ImportClusterTests
 
     [Theory]
     [MemberData(nameof(Faults))]
-    public void Import_OfWhatCannotBe_SaysWhatAndChangesNothing(string expected, ImportCluster part)
+    public void Import_InvalidInput_NamesTheProblemAndChangesNothing(string expected, ImportCluster part)
     {
         var outcome = cluster.Do(part);
 
@@ -135,7 +135,7 @@ public sealed class ImportClusterTests
     }
 
     [Fact]
-    public void Import_IntoAClusterThatGaveAnId_IsRefused()
+    public void Import_IntoAClusterThatAlreadyAssignedAnId_IsRefused()
     {
         var used = TestCluster.WithWorkers(1);
 
@@ -151,7 +151,7 @@ public sealed class ImportClusterTests
     {
         var cluster = new TestCluster(FeatureLevels.First);
         cluster.Do(TestCluster.Heartbeat(1));
-        cluster.Current.Freeze.Should().NotBeNull("somebody came too early");
+        cluster.Current.Freeze.Should().NotBeNull("a worker sent a heartbeat before the import");
 
         cluster.Do(Whole).IsAccepted.Should().BeTrue();
 
@@ -159,7 +159,7 @@ public sealed class ImportClusterTests
     }
 
     [Fact]
-    public void Import_AfterAWorkerCameTooEarly_TakesItIn()
+    public void Import_AfterAnEarlyHeartbeat_AcceptsThatWorker()
     {
         cluster.Do(TestCluster.Heartbeat(1)).Reason.Should().Be(RejectionReason.NotFound);
 
@@ -183,7 +183,7 @@ public sealed class ImportClusterTests
     [Theory]
     [InlineData(8)]
     [InlineData(9)]
-    public void Import_OfAReplicaOnNobody_IsRefused(ulong id)
+    public void Import_ReplicaOnAnUnknownOrSearchOnlyWorker_IsRefused(ulong id)
     {
         var outcome = cluster.Do(Whole with { Collections = [Collection("docs", [Shard(5, 0, ulong.MaxValue, 1, id)])] });
 
@@ -191,7 +191,7 @@ public sealed class ImportClusterTests
     }
 
     [Fact]
-    public void Import_InParts_FreezesUntilTheLast()
+    public void Import_InParts_FreezesTheClusterUntilTheLastPart()
     {
         var first = Whole with { Parts = 3, Collections = [] };
         var second = Whole with { Parts = 3, Part = 1, Workers = [], Rerankers = [] };
@@ -219,7 +219,7 @@ public sealed class ImportClusterTests
     }
 
     [Fact]
-    public void Import_ThatWasCutShort_IsReplacedByAnother()
+    public void Import_ThatWasInterrupted_IsReplacedByAnother()
     {
         cluster.Do(Whole with { Parts = 2 }).IsAccepted.Should().BeTrue();
 

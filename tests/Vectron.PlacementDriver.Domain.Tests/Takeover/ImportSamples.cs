@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Routing;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Takeover;
 
-/// <summary>Another driver's cluster as it is imported, and parts of one.</summary>
+/// <summary>A sample import from another driver, and builders for its parts.</summary>
 internal static class ImportSamples
 {
     public static ImportCluster Whole { get; } = new(

@@ -6,7 +6,7 @@ using static Vectron.PlacementDriver.Domain.Tests.Takeover.ImportSamples;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Takeover;
 
-/// <summary>Which replicas of an imported shard are taken for complete: the other driver may have added empty ones.</summary>
+/// <summary>Which replicas of an imported shard count as complete. The other driver may have added empty ones.</summary>
 public sealed class ImportedReplicasTests
 {
     private readonly TestCluster cluster = new();
@@ -17,18 +17,18 @@ public sealed class ImportedReplicasTests
     [InlineData(3, new ulong[] { 1 }, 1)]
     [InlineData(4, new ulong[0], 7)]
     [InlineData(99, new ulong[0], 7)]
-    public void Import_OfAShardWhoseMembersChanged_TakesOnlyTheFirstOnesForComplete(ulong epoch, ulong[] complete, ulong asked)
+    public void Import_ShardWhoseMembersChanged_CountsOnlyTheOldestReplicasAsComplete(ulong epoch, ulong[] complete, ulong routedTo)
     {
         cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
         cluster.Do(With(Shard(5, 0, ulong.MaxValue, epoch, 1, 2, 7) with { LeaderId = 7 })).IsAccepted.Should().BeTrue();
 
         var shard = cluster.Shard(5);
         shard.Replicas.Where(id => CopyRule.IsComplete(cluster.Current, shard, id)).Should().Equal(complete);
-        ShardRouter.RouteOf(cluster.Current, shard).Shard.LeaderId.Should().Be(asked, "if none is known to be complete, the leader is asked");
+        ShardRouter.RouteOf(cluster.Current, shard).Shard.LeaderId.Should().Be(routedTo, "the route names the leader if no replica is known to be complete");
     }
 
     [Fact]
-    public void Import_OfASingleReplica_TakesItForComplete()
+    public void Import_SingleReplica_CountsAsComplete()
     {
         cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
         cluster.Do(With(Shard(5, 0, ulong.MaxValue, 3, 7)));
@@ -37,7 +37,7 @@ public sealed class ImportedReplicasTests
     }
 
     [Fact]
-    public void Import_WhereEveryReplicaMayBeEmpty_GivesUpNoneUntilOneIsProven()
+    public void Import_EveryReplicaMayBeEmpty_KeepsAllUntilOneIsProvenComplete()
     {
         cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
         cluster.Do(With(Shard(5, 0, ulong.MaxValue, 9, 1, 2, 7)) with { Workers = [Worker(1), Worker(2), Worker(7), Worker(8)] });
@@ -51,7 +51,7 @@ public sealed class ImportedReplicasTests
         Count(1, 10);
 
         (IsComplete(1), IsComplete(2), IsComplete(7)).Should().Be((false, true, true));
-        ShardRouter.RouteOf(cluster.Current, cluster.Shard(5)).Shard.LeaderId.Should().Be(2, "the leader holds less");
+        ShardRouter.RouteOf(cluster.Current, cluster.Shard(5)).Shard.LeaderId.Should().Be(2, "the leader holds fewer vectors");
 
         bool IsComplete(ulong worker) => CopyRule.IsComplete(cluster.Current, cluster.Shard(5), worker);
 

@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Upgrades;
 public sealed class CopiesAfterUpgradeTests
 {
     [Fact]
-    public void Raise_AfterAReplicaWasMoved_CountsTheFirstMembersAsCompleteAndNotTheNewOne()
+    public void Raise_AfterAReplicaWasMoved_CountsOnlyTheInitialMembersAsComplete()
     {
         var cluster = TestCluster.WithWorkers(
             4, new ClusterSettings { ShardsPerCollection = 1, CatchUpWaitMs = 30_000 }, FeatureLevels.First);
@@ -23,7 +23,7 @@ public sealed class CopiesAfterUpgradeTests
         Beat(epoch: 2, 2);
         OneMove.Beat(cluster, 2, epoch: 2, index: 150, members: [1, 2, 3, 4]);
         cluster.Shard(1).Replicas.Should().Contain(4);
-        CopyRule.IsComplete(cluster.Current, cluster.Shard(1), 4).Should().BeTrue("nobody asks below this level");
+        CopyRule.IsComplete(cluster.Current, cluster.Shard(1), 4).Should().BeTrue("completeness is not tracked below this level");
 
         cluster.Do(new RaiseFeatureLevel(FeatureLevels.CompleteCopies)).IsAccepted.Should().BeTrue();
         Beat(epoch: 2, 1, 2, 3, 4);
@@ -40,7 +40,7 @@ public sealed class CopiesAfterUpgradeTests
     }
 
     [Fact]
-    public void Members_WhereNoFirstOneIsLeft_CountAsCompleteOnceAllHoldEquallyManyVectors()
+    public void Members_WithNoInitialMemberLeft_CountAsCompleteOnceAllVectorCountsAreEqual()
     {
         var cluster = TestCluster.WithWorkers(5, new ClusterSettings { ShardsPerCollection = 1 });
         cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));

@@ -21,11 +21,11 @@ public sealed class RaiseFeatureLevelTests
     [Theory]
     [InlineData(1)]
     [InlineData(FeatureLevels.Newest + 1)]
-    public void Apply_LevelThatThisProgramCannotRaiseTo_IsRefused(int level) =>
+    public void Apply_UnsupportedLevel_IsRefused(int level) =>
         cluster.Do(new RaiseFeatureLevel(level)).Message.Should().Be($"feature level {level} must be from 2 to {FeatureLevels.Newest}");
 
     [Fact]
-    public void Apply_OnTheWayToLevel2_KeepsEarlierTextAndCodesWhatFollows()
+    public void Apply_RaiseToLevel2_KeepsOldMessagesAsTextAndStoresNewOnesAsCodes()
     {
         cluster.Register(1);
         cluster.Beat(1);

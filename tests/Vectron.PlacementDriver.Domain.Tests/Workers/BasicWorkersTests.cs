@@ -12,7 +12,9 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Workers;
 
-/// <summary>Workers that report nothing but shard leaders. Five of them, one shard on 1, 2 and 3, led by 2.</summary>
+/// <summary>
+/// Basic workers report only shard leaders. The cluster has five of them and one shard on workers 1, 2 and 3, led by 2.
+/// </summary>
 public sealed class BasicWorkersTests
 {
     private const string Reason = "reports only shard leaders";
@@ -20,7 +22,7 @@ public sealed class BasicWorkersTests
     private readonly TestCluster cluster = Create(FeatureLevels.Newest);
 
     [Fact]
-    public void Replicas_ThatNameALeader_AreLiveAfterTheDownTime()
+    public void Replicas_ThatReportALeader_StayLiveBeyondTheDownTimeout()
     {
         Run(cluster, 600_000);
 
@@ -45,7 +47,7 @@ public sealed class BasicWorkersTests
     }
 
     [Fact]
-    public void Replica_ThatIsNoLongerNamed_IsStopped()
+    public void Replica_ThatIsNoLongerReported_CountsAsStopped()
     {
         cluster.Beat(1);
 
@@ -57,7 +59,7 @@ public sealed class BasicWorkersTests
     [InlineData("running")]
     [InlineData("load")]
     [InlineData("zone")]
-    public void Worker_ThatOnceSentALaterField_IsTakenAtItsWord(string field)
+    public void Worker_ThatOnceSentAnExtendedField_IsNeverTreatedAsBasic(string field)
     {
         cluster.Register(1, zone: field == "zone" ? "a" : "");
         cluster.Do(TestCluster.Heartbeat(1) with
@@ -146,7 +148,7 @@ public sealed class BasicWorkersTests
     }
 
     [Fact]
-    public void Freeze_EndsWithoutAReportOfMembersOnceAllWereHeard()
+    public void Freeze_EndsWithoutMembershipReportsOnceAllWorkersSentAHeartbeat()
     {
         cluster.Do(new DeclareRestore(""));
         cluster.Do(new LeaveFreeze(Force: false)).IsAccepted.Should().BeFalse();

@@ -17,7 +17,7 @@ public sealed class MarkWorkersUnhealthyTests
     }
 
     [Fact]
-    public void Apply_HeardFromSinceTheFinding_LeavesItHealthy()
+    public void Apply_HeartbeatArrivedAfterTheCheck_LeavesItHealthy()
     {
         var finding = new SilentWorker(2, cluster.Worker(2).LastHeartbeatUnixMs);
         cluster.UnixMs += 30_000;
@@ -52,7 +52,7 @@ public sealed class MarkWorkersUnhealthyTests
     }
 
     [Fact]
-    public void Apply_BeatsAgain_IsHealthyAgain()
+    public void Heartbeat_FromAnUnhealthyWorker_MakesItHealthyAgain()
     {
         cluster.Silence(2);
 
@@ -62,7 +62,7 @@ public sealed class MarkWorkersUnhealthyTests
     }
 
     [Fact]
-    public void FindSilent_LeaderHasListenedForLessThanTheLimit_FindsNobody() =>
+    public void FindSilent_LeaderHasListenedForLessThanTheLimit_FindsNone() =>
         LivenessCheck.FindSilent(cluster.Current, cluster.UnixMs + 100_000, cluster.UnixMs + 70_001).Should().BeEmpty();
 
     [Fact]
@@ -78,7 +78,7 @@ public sealed class MarkWorkersUnhealthyTests
     }
 
     [Fact]
-    public void FindSilent_UnhealthyOrNeverHeard_AreNotFoundAgain()
+    public void FindSilent_SkipsUnhealthyAndJoiningWorkers()
     {
         cluster.Silence(1, 2);
         cluster.Register(3);

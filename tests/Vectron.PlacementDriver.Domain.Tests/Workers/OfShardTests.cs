@@ -9,26 +9,26 @@ public sealed class OfShardTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(1_000)]
-    public void Find_EveryShardAndEveryGap_LooksAtFewElements(int count)
+    public void Find_PresentAndMissingIds_ReadsFewElements(int count)
     {
-        var looks = 0;
-        Counted[] odd = [.. Enumerable.Range(0, count).Select(i => new Counted((2 * (ulong)i) + 1, () => looks++))];
+        var reads = 0;
+        Counted[] odd = [.. Enumerable.Range(0, count).Select(i => new Counted((2 * (ulong)i) + 1, () => reads++))];
 
         for (var id = 0UL; id <= 2 * (ulong)count; id++)
         {
-            looks = 0;
+            reads = 0;
             (IOfShard.Find<Counted>(odd, id)?.Id).Should().Be(id % 2 == 1 ? id : null);
-            looks.Should().BeLessThanOrEqualTo(10);
+            reads.Should().BeLessThanOrEqualTo(10);
         }
     }
 
-    private readonly record struct Counted(ulong Id, Action Looked) : IOfShard
+    private readonly record struct Counted(ulong Id, Action OnRead) : IOfShard
     {
         public ulong ShardId
         {
             get
             {
-                Looked();
+                OnRead();
                 return Id;
             }
         }

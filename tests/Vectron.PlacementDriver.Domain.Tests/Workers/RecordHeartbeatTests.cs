@@ -35,7 +35,7 @@ public sealed class RecordHeartbeatTests
     }
 
     [Fact]
-    public void Apply_AbsurdLoad_IsPutIntoItsBounds()
+    public void Apply_OutOfRangeLoad_IsClamped()
     {
         var cluster = TestCluster.WithWorkers(1);
 
@@ -45,7 +45,7 @@ public sealed class RecordHeartbeatTests
     }
 
     [Fact]
-    public void Apply_OrdinaryBeat_LeavesEpochAndListsAlone()
+    public void Apply_OrdinaryHeartbeat_LeavesEpochAndListsUnchanged()
     {
         var cluster = TestCluster.WithOneShard();
         cluster.Beat(1, (1, 1));
@@ -63,15 +63,15 @@ public sealed class RecordHeartbeatTests
     [InlineData(2UL)]
     [InlineData(0UL)]
     [InlineData(ulong.MaxValue)]
-    public void Apply_RunsShardNeverAssignedToIt_WithholdsItsListAndNewReplicas(ulong strange)
+    public void Apply_RunsShardNeverAssignedToIt_WithholdsItsListAndNewReplicas(ulong unassigned)
     {
         var cluster = TestCluster.WithWorkers(2, new() { ReplicationFactor = 1, ShardsPerCollection = 2 });
         cluster.Create("docs");
         cluster.Worker(1).Shards.Should().Equal(1UL);
 
-        cluster.Do(TestCluster.Heartbeat(1) with { RunningShards = [1, strange] }).IsAccepted.Should().BeTrue();
+        cluster.Do(TestCluster.Heartbeat(1) with { RunningShards = [1, unassigned] }).IsAccepted.Should().BeTrue();
 
-        cluster.Worker(1).StrangeShardId.Should().Be(Math.Max(strange, 1));
+        cluster.Worker(1).StrangeShardId.Should().Be(Math.Max(unassigned, 1));
         cluster.ListJson(1).Should().Be("[]", "an empty list makes a worker delete nothing");
         cluster.Create("more");
         cluster.Worker(2).Shards.Should().HaveCount(3);
@@ -83,12 +83,12 @@ public sealed class RecordHeartbeatTests
     }
 
     [Fact]
-    public void Apply_RunsShardOfDeletedCollection_IsAnOrdinaryBeat()
+    public void Apply_RunsShardOfDeletedCollection_IsAnOrdinaryHeartbeat()
     {
         var cluster = TestCluster.WithOneShard();
         cluster.Delete("docs");
         cluster.Silence(1, 2, 3);
-        cluster.Current.Shards.Should().BeEmpty("nobody who lives has it");
+        cluster.Current.Shards.Should().BeEmpty("no live worker has the shard");
 
         cluster.Do(TestCluster.Heartbeat(1) with { RunningShards = [1] });
 

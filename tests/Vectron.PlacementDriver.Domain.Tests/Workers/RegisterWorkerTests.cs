@@ -15,12 +15,12 @@ public sealed class RegisterWorkerTests
 
         cluster.Worker(2).RaftAddress.Should().Be("worker-3:9191");
         cluster.Worker(2).State.Should().Be(WorkerState.Joining);
-        cluster.Worker(2).Healthy.Should().BeFalse("it was not heard from yet");
+        cluster.Worker(2).Healthy.Should().BeFalse("it has not sent a heartbeat yet");
         cluster.Worker(2).LastHeartbeatUnixMs.Should().Be(cluster.UnixMs);
     }
 
     [Fact]
-    public void Apply_KnownRaftAddress_GivesSameIdAndTakesOverTheRest()
+    public void Apply_KnownRaftAddress_KeepsTheIdAndUpdatesTheOtherFields()
     {
         cluster.Register(1);
 
@@ -56,7 +56,7 @@ public sealed class RegisterWorkerTests
         busy.Worker(1).State.Should().Be(WorkerState.Joining);
         busy.Worker(1).Healthy.Should().BeTrue();
         busy.ListJson(1).Should().Be(list);
-        busy.Current.AssignmentsEpoch.Should().Be(epoch, "nobody is told anything new");
+        busy.Current.AssignmentsEpoch.Should().Be(epoch, "no assignment changed");
     }
 
     [Fact]
@@ -70,7 +70,7 @@ public sealed class RegisterWorkerTests
     }
 
     [Fact]
-    public void Apply_AgainAndAgainWithoutAHeartbeat_LetsTheWorkerCountAsDown()
+    public void Apply_RepeatedlyWithoutAHeartbeat_WorkerStillGoesDown()
     {
         var cluster = TestCluster.WithWorkers(4, new ClusterSettings { ShardsPerCollection = 4 });
         cluster.Create("docs");
@@ -90,7 +90,7 @@ public sealed class RegisterWorkerTests
     }
 
     [Fact]
-    public void Apply_BecomesSearchOnlyAndBack_FollowsTheIndexAndTheEpoch()
+    public void Apply_BecomesSearchOnlyAndBack_UpdatesTheIndexAndTheEpoch()
     {
         cluster.Register(1);
         var epoch = cluster.Current.AssignmentsEpoch;
@@ -105,7 +105,7 @@ public sealed class RegisterWorkerTests
     }
 
     [Fact]
-    public void Apply_BeyondMostWorkers_IsRefusedButKnownOnesMayReturn()
+    public void Apply_BeyondMaxWorkers_IsRefusedExceptForKnownWorkers()
     {
         cluster.Do(UpdateSettings.To(new ClusterSettings { MaxWorkers = 1 }));
         cluster.Register(1);
@@ -150,7 +150,7 @@ public sealed class RegisterWorkerTests
 
     [Theory]
     [MemberData(nameof(Faults))]
-    public void Apply_WrongValue_IsRefusedNamingIt(string expected, RegisterWorker registration)
+    public void Apply_InvalidValue_IsRefusedAndNamesTheValue(string expected, RegisterWorker registration)
     {
         var outcome = cluster.Do(registration);
 

@@ -11,13 +11,13 @@ public sealed class SteadyHeartbeatTests
     private const ulong Sender = 2;
 
     public static TheoryData<string> Changes { get; } =
-        [.. Named.Keys];
+        [.. ChangesByName.Keys];
 
-    private static Dictionary<string, Action<TestCluster>> Named => new()
+    private static Dictionary<string, Action<TestCluster>> ChangesByName => new()
     {
         ["the cluster is frozen"] = cluster => cluster.Do(new DeclareRestore("tape 7")),
-        ["it registered anew"] = cluster => cluster.Register((int)Sender),
-        ["another replica registered anew and may have missed something"] = cluster =>
+        ["it registered again"] = cluster => cluster.Register((int)Sender),
+        ["another replica registered again and may have missed writes"] = cluster =>
         {
             cluster.Do(Beat() with { WorkerId = 1, Progress = [new ShardProgressReport(1, 7, 1)] });
             cluster.Register(1);
@@ -36,52 +36,52 @@ public sealed class SteadyHeartbeatTests
     };
 
     [Fact]
-    public void Judge_AWorkerThatReportsWhatItReportedBefore_GivesItWithTheNewTimeAndLoad()
+    public void Evaluate_UnchangedReport_ReturnsTheWorkerWithTheNewTimeAndLoad()
     {
-        var cluster = Led();
+        var cluster = ClusterWithLeader();
         var load = WorkerLoad.None with { VectorCount = 7 };
 
-        var judged = SteadyHeartbeat.Evaluate(cluster.Current, Beat() with { Load = load }, heard: null, cluster.UnixMs + 5_000);
+        var evaluated = SteadyHeartbeat.Evaluate(cluster.Current, Beat() with { Load = load }, heard: null, cluster.UnixMs + 5_000);
 
-        judged!.LastHeartbeatUnixMs.Should().Be(cluster.UnixMs + 5_000);
-        judged.Load.Should().Be(load);
-        judged.IsSameButForBeat(cluster.Worker(Sender)).Should().BeTrue();
+        evaluated!.LastHeartbeatUnixMs.Should().Be(cluster.UnixMs + 5_000);
+        evaluated.Load.Should().Be(load);
+        evaluated.IsSameButForBeat(cluster.Worker(Sender)).Should().BeTrue();
     }
 
     [Theory]
     [MemberData(nameof(Changes))]
-    public void Judge_After_IsNotSteady(string change)
+    public void Evaluate_AfterAStateChange_IsNotSteady(string change)
     {
-        var cluster = Led();
+        var cluster = ClusterWithLeader();
         IsSteady(cluster, Beat()).Should().BeTrue();
 
-        Named[change](cluster);
+        ChangesByName[change](cluster);
 
         IsSteady(cluster, Beat()).Should().BeFalse();
     }
 
     [Fact]
-    public void Judge_AReportThatSaysSomethingNew_IsNotSteady()
+    public void Evaluate_ChangedReport_IsNotSteady()
     {
-        var cluster = Led();
+        var cluster = ClusterWithLeader();
 
         IsSteady(cluster, Beat() with { RunningShards = [] }).Should().BeFalse("a replica stopped");
         IsSteady(cluster, Beat() with { Leaders = [new ShardLeaderReport(1, Sender)] }).Should().BeFalse("it names another leader");
-        IsSteady(cluster, Beat() with { Leaders = [] }).Should().BeFalse("it names none any more");
-        IsSteady(cluster, Beat() with { RunningShards = [1, 99] }).Should().BeFalse("it knows a later shard");
-        IsSteady(cluster, Beat() with { WorkerId = 99 }).Should().BeFalse("nobody has this id");
+        IsSteady(cluster, Beat() with { Leaders = [] }).Should().BeFalse("it no longer names a leader");
+        IsSteady(cluster, Beat() with { RunningShards = [1, 99] }).Should().BeFalse("it runs an unknown shard");
+        IsSteady(cluster, Beat() with { WorkerId = 99 }).Should().BeFalse("no worker has this id");
     }
 
     [Fact]
-    public void Judge_BelowTheFeatureLevel_IsNotSteady()
+    public void Evaluate_BelowTheFeatureLevel_IsNotSteady()
     {
-        var cluster = Led(FeatureLevels.First);
+        var cluster = ClusterWithLeader(FeatureLevels.First);
 
         IsSteady(cluster, Beat()).Should().BeFalse();
     }
 
     [Fact]
-    public void Judge_AShardThatNobodyLeadsYet_IsNotSteady()
+    public void Evaluate_ShardWithoutALeader_IsNotSteady()
     {
         var cluster = TestCluster.WithOneShard();
         cluster.Do(Beat() with { Leaders = [] });
@@ -90,9 +90,9 @@ public sealed class SteadyHeartbeatTests
     }
 
     [Fact]
-    public void RecordSteadyBeats_OfOneHeardAndOneHeardSince_RenewsTheFirstAlone()
+    public void RecordSteadyBeats_SkipsAWorkerThatHasANewerHeartbeat()
     {
-        var cluster = Led();
+        var cluster = ClusterWithLeader();
         var heardUnixMs = cluster.UnixMs + 5_000;
         cluster.UnixMs += 10_000;
         cluster.Do(Beat() with { WorkerId = 3 });
@@ -112,9 +112,9 @@ public sealed class SteadyHeartbeatTests
     }
 
     [Fact]
-    public void RecordSteadyBeats_OfAWorkerThatCountsAsSilent_LeavesItToItsNextHeartbeat()
+    public void RecordSteadyBeats_SkipsAnUnhealthyWorker()
     {
-        var cluster = Led();
+        var cluster = ClusterWithLeader();
         cluster.Silence(Sender);
 
         cluster.Do(new RecordSteadyBeats(cluster.UnixMs, [Sender], [0], []));
@@ -123,10 +123,10 @@ public sealed class SteadyHeartbeatTests
         cluster.Worker(Sender).LastHeartbeatUnixMs.Should().BeLessThan(cluster.UnixMs);
     }
 
-    private static TestCluster Led(int featureLevel = FeatureLevels.Newest)
+    private static TestCluster ClusterWithLeader(int featureLevel = FeatureLevels.Newest)
     {
         var cluster = TestCluster.WithOneShard(featureLevel: featureLevel);
-        cluster.Lead();
+        cluster.ReportLeaders();
         return cluster;
     }
 

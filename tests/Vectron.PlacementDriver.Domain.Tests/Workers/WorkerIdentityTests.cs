@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Workers;
 
-/// <summary>Which disk an id belongs to.</summary>
+/// <summary>A worker id belongs to one disk.</summary>
 public sealed class WorkerIdentityTests
 {
     private readonly TestCluster cluster = TestCluster.WithWorkers(0, new ClusterSettings { ShardsPerCollection = 2, ReplicationFactor = 1 });
@@ -19,7 +19,7 @@ public sealed class WorkerIdentityTests
         Register("new").Id.Should().Be(2);
 
         cluster.Worker(1).Should().BeEquivalentTo(new { IsRetired = true, IsDown = true, Healthy = false, RaftAddress = "worker-1:9191" });
-        cluster.Worker(1).Shards.Should().HaveCount(2, "they are to be replaced, not forgotten");
+        cluster.Worker(1).Shards.Should().HaveCount(2, "its replicas stay listed until they are replaced");
         cluster.ListJson(1).Should().Be(list);
         cluster.Worker(2).RaftAddress.Should().Be("worker-1:9191");
         cluster.Beat(1).ShouldBeRejected(
@@ -29,12 +29,12 @@ public sealed class WorkerIdentityTests
     }
 
     [Fact]
-    public void Register_WithTheOldDiskAgain_IsTheOldWorkerAgain()
+    public void Register_WithTheOldDiskAgain_GetsTheOldIdBack()
     {
         StartWithReplicas("old");
         Register("new");
 
-        Register("old").Id.Should().Be(1, "a disk that was not mounted is no lost disk");
+        Register("old").Id.Should().Be(1, "the disk was only unmounted, not lost");
 
         cluster.Worker(1).Should().BeEquivalentTo(new { IsRetired = false, IsDown = false });
         cluster.Current.AbsentWorkers[2].Worker.IsRetired.Should().BeTrue();
@@ -64,7 +64,7 @@ public sealed class WorkerIdentityTests
     }
 
     [Fact]
-    public void Register_WithAnotherDiskBeyondMostWorkers_IsRefusedAndRetiresNobody()
+    public void Register_WithAnotherDiskBeyondMaxWorkers_IsRefusedAndRetiresNoWorker()
     {
         StartWithReplicas("old");
         cluster.Do(UpdateSettings.To(cluster.Current.Settings with { MaxWorkers = 1 }));
@@ -83,13 +83,13 @@ public sealed class WorkerIdentityTests
 
         cluster.Worker(1).Should().BeEquivalentTo(new { IsRetired = true, IsDown = true, Healthy = false });
         cluster.Beat(1).Reason.Should().Be(RejectionReason.NotFound);
-        Register("disk").Id.Should().Be(2, "what an operator declared lost does not come back");
-        cluster.Do(new DeclareDiskLost(1)).IsAccepted.Should().BeTrue("saying it twice is harmless");
+        Register("disk").Id.Should().Be(2, "a disk that was declared lost never gets its id back");
+        cluster.Do(new DeclareDiskLost(1)).IsAccepted.Should().BeTrue("the command is idempotent");
         cluster.Do(new SetWorkerMaintenance(1, cluster.UnixMs + 1)).Reason.Should().Be(RejectionReason.FailedPrecondition);
     }
 
     [Fact]
-    public void DeclareDiskLost_WorkerWithoutReplicas_IsOffTheListAtOnce()
+    public void DeclareDiskLost_WorkerWithoutReplicas_IsRemovedAtOnce()
     {
         Register("");
         cluster.Beat(1);
@@ -102,13 +102,13 @@ public sealed class WorkerIdentityTests
     }
 
     [Fact]
-    public void Forget_RetiredWorkerWhoseReplicasHaveLeft_NeedsNoDayOfSilence()
+    public void Forget_RetiredWorkerWithoutReplicas_DoesNotWaitForTheTimeout()
     {
         StartWithReplicas("old");
         Register("new");
         cluster.Beat(2);
         cluster.Delete("docs");
-        cluster.Worker(1).Shards.Should().BeEmpty("nobody waits for a retired worker to let go");
+        cluster.Worker(1).Shards.Should().BeEmpty("a retired worker does not have to release its shards");
 
         cluster.Do(new ForgetWorkers(LivenessCheck.FindForgettable(cluster.Current, cluster.UnixMs + 30_000, 0)));
 
@@ -116,7 +116,7 @@ public sealed class WorkerIdentityTests
     }
 
     [Fact]
-    public void Register_InThePlaceOfARetiredWorker_IsACandidateForItsShardsOnceThatOneLeaves()
+    public void Register_AtTheAddressOfARetiredWorker_MayGetItsShardsOnlyAsItsReplacement()
     {
         StartWithReplicas("old");
         Register("new");

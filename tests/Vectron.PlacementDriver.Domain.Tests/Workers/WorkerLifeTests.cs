@@ -3,15 +3,15 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Workers;
 
-/// <summary>Down, forgotten, draining, in maintenance, removed: what becomes of workers.</summary>
+/// <summary>The worker life cycle: down, forgotten, draining, in maintenance and removed.</summary>
 public sealed class WorkerLifeTests
 {
     private readonly TestCluster cluster = TestCluster.WithWorkers(4, new ClusterSettings { ShardsPerCollection = 4 });
 
     [Fact]
-    public void MarkDown_SilentForTheLimit_IsDownUntilItIsHeardFrom()
+    public void MarkDown_SilentForTheLimit_IsDownUntilItsNextHeartbeat()
     {
-        cluster.LetDown(2);
+        cluster.MarkDown(2);
 
         cluster.Worker(2).IsServing.Should().BeFalse();
         cluster.Worker(2).DownSinceUnixMs.Should().Be(cluster.UnixMs);
@@ -23,7 +23,7 @@ public sealed class WorkerLifeTests
     }
 
     [Fact]
-    public void MarkDown_HeardFromSinceTheFinding_StaysUp()
+    public void MarkDown_HeartbeatArrivedAfterTheCheck_StaysUp()
     {
         var finding = new SilentWorker(2, cluster.Worker(2).LastHeartbeatUnixMs);
         cluster.UnixMs += 1;
@@ -47,7 +47,7 @@ public sealed class WorkerLifeTests
     }
 
     [Fact]
-    public void FindDown_LeaderHasNotListenedForTheWholeLimit_FindsNobody()
+    public void FindDown_LeaderHasNotListenedForTheWholeLimit_FindsNone()
     {
         var now = cluster.UnixMs + 10_000_000;
 
@@ -56,7 +56,7 @@ public sealed class WorkerLifeTests
     }
 
     [Fact]
-    public void FindDown_LimitBelowThatOfHealth_WaitsForThatOfHealth()
+    public void FindDown_DownTimeoutBelowTheUnhealthyTimeout_UsesTheLongerOne()
     {
         cluster.Do(UpdateSettings.To(cluster.Current.Settings with { UnhealthyAfterMs = 60_000, DownAfterMs = 1_000 }));
 
@@ -65,7 +65,7 @@ public sealed class WorkerLifeTests
     }
 
     [Fact]
-    public void FindDown_WorkerThatRegisteredAndNeverBeat_IsFoundToo()
+    public void FindDown_RegisteredWorkerWithoutAHeartbeat_IsFound()
     {
         cluster.Register(5);
 
@@ -95,9 +95,9 @@ public sealed class WorkerLifeTests
     }
 
     [Fact]
-    public void Maintenance_OfAWorkerThatIsDown_GivesItTheTime()
+    public void Maintenance_OfAWorkerThatIsDown_ClearsTheDownState()
     {
-        cluster.LetDown(2);
+        cluster.MarkDown(2);
 
         cluster.Do(new SetWorkerMaintenance(2, cluster.UnixMs + 1_000));
 
@@ -105,7 +105,7 @@ public sealed class WorkerLifeTests
     }
 
     [Fact]
-    public void Maintenance_HeardFromAfterItsEnd_IsOver()
+    public void Maintenance_EndsWithTheFirstHeartbeatAfterItsEndTime()
     {
         cluster.Do(new SetWorkerMaintenance(2, cluster.UnixMs + 1_000));
         cluster.Beat(2);
@@ -125,11 +125,11 @@ public sealed class WorkerLifeTests
     [InlineData(SetWorkerMaintenance.LongestMs + 1, RejectionReason.InvalidArgument)]
     [InlineData(SetWorkerMaintenance.LongestMs, null)]
     [InlineData(1, null)]
-    public void Maintenance_Time_IsAheadButNotTooFar(long aheadMs, RejectionReason? expected) =>
+    public void Maintenance_EndTime_MustBeInTheFutureAndWithinTheLimit(long aheadMs, RejectionReason? expected) =>
         cluster.Do(new SetWorkerMaintenance(2, cluster.UnixMs + aheadMs)).Reason.Should().Be(expected);
 
     [Fact]
-    public void Maintenance_AndDraining_GetNoNewReplicas()
+    public void WorkersInMaintenanceOrDraining_GetNoNewReplicas()
     {
         cluster.Do(new SetWorkerMaintenance(2, cluster.UnixMs + 1_000));
         cluster.Do(new DrainWorker(3));
@@ -158,7 +158,7 @@ public sealed class WorkerLifeTests
     }
 
     [Fact]
-    public void Drain_WithNowhereToGo_IsRefusedSayingWhatIsMissing()
+    public void Drain_WithoutATarget_IsRefusedWithTheReasons()
     {
         cluster.Create("docs");
         cluster.Silence(4);
@@ -188,7 +188,7 @@ public sealed class WorkerLifeTests
     }
 
     [Fact]
-    public void Remove_WorkerWithoutReplicas_RefusesItsBeatsButKeepsItsIdForItsDisk()
+    public void Remove_WorkerWithoutReplicas_RefusesItsHeartbeatsButReservesItsId()
     {
         cluster.Do(new RemoveWorker(4)).IsAccepted.Should().BeTrue();
 
@@ -197,17 +197,17 @@ public sealed class WorkerLifeTests
         beat.Reason.Should().Be(RejectionReason.NotFound);
         beat.Message.Should().Be("worker '4' was removed by an operator: it must register again");
         cluster.Do(new RemoveWorker(4)).Reason.Should().Be(RejectionReason.NotFound);
-        cluster.Register(4).Id.Should().Be(4, "an id that starts on another id's disk fails");
+        cluster.Register(4).Id.Should().Be(4, "a worker cannot start on its old disk under a new id");
         cluster.Beat(4).IsAccepted.Should().BeTrue();
         cluster.Current.AbsentWorkers.Should().BeEmpty();
     }
 
     [Fact]
-    public void Forget_SilentForADayWithoutReplicas_IsBackWithAllItHadAtItsNextBeat()
+    public void Forget_SilentForADayWithoutReplicas_IsFullyRestoredByItsNextHeartbeat()
     {
         cluster.Register(5, "zone-5", "gpu");
         cluster.Beat(5);
-        cluster.LetDown(5);
+        cluster.MarkDown(5);
         var last = cluster.Worker(5).LastHeartbeatUnixMs;
         LivenessCheck.FindForgettable(cluster.Current, last + 86_399_999, 0).Should().BeEmpty();
         cluster.UnixMs = last + 86_400_000;
@@ -232,7 +232,7 @@ public sealed class WorkerLifeTests
     public void Forget_WorkerThatHoldsReplicas_StaysListed()
     {
         cluster.Create("docs");
-        cluster.LetDown(1);
+        cluster.MarkDown(1);
         cluster.UnixMs += 86_400_000;
 
         LivenessCheck.FindForgettable(cluster.Current, cluster.UnixMs, 0).Should().BeEmpty();
@@ -246,7 +246,7 @@ public sealed class WorkerLifeTests
     {
         cluster.Do(UpdateSettings.To(cluster.Current.Settings with { MaxWorkers = 4 }));
         cluster.Register(5).Reason.Should().Be(RejectionReason.LimitReached);
-        cluster.LetDown(4);
+        cluster.MarkDown(4);
         cluster.UnixMs += 86_400_000;
         cluster.Do(new ForgetWorkers([new SilentWorker(4, cluster.Worker(4).LastHeartbeatUnixMs)]));
 
@@ -263,9 +263,9 @@ public sealed class WorkerLifeTests
     }
 
     [Fact]
-    public void History_OfAWorker_TellsItsLifeInOrder()
+    public void History_OfAWorker_ListsItsEventsInOrder()
     {
-        cluster.LetDown(2);
+        cluster.MarkDown(2);
         cluster.Beat(2);
         cluster.Do(new DrainWorker(2));
 
@@ -278,7 +278,7 @@ public sealed class WorkerLifeTests
     }
 
     [Fact]
-    public void History_BeyondWhatIsKept_ForgetsTheOldest()
+    public void History_BeyondTheLimit_DropsTheOldestEntries()
     {
         cluster.Do(UpdateSettings.To(cluster.Current.Settings with { HistoryKept = 2 }));
         cluster.Do(new DrainWorker(2));
