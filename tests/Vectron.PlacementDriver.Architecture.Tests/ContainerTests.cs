@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Architecture.Tests;
 
-/// <summary>What the shipped container may do: as little as it needs.</summary>
+/// <summary>The shipped container runs with as few privileges as possible.</summary>
 public sealed class ContainerTests
 {
     private static readonly string[] Dockerfile = File.ReadAllLines(Path.Combine(Repository.Root, "Dockerfile"));

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Vectron.PlacementDriver.Architecture.Tests;
 
-/// <summary>Checks that links between pages, and mentions of pages in code and scripts, lead somewhere.</summary>
+/// <summary>Checks that links between pages, and page paths in code and scripts, are not broken.</summary>
 public sealed partial class ManualLinkTests
 {
     private static readonly string[] Folders = ["src", "tests", "protos"];

@@ -2,12 +2,14 @@ using System.Text.RegularExpressions;
 
 namespace Vectron.PlacementDriver.Architecture.Tests;
 
-/// <summary>A Markdown file of the repository: its links, and the anchors that its headings have on GitHub.</summary>
+/// <summary>
+/// A Markdown file of the repository, with its links and the anchors that GitHub generates for its headings.
+/// </summary>
 internal sealed partial class ManualPage(string path)
 {
     private readonly string text = CodeBlock().Replace(File.ReadAllText(path), "");
 
-    /// <summary>Every page of the repository but those of packages and build output.</summary>
+    /// <summary>Every page of the repository, excluding packages and build output.</summary>
     public static IReadOnlyList<ManualPage> All { get; } =
     [
         new(Path.Combine(Repository.Root, "README.md")),
@@ -17,12 +19,12 @@ internal sealed partial class ManualPage(string path)
 
     public string FullPath { get; } = path;
 
-    /// <summary>Links and pictures that lead to files of the repository.</summary>
+    /// <summary>The links and images that point to files in the repository.</summary>
     public IEnumerable<string> RelativeLinks => Link().Matches(text)
         .Select(match => match.Groups["target"].Value)
         .Where(target => !target.Contains("://", StringComparison.Ordinal));
 
-    /// <summary>Whether a link may end in <c>#anchor</c> here.</summary>
+    /// <summary>Whether the page has a heading with this anchor.</summary>
     public bool HasAnchor(string anchor) => Heading().Matches(text).Any(match => Anchor(match.Groups["title"].Value) == anchor);
 
     private static string Anchor(string title) =>

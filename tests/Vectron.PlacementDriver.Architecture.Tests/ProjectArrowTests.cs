@@ -2,10 +2,10 @@ using System.Xml.Linq;
 
 namespace Vectron.PlacementDriver.Architecture.Tests;
 
-/// <summary>Which project may know which, and which may see which package: the map of src/README.md.</summary>
+/// <summary>Checks project and package references against the map in src/README.md.</summary>
 public sealed class ProjectArrowTests
 {
-    // Every arrow that is allowed, transitive ones included where a project names the types itself.
+    // The allowed references. A transitive one is listed if the project uses its types directly.
     private static readonly Dictionary<string, string[]> Arrows = new(StringComparer.Ordinal)
     {
         ["Protocol"] = [],
@@ -19,7 +19,7 @@ public sealed class ProjectArrowTests
         ["Samples"] = ["Client"],
     };
 
-    // Packages that must stay in one room, by the beginning of their name.
+    // Packages that only certain projects may use, by name prefix.
     private static readonly Dictionary<string, string[]> Rooms = new(StringComparer.Ordinal)
     {
         ["DotNext"] = ["Replication"],

@@ -9,10 +9,10 @@ internal static class Repository
 
     public static string Root { get; } = FindRoot();
 
-    /// <summary>Hand-written C# files below a folder of the root, in ordinal order of path.</summary>
+    /// <summary>The hand-written C# files in a top-level folder, sorted by path.</summary>
     public static IReadOnlyList<string> CSharpFiles(string folder) => Files(folder, "*.cs");
 
-    /// <summary>Files below a folder of the root, but for build output and packages, in ordinal order of path.</summary>
+    /// <summary>The files in a top-level folder, sorted by path, excluding build output and packages.</summary>
     public static IReadOnlyList<string> Files(string folder, string pattern) =>
     [
         .. Directory.EnumerateFiles(Path.Combine(Root, folder), pattern, SearchOption.AllDirectories)

@@ -4,7 +4,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Vectron.PlacementDriver.Architecture.Tests;
 
-/// <summary>A C# file and its syntax.</summary>
+/// <summary>A C# file and its syntax tree.</summary>
 internal sealed class SourceFile
 {
     private static readonly Lazy<IReadOnlyList<SourceFile>> LazySources =
@@ -23,7 +23,7 @@ internal sealed class SourceFile
     /// <summary>All hand-written files of the product.</summary>
     public static IReadOnlyList<SourceFile> Sources => LazySources.Value;
 
-    /// <summary>The product's files and the tests'.</summary>
+    /// <summary>All hand-written files of the product and the tests.</summary>
     public static IReadOnlyList<SourceFile> All => LazyAll.Value;
 
     public string Path { get; }

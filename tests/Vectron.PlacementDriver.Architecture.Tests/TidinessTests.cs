@@ -5,7 +5,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Vectron.PlacementDriver.Architecture.Tests;
 
-/// <summary>What the style asks of every file, held by reading all of them.</summary>
+/// <summary>Checks the style rules that apply to every source file.</summary>
 public sealed partial class TidinessTests
 {
     private const int LongestFile = 300;
@@ -115,7 +115,7 @@ public sealed partial class TidinessTests
                 .Select(call => $"{file.Path}: {call}"))
             .Should().BeEmpty();
 
-    // A generic type's file may leave its parameters out; a nested concern of a partial type follows a dot.
+    // A file name omits type parameters. A part of a partial type adds a suffix after a dot.
     private static bool Names(SourceFile file, BaseTypeDeclarationSyntax type) =>
         Path.GetFileName(file.Path).Split('.')[0] == type.Identifier.Text;
 
@@ -123,7 +123,7 @@ public sealed partial class TidinessTests
     private static string PlaceOf(SourceFile file) =>
         Path.Combine(Path.GetDirectoryName(file.Path)!, Path.GetFileName(file.Path).Split('.')[0]);
 
-    // One part of a partial class may carry the modifier for all.
+    // It is enough if one part of a partial class is marked sealed.
     private static bool IsPartOfSealed(TypeDeclarationSyntax type) =>
         type.Modifiers.Any(SyntaxKind.PartialKeyword) && SourceFile.Sources
             .SelectMany(file => file.Root.DescendantNodes().OfType<ClassDeclarationSyntax>())

@@ -6,8 +6,8 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Cluster.Tests;
 
 /// <summary>
-/// Clients that create collections and list them through every node at once, and remember what was acknowledged when: an
-/// answer must hold every collection acknowledged before it was asked for.
+/// Creates and lists collections through all nodes at once, and records when each write was acknowledged. Every list
+/// must contain all collections that were acknowledged before it was requested.
 /// </summary>
 internal sealed class AcknowledgedWrites(ProcessCluster cluster) : IAsyncDisposable
 {
@@ -28,7 +28,7 @@ internal sealed class AcknowledgedWrites(ProcessCluster cluster) : IAsyncDisposa
     /// <summary>Answers that missed an acknowledged collection.</summary>
     public IReadOnlyCollection<string> Violations => violations;
 
-    /// <summary>Answers that were checked.</summary>
+    /// <summary>The number of lists that were checked.</summary>
     public int Reads => reads;
 
     public void Start()
@@ -54,8 +54,8 @@ internal sealed class AcknowledgedWrites(ProcessCluster cluster) : IAsyncDisposa
             () => $"{target} writes should be acknowledged, {acknowledged.Count} were");
     }
 
-    /// <summary>The longest time without an acknowledgement since a moment, up to the newest one.</summary>
-    /// <param name="timestamp">Of <see cref="Stopwatch.GetTimestamp"/>.</param>
+    /// <summary>The longest gap between acknowledgements since a point in time.</summary>
+    /// <param name="timestamp">A value from <see cref="Stopwatch.GetTimestamp"/>.</param>
     public TimeSpan LongestGapSince(long timestamp)
     {
         var moments = acknowledged.Values.Where(moment => moment >= timestamp).Prepend(timestamp).Order().ToArray();
@@ -118,10 +118,10 @@ internal sealed class AcknowledgedWrites(ProcessCluster cluster) : IAsyncDisposa
         }
     }
 
-    // A client whose node is down asks again, but does not spin.
+    // Pauses before a retry, so that a client does not spin while its node is down.
     private static async Task StepBackAsync(RpcException failed)
     {
-        // A connection that broke under a call is told as INTERNAL by this side, with the cause attached.
+        // The gRPC client reports a broken connection as INTERNAL, with the cause attached.
         if (failed.StatusCode != StatusCode.Internal || failed.Status.DebugException is null)
         {
             failed.StatusCode.Should().BeOneOf(

@@ -1,2 +1,2 @@
-// Each test starts processes of its own and watches how long they take: one at a time.
+// The tests start their own processes and measure timings, so run one at a time.
 [assembly: CollectionBehavior(DisableTestParallelization = true)]

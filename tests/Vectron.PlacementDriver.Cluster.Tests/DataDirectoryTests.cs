@@ -4,10 +4,10 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Cluster.Tests;
 
-/// <summary>What a node does when it is given a data directory that it must not serve from.</summary>
+/// <summary>Tests how a node protects its data directory, and which directories it refuses.</summary>
 public sealed class DataDirectoryTests
 {
-    /// <summary>The exit code that says that the data directory was refused.</summary>
+    /// <summary>The exit code for a refused data directory.</summary>
     private const int DirectoryRefused = 3;
 
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
@@ -26,7 +26,7 @@ public sealed class DataDirectoryTests
         running.IsRunning.Should().BeTrue();
     }
 
-    // The state is in the log and the snapshots, and other users of the machine are no operators.
+    // The log and the snapshots contain the cluster's state, which other users of the machine must not read.
     [Fact]
     [UnsupportedOSPlatform("windows")]
     public async Task Start_MakesADirectoryThatOnlyItsOwnerReads()
@@ -143,7 +143,7 @@ public sealed class DataDirectoryTests
                 node != victim && node.Output.Contains("readmit", StringComparison.OrdinalIgnoreCase))),
             () => "another node should say how to readmit it");
 
-        // With a second node gone only the wiped one is left beside the leader: it must not make a majority.
+        // Kill a second node. The leader and the wiped node must not form a majority.
         var other = cluster.Nodes.Single(node => node != leader && node != victim);
         await other.KillAsync();
         var write = async () => await leader.Client.RegisterWorkerAsync(

@@ -4,15 +4,15 @@ using Grpc.Core;
 
 namespace Vectron.PlacementDriver.Cluster.Tests;
 
-/// <summary>Waits for conditions of other processes, which can only be asked for.</summary>
+/// <summary>Polls other processes until a condition holds.</summary>
 internal static class Eventually
 {
-    /// <summary>How long anything may take: a busy machine is late, a broken program never ends.</summary>
+    /// <summary>Generous timeout for slow machines.</summary>
     public static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(25);
 
-    /// <summary>Asks until the answer is yes; a node that cannot be reached yet has not said yes.</summary>
+    /// <summary>Polls until the condition is true. An unreachable node counts as false.</summary>
     public static async Task TrueAsync(Func<Task<bool>> condition, Func<string> because)
     {
         var watch = Stopwatch.StartNew();
@@ -28,7 +28,7 @@ internal static class Eventually
         }
     }
 
-    /// <summary>Asks until the answer is what it should become.</summary>
+    /// <summary>Polls until the result satisfies a condition, and returns it.</summary>
     public static async Task<T> ResultAsync<T>(Func<Task<T>> ask, Func<T, bool> isRight)
     {
         var answers = new List<T>();

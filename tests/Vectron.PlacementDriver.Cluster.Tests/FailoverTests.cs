@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace Vectron.PlacementDriver.Cluster.Tests;
 
-/// <summary>Three processes under load through all three addresses, and something happens to the leader.</summary>
+/// <summary>Kills, pauses or stops nodes of a three-process cluster while clients use all three.</summary>
 public sealed class FailoverTests(ITestOutputHelper output)
 {
     private const int WritesBetweenFaults = 30;
@@ -115,7 +115,7 @@ public sealed class FailoverTests(ITestOutputHelper output)
         }
     }
 
-    /// <summary>A cluster with one worker and clients at work.</summary>
+    /// <summary>A cluster with one worker and running clients.</summary>
     private sealed class LoadedCluster(ProcessCluster nodes, AcknowledgedWrites writes) : IAsyncDisposable
     {
         public ProcessCluster Nodes => nodes;
@@ -132,10 +132,10 @@ public sealed class FailoverTests(ITestOutputHelper output)
             return loaded;
         }
 
-        /// <summary>Lets writes go on after a fault and reports how long none was acknowledged.</summary>
-        /// <param name="output">Where to.</param>
-        /// <param name="since">When the fault was made, of <see cref="Stopwatch.GetTimestamp"/>.</param>
-        /// <param name="fault">What was done.</param>
+        /// <summary>Waits for writes to resume after a fault, and reports the longest gap between them.</summary>
+        /// <param name="output">Receives the report.</param>
+        /// <param name="since">When the fault was injected, from <see cref="Stopwatch.GetTimestamp"/>.</param>
+        /// <param name="fault">The fault's name in the report.</param>
         public async Task ReportGapAsync(ITestOutputHelper output, long since, string fault)
         {
             await Writes.WaitForMoreAsync(WritesBetweenFaults);

@@ -2,7 +2,7 @@ using System.Net.Sockets;
 
 namespace Vectron.PlacementDriver.Cluster.Tests;
 
-/// <summary>Bytes that are not of the protocol.</summary>
+/// <summary>A node survives random bytes on each of its ports.</summary>
 public sealed class GarbageTests
 {
     [Fact]
@@ -40,7 +40,7 @@ public sealed class GarbageTests
         }
         catch (IOException)
         {
-            // The server hung up on us in the middle: its right.
+            // The server may close the connection before all bytes are sent.
         }
     }
 }

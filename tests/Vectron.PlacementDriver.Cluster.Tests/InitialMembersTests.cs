@@ -3,8 +3,8 @@ using Grpc.Core;
 namespace Vectron.PlacementDriver.Cluster.Tests;
 
 /// <summary>
-/// Nodes of one cluster that were told different <c>-initial-members</c>: at the first start nobody counts before all agree,
-/// and afterwards the setting counts for nothing. The operator is told both lists.
+/// Tests nodes that are started with different <c>-initial-members</c>. A new cluster forms only when all of them
+/// agree. An existing cluster ignores the setting. In both cases the log shows both lists.
 /// </summary>
 [Trait("Category", "Long")]
 public sealed class InitialMembersTests
@@ -66,7 +66,8 @@ public sealed class InitialMembersTests
             await node.KillAsync();
         }
 
-        // Alone, with a stranger, and in another order: the last means the same.
+        // One list has only the node itself, one has an unknown node, and one is merely reordered, which is no
+        // difference.
         var members = cluster.Nodes.Select(Entry).ToArray();
         string[] strangers = [members[0], members[1], $"9:127.0.0.1:{FreePorts.Take()}"];
         await using var alone = cluster.ToldOtherwise(cluster.Nodes[0], members[0]);
@@ -99,13 +100,13 @@ public sealed class InitialMembersTests
 
     private static string Entry(DriverProcess node) => $"{node.NodeId}:{node.Addresses.Raft}";
 
-    // As the log line has the values.
+    // The values as they appear in the JSON log line.
     private static string Warning(string given, string[] members) => $"\"Given\":\"{given}\",\"Members\":\"{string.Join(',', members)}\"";
 
     private static Task SaysAsync(DriverProcess node, string text) => Eventually.TrueAsync(
         () => Task.FromResult(node.Output.Contains(text, StringComparison.Ordinal)), () => $"node {node.NodeId} should say: {text}\nIt said:\n{node.Output}");
 
-    // Neither a write nor a read: it knows of no majority.
+    // Without a majority, the node must refuse both writes and reads.
     private static async Task RefusesAsync(DriverProcess node)
     {
         await node.WaitUntilAnswersAsync();

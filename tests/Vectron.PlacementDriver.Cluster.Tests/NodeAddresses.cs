@@ -1,4 +1,4 @@
 namespace Vectron.PlacementDriver.Cluster.Tests;
 
-/// <summary>Where one node listens, each host:port.</summary>
+/// <summary>The addresses on which one node listens, each as host:port.</summary>
 internal sealed record NodeAddresses(string Grpc, string Raft, string Http);

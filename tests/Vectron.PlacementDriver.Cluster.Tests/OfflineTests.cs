@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Cluster.Tests;
 
-/// <summary>What the program says of a data directory that no node uses, and of a backup.</summary>
+/// <summary>Tests the commands that read a stopped node's data directory or a backup.</summary>
 public sealed class OfflineTests
 {
     [Fact]
@@ -39,7 +39,7 @@ public sealed class OfflineTests
         error.Should().Contain(missing).And.Contain("set TMPDIR");
     }
 
-    // Operators keep a copy of a directory before they empty it, under any name.
+    // Operators may save a directory under any name before they empty it.
     [Fact]
     public async Task Inspect_OfADirectoryWithAnotherName_ShowsItsState()
     {

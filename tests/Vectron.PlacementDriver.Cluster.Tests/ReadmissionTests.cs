@@ -1,7 +1,9 @@
 
 namespace Vectron.PlacementDriver.Cluster.Tests;
 
-/// <summary>A node that lost its data directory gets its place back, from an operator or from the leader itself.</summary>
+/// <summary>
+/// A node that lost its data directory is readmitted, either by an operator or automatically by the leader.
+/// </summary>
 [Trait("Category", "Long")]
 public sealed class ReadmissionTests
 {

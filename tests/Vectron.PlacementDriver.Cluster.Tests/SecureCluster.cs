@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Cluster.Tests;
 
-/// <summary>Three real processes with TLS, an operator's certificate to ask them with, and a token.</summary>
+/// <summary>Three real processes with TLS, plus an operator's certificate and token for calling them.</summary>
 internal sealed class SecureCluster : IAsyncDisposable
 {
     private readonly string dataDirectory = Directory.CreateTempSubdirectory("vectron-pd-").FullName;
@@ -22,7 +22,7 @@ internal sealed class SecureCluster : IAsyncDisposable
         Nodes = [.. addresses.Select(node =>
         {
             var (certificate, key) = Authority.Issue($"node-{node.Key}", names[node.Key]);
-            // A node whose name is of another cluster is started as a node of it.
+            // Start each node in the cluster that its certificate names.
             var cluster = new Uri(names[node.Key]).Host;
             return new DriverProcess(
                 node.Key,
@@ -44,7 +44,7 @@ internal sealed class SecureCluster : IAsyncDisposable
     public IReadOnlyList<DriverProcess> Nodes { get; }
 
     /// <summary>Starts nodes 1 to 3 of cluster 7.</summary>
-    /// <param name="logLevel">What they log.</param>
+    /// <param name="logLevel">The nodes' log level.</param>
     /// <param name="third">The name in the third node's certificate.</param>
     public static SecureCluster Start(string logLevel = "info", string third = "vectron://7/peer/3")
     {

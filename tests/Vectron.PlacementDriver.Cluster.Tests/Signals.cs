@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace Vectron.PlacementDriver.Cluster.Tests;
 
-/// <summary>Signals to processes that a test started, by id.</summary>
+/// <summary>Sends signals to processes that a test has started.</summary>
 internal static partial class Signals
 {
     public const int Kill = 9;

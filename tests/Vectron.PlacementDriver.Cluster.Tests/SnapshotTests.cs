@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Cluster.Tests;
 
-/// <summary>Many more entries than a snapshot covers: compaction, restarts and late followers end in the same state.</summary>
+/// <summary>After several snapshots, restarted nodes and late followers end up with the same state.</summary>
 [Trait("Category", "Long")]
 public sealed class SnapshotTests
 {
@@ -34,7 +34,7 @@ public sealed class SnapshotTests
         (await cluster.StateHashesAsync()).Distinct().Should().ContainSingle();
         foreach (var node in cluster.Nodes)
         {
-            // One file and one mapping per page of the log: without compaction they would grow with it.
+            // Without compaction, the number of files would grow with the log.
             Directory.GetFiles(cluster.DataDirectoryOf(node), "*", SearchOption.AllDirectories)
                 .Should().HaveCountLessThan(MaxFiles);
         }

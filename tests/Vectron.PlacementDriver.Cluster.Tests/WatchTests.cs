@@ -9,8 +9,8 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Cluster.Tests;
 
 /// <summary>
-/// Watchers of a cluster whose nodes are killed and paused and throw their log away, while clients write: whoever names a
-/// revision has the same state there, nothing acknowledged is missing, and nothing is told twice.
+/// Watches a cluster while clients write, nodes are killed or paused, and logs are compacted. All watchers must see the
+/// same state at each revision, miss no acknowledged write, and get no change twice.
 /// </summary>
 [Trait("Category", "Long")]
 public sealed class WatchTests
@@ -52,7 +52,7 @@ public sealed class WatchTests
         await Task.WhenAll(watching);
         CompareByRevision(watchers);
 
-        // The roaming watcher saw each write that was acknowledged to anybody, by its own changes or in a picture.
+        // A client of any node must see every acknowledged write.
         using var patience = new CancellationTokenSource(Patience);
         var now = await client.GetPictureAsync(new WatchRequest(), null, patience.Token);
         now.Collections.Keys.Should().Contain(acknowledged);

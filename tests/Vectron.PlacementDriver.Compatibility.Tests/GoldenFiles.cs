@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Compatibility.Tests;
 
 /// <summary>
-/// What the released programs did, said and offered. Recorded by a build of the released commit, never by this one:
-/// <c>tests/released.sh record</c> runs these tests there, with VECTRON_GOLDEN_DIR naming the folder to write to.
+/// Locates the recorded behaviour of the releases. Only a build of the released commit records it: <c>tests/released.sh
+/// record</c> runs these tests there, with VECTRON_GOLDEN_DIR set to the output folder.
 /// </summary>
 internal static class GoldenFiles
 {

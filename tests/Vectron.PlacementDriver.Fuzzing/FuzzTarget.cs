@@ -1,7 +1,9 @@
 namespace Vectron.PlacementDriver.Fuzzing;
 
-/// <summary>A reader of bytes from outside, to be tried with any bytes.</summary>
-/// <param name="Name">What it is called on the command line and in the corpus.</param>
-/// <param name="Seeds">Sound inputs to begin with.</param>
-/// <param name="Run">Reads an input and ends, whether it was taken or refused as it should be; throws on a bug.</param>
+/// <summary>A parser of untrusted input that can be fuzzed.</summary>
+/// <param name="Name">The target's name on the command line and in the corpus.</param>
+/// <param name="Seeds">Valid inputs to start from.</param>
+/// <param name="Run">
+/// Parses one input. It returns if the input is accepted or properly refused, and throws on a bug.
+/// </param>
 public sealed record FuzzTarget(string Name, Func<IReadOnlyList<byte[]>> Seeds, Action<byte[]> Run);

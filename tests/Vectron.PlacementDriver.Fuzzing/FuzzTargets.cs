@@ -18,7 +18,7 @@ using Vectron.PlacementDriver.Server.Settings;
 
 namespace Vectron.PlacementDriver.Fuzzing;
 
-/// <summary>Every reader of bytes that come from a client, a peer, an operator's file or the disk.</summary>
+/// <summary>The fuzz targets for all input from clients, peers, configuration files and the disk.</summary>
 public static class FuzzTargets
 {
     private static readonly IMessage[] Requests =
@@ -66,7 +66,7 @@ public static class FuzzTargets
         new("peer-messages", () => Numbered(PeerMessages), ReadPeerMessage),
     ];
 
-    // Which message it is, is the first byte.
+    // The first byte selects the message type.
     private static byte[][] Numbered(IMessage[] messages) => [.. messages.Select((message, i) => (byte[])[(byte)i, .. message.ToByteArray()])];
 
     private static byte[] Members()
@@ -86,7 +86,7 @@ public static class FuzzTargets
         return bytes;
     }
 
-    // With the checksum made right, as of the member list below: a record that is read is the one that was written.
+    // Fixes the checksum, so that the fuzzer reaches the parser. A record must survive a round trip unchanged.
     private static void ReadSeal(byte[] bytes)
     {
         Array.Resize(ref bytes, LogSealRecord.Size);
@@ -106,7 +106,7 @@ public static class FuzzTargets
         }
     }
 
-    // The checksum is made right: what is behind it is to be tried too.
+    // Fixes the checksum, so that the fuzzer reaches the parser.
     private static void ReadMembers(byte[] body) => Refusable<DataDirectoryException>(() =>
     {
         var heading = $"vectron-members 1 {Convert.ToHexStringLower(SHA256.HashData(body))}\n";
@@ -127,7 +127,7 @@ public static class FuzzTargets
         }
         catch (Exception notJson) when (notJson is System.Text.Json.JsonException or FormatException or InvalidOperationException)
         {
-            return; // Of a file the library says all of these as one, with the file's name.
+            return; // For a real file, the configuration library wraps these in one error with the file's name.
         }
 
         var errors = new SettingErrors();
@@ -191,7 +191,7 @@ public static class FuzzTargets
         }
         catch (Exception refused) when (refused is InvalidProtocolBufferException or RpcException { StatusCode: StatusCode.InvalidArgument })
         {
-            // The transport refuses the first, the check the second.
+            // The transport refuses unparsable messages, and validation refuses invalid ones.
         }
     }
 
@@ -204,7 +204,7 @@ public static class FuzzTargets
         }
         catch (TRefusal)
         {
-            // As it should be.
+            // This is the expected way to refuse bad input.
         }
     }
 }

@@ -1,8 +1,8 @@
 using SharpFuzz;
 using Vectron.PlacementDriver.Fuzzing;
 
-// fuzz NAME: for afl-fuzz, with instrumented libraries beside. seeds NAME FOLDER: writes the sound inputs. run NAME FILE...:
-// reads these inputs, to see a failure again. list: the names.
+// "fuzz NAME" runs a target under afl-fuzz, with instrumented libraries. "seeds NAME FOLDER" writes its valid inputs.
+// "run NAME FILE..." runs it on these inputs to reproduce a failure. "list" prints the targets' names.
 switch (args)
 {
     case ["list"]:

@@ -10,16 +10,16 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Fuzzing;
 
-/// <summary>Readers of what the state machine is given and what it writes.</summary>
+/// <summary>Fuzz targets for the state machine's inputs and outputs.</summary>
 internal static class StateTargets
 {
     private static readonly PlacementSnapshot Rich = SnapshotCodec.Read(new MemoryStream(Golden("snapshot-v1*")[0]));
 
-    /// <summary>The golden files of a pattern.</summary>
+    /// <summary>Reads the golden files that match a pattern.</summary>
     public static IReadOnlyList<byte[]> Golden(string pattern) =>
         [.. Directory.GetFiles(Path.Combine(AppContext.BaseDirectory, "Golden"), pattern).Order(StringComparer.Ordinal).Select(File.ReadAllBytes)];
 
-    /// <summary>A log entry: what can be read can be carried out, and the state after it can be written and read again.</summary>
+    /// <summary>Any readable log entry must be applicable, and the resulting state must survive a round trip.</summary>
     public static void ReadEntry(byte[] bytes)
     {
         if (Read(() => CommandBatchCodec.Read(new ReadOnlySequence<byte>(bytes))) is { } batch)
@@ -28,7 +28,7 @@ internal static class StateTargets
         }
     }
 
-    /// <summary>Forwarded proposals.</summary>
+    /// <summary>Parses the proposals that a follower forwards.</summary>
     public static void ReadProposals(byte[] bytes)
     {
         if (Read<object>(() => CommandBatchCodec.ReadProposals(new ReadOnlySequence<byte>(bytes))) is { } proposals)
@@ -37,7 +37,7 @@ internal static class StateTargets
         }
     }
 
-    /// <summary>Outcomes that come back.</summary>
+    /// <summary>Parses the outcomes that the leader returns.</summary>
     public static void ReadOutcomes(byte[] bytes)
     {
         if (Read<object>(() => CommandBatchCodec.ReadOutcomes(new ReadOnlySequence<byte>(bytes))) is { } outcomes)
@@ -46,7 +46,9 @@ internal static class StateTargets
         }
     }
 
-    /// <summary>A snapshot: as it is, and with its last line made right, since a checksum keeps most changes out.</summary>
+    /// <summary>
+    /// Parses a snapshot twice: unchanged, and with its checksum fixed so that the fuzzer gets past it.
+    /// </summary>
     public static void ReadSnapshot(byte[] bytes)
     {
         _ = Read(() => SnapshotCodec.Read(new MemoryStream(bytes)));
@@ -56,7 +58,9 @@ internal static class StateTargets
         }
     }
 
-    /// <summary>A backup on its way into a new cluster, with its last line made right: what is taken serves.</summary>
+    /// <summary>
+    /// Restores a backup into a new cluster, with its checksum fixed. An accepted state must survive a round trip.
+    /// </summary>
     public static void RestoreBackup(byte[] bytes)
     {
         using var packed = new MemoryStream();
@@ -76,7 +80,7 @@ internal static class StateTargets
         }
     }
 
-    /// <summary>A command that a request became: it can be written, read and carried out.</summary>
+    /// <summary>Serializes, parses and applies a command that was built from a request.</summary>
     public static void CarryOut(Command command)
     {
         var entry = new ArrayBufferWriter<byte>();

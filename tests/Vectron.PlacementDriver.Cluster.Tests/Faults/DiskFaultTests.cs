@@ -6,8 +6,8 @@ using Xunit.Abstractions;
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
 /// <summary>
-/// A leader whose disk refuses to write acknowledges nothing more and leads no more, and the others go on with everything
-/// that was acknowledged.
+/// A leader whose disk fails stops acknowledging writes and loses leadership. The other nodes continue and keep every
+/// acknowledged write.
 /// </summary>
 [Trait("Category", "Long")]
 public sealed class DiskFaultTests(ITestOutputHelper output)
@@ -67,7 +67,8 @@ public sealed class DiskFaultTests(ITestOutputHelper output)
 
         victim.Disk!.FillUpTo(28L << 20);
 
-        // Little by little, under writes through both: the node ends before its log meets the end of the disk.
+        // Fill the disk gradually while writing through both nodes. The node must exit before the disk is completely
+        // full.
         for (var number = 0; victim.Process.IsRunning && victim.Disk.Room > 1 << 20; number += 2)
         {
             victim.Disk.FillMore();
@@ -86,7 +87,7 @@ public sealed class DiskFaultTests(ITestOutputHelper output)
         victim.Process.Output.Should().Contain("is full:").And.Contain("Free some space and start again");
         output.WriteLine($"ended with {victim.Disk.Room} bytes left and {acknowledged.Count} writes acknowledged");
 
-        // As long as nothing is freed, a supervisor's next try ends the same way, and touches nothing.
+        // Until space is freed, a restart fails too and changes nothing.
         victim.Process.Start();
         (await victim.Process.WaitForExitAsync()).Should().Be(3, victim.Process.Output);
         await Eventually.TrueAsync(() => KeepAsync(other, 600), () => "the others should go on");
@@ -141,7 +142,7 @@ public sealed class DiskFaultTests(ITestOutputHelper output)
         }
     }
 
-    // Again, while the machine is too busy to answer in time.
+    // Retries, because a busy machine may not answer in time.
     private static async Task<string> MustWriteAsync(GroundNode node, int number) =>
         (await Eventually.ResultAsync(() => WriteAsync(node, number), address => address is not null))!;
 

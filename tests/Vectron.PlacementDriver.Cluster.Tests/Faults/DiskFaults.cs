@@ -1,9 +1,9 @@
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
-/// <summary>Harm to the leader's disk, where each node has its own.</summary>
+/// <summary>A fault on the leader's disk. It needs a separate file system for each node.</summary>
 internal abstract class DiskFault : Fault
 {
-    /// <summary>What an ended process says when its log broke.</summary>
+    /// <summary>The exit code of a node whose log has failed.</summary>
     public const int Broken = 70;
 
     private const int Refused = 3;
@@ -25,8 +25,8 @@ internal abstract class DiskFault : Fault
     protected abstract Task HealAsync(GroundNode victim, FaultGround ground);
 
     /// <summary>
-    /// Mends the file system, under a node that has ended. What a failing disk kept is checked by the node at its start; if it
-    /// refuses, it is replaced, as an operator would.
+    /// Stops the node, repairs its file system and restarts it. If the node then refuses its data directory, it is
+    /// replaced, as an operator would do.
     /// </summary>
     protected static async Task MendAsync(GroundNode victim, FaultGround ground)
     {

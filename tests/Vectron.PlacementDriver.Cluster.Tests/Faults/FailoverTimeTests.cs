@@ -6,8 +6,8 @@ using Xunit.Abstractions;
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
 /// <summary>
-/// How long no write succeeds after the leader was killed, seen by a client that asks the others all the time. Reported, never
-/// asserted: times are the machine's. VECTRON_KILLS says how often, VECTRON_SECONDS after how long to stop.
+/// Measures how long writes fail after the leader is killed. The times depend on the machine, so they are reported but
+/// not asserted. VECTRON_KILLS sets the number of kills, and VECTRON_SECONDS the time limit.
 /// </summary>
 [Trait("Category", "Long")]
 public sealed class FailoverTimeTests(ITestOutputHelper output)
@@ -46,7 +46,7 @@ public sealed class FailoverTimeTests(ITestOutputHelper output)
         gaps.Should().HaveCountGreaterThan(0);
     }
 
-    // With a key it is a write, whatever it says.
+    // The idempotency key forces the heartbeat through the log.
     private static async Task<bool> BeatAsync(DriverProcess node)
     {
         try

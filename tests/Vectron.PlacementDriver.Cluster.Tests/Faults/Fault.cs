@@ -1,20 +1,20 @@
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
-/// <summary>One way of doing harm, and of taking it back.</summary>
+/// <summary>A fault that can be injected into a cluster and healed again.</summary>
 internal abstract class Fault
 {
     /// <summary>Its name in reports.</summary>
     public string Name => GetType().Name;
 
-    /// <summary>What happens, for people.</summary>
+    /// <summary>A description for the test output.</summary>
     public abstract string Sentence { get; }
 
-    /// <summary>Why it cannot be made there; null when it can.</summary>
+    /// <summary>Why the fault cannot be injected into this cluster; null if it can.</summary>
     public virtual string? WhyNot(FaultGround ground) => null;
 
-    /// <summary>Does the harm.</summary>
+    /// <summary>Injects the fault.</summary>
     public abstract Task StartAsync(FaultGround ground, Random random);
 
-    /// <summary>Takes it back; nodes that ended are started again by the ground.</summary>
+    /// <summary>Heals the fault. The caller restarts any nodes that have exited.</summary>
     public virtual Task HealAsync(FaultGround ground) => Task.CompletedTask;
 }

@@ -1,9 +1,9 @@
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
-/// <summary>Every fault there is.</summary>
+/// <summary>Lists all kinds of faults.</summary>
 internal static class FaultCatalog
 {
-    /// <summary>New ones: a fault remembers whom it harmed.</summary>
+    /// <summary>Returns new instances each time, because a fault remembers its victim.</summary>
     public static IReadOnlyList<Fault> All =>
     [
         .. typeof(Fault).Assembly.GetTypes()

@@ -6,8 +6,9 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
 /// <summary>
-/// A cluster to do harm to. With root each has a network namespace and a file system of its own; without, proxies stand
-/// before the raft ports and the machine's disk serves all. Root without the tools for namespaces can have the file systems.
+/// A cluster for fault injection. With root, each node gets its own network namespace and file system. Without root,
+/// proxies sit in front of the raft ports and the nodes share the machine's disk. If root is available but the
+/// namespace tools are not, proxies can be combined with separate file systems.
 /// </summary>
 internal sealed class FaultGround : IAsyncDisposable
 {
@@ -25,7 +26,7 @@ internal sealed class FaultGround : IAsyncDisposable
         Network = network;
     }
 
-    /// <summary>The namespaces; null where proxies serve.</summary>
+    /// <summary>The network namespaces; null if the cluster uses proxies.</summary>
     public TestNetwork? Network { get; }
 
     public ImmutableArray<GroundNode> Nodes { get; private set; } = [];
@@ -33,14 +34,16 @@ internal sealed class FaultGround : IAsyncDisposable
     /// <summary>How many nodes are a majority.</summary>
     public int Majority => (Nodes.Length / 2) + 1;
 
-    /// <summary>Why a fault of a minority of two cannot be made here; null when it can.</summary>
+    /// <summary>Why a fault cannot affect a minority of two nodes in this cluster; null if it can.</summary>
     public string? WhyTwoAreNoMinority => Majority > 2 ? null : "needs five nodes";
 
     /// <summary>Starts the nodes.</summary>
-    /// <param name="asRoot">In namespaces, and on file systems of their own.</param>
+    /// <param name="asRoot">Whether to give each node its own network namespace and file system.</param>
     public static Task<FaultGround> CreateAsync(bool asRoot) => CreateAsync(asRoot, withDisks: asRoot);
 
-    /// <summary>Starts the nodes behind proxies, each on a file system of its own: <see cref="LoopDisk.WhyNotAsync"/>.</summary>
+    /// <summary>
+    /// Starts the nodes behind proxies, each on its own file system. Check <see cref="LoopDisk.WhyNotAsync"/> first.
+    /// </summary>
     public static Task<FaultGround> CreateWithDisksAsync() => CreateAsync(withNamespaces: false, withDisks: true);
 
     private static async Task<FaultGround> CreateAsync(bool withNamespaces, bool withDisks)
@@ -70,7 +73,7 @@ internal sealed class FaultGround : IAsyncDisposable
         }
     }
 
-    /// <summary>The node that leads.</summary>
+    /// <summary>Waits for a leader and returns it.</summary>
     public async Task<GroundNode> LeaderAsync()
     {
         GroundNode? leader = null;
@@ -93,7 +96,7 @@ internal sealed class FaultGround : IAsyncDisposable
         return leader!;
     }
 
-    /// <summary>A node that does not lead.</summary>
+    /// <summary>Returns a random follower.</summary>
     public async Task<GroundNode> FollowerAsync(Random random)
     {
         var leader = await LeaderAsync();
@@ -107,7 +110,7 @@ internal sealed class FaultGround : IAsyncDisposable
         return [leader, .. Nodes.Where(node => node != leader).OrderBy(_ => random.Next()).Take(count - 1)];
     }
 
-    /// <summary>Empties the directory of a node that has ended, starts it and readmits it.</summary>
+    /// <summary>Wipes the directory of a stopped node, then starts and readmits the node.</summary>
     public async Task ReplaceAsync(GroundNode node)
     {
         Directory.Delete(node.DataDirectory, recursive: true);
@@ -127,7 +130,7 @@ internal sealed class FaultGround : IAsyncDisposable
             () => "the wiped node should be readmitted");
     }
 
-    /// <summary>Starts what is down and waits until every node serves.</summary>
+    /// <summary>Starts all stopped nodes and waits until every node serves.</summary>
     public async Task RestoreAsync()
     {
         foreach (var node in Nodes.Where(node => !node.Process.IsRunning))
@@ -140,7 +143,7 @@ internal sealed class FaultGround : IAsyncDisposable
 
     public Task WaitUntilReadyAsync() => Task.WhenAll(Nodes.Select(node => node.Process.WaitUntilReadyAsync()));
 
-    /// <summary>Asks a node for a write of its own, once.</summary>
+    /// <summary>Tries one write through a node.</summary>
     public static async Task<bool> CanWriteAsync(GroundNode node, int number)
     {
         try

@@ -1,12 +1,12 @@
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
-/// <summary>One node with what can be done to its surroundings.</summary>
+/// <summary>A node with its proxy and disk, through which faults are injected.</summary>
 /// <param name="Process">The node.</param>
-/// <param name="DataDirectory">Its own part of the data directory.</param>
-/// <param name="Proxy">Before its raft port; null where namespaces serve.</param>
-/// <param name="Disk">Its file system; null where it shares the machine's.</param>
+/// <param name="DataDirectory">The node's own folder in the data directory.</param>
+/// <param name="Proxy">The proxy in front of its raft port; null if the cluster uses namespaces.</param>
+/// <param name="Disk">Its file system; null if it uses the machine's.</param>
 internal sealed record GroundNode(DriverProcess Process, string DataDirectory, TcpProxy? Proxy, LoopDisk? Disk)
 {
-    /// <summary>Counted from 1.</summary>
+    /// <summary>The node id, starting at 1.</summary>
     public int Number => (int)Process.NodeId;
 }

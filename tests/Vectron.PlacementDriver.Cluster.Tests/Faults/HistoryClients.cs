@@ -9,9 +9,10 @@ using Vectron.PlacementDriver.Testing.History;
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
 /// <summary>
-/// Clients of every node that create, delete, look up, route to and list collections, register workers and beat for them,
-/// and record what they asked and were told. Collections come in families of a few names, a new one every so many calls, so
-/// that each is checked quickly; VECTRON_CLIENTS more clients of each node work on families of their own for the same reason.
+/// Runs clients on every node and records their requests and answers. They create, delete, look up, route to and list
+/// collections, register workers and send heartbeats. To keep the linearizability check fast, collection names come in
+/// small families, and a new family starts after a fixed number of calls. The extra clients from VECTRON_CLIENTS use
+/// their own families for the same reason.
 /// </summary>
 internal sealed class HistoryClients : IAsyncDisposable
 {
@@ -19,14 +20,14 @@ internal sealed class HistoryClients : IAsyncDisposable
     private const int CallsPerFamily = 120;
     private const int CallsPerWorker = 100;
 
-    /// <summary>What the keys of settings begin with.</summary>
+    /// <summary>The prefix of history keys for settings.</summary>
     public const string SettingPrefix = "setting ";
 
     private static readonly TimeSpan CallLimit = TimeSpan.FromSeconds(1.5);
     private static readonly int PauseMs = RunSettings.Number("VECTRON_PAUSE_MS", 0);
     private static readonly string[] Letters = ["a", "b", "c", "d"];
 
-    // Any value between these bounds disturbs nothing else.
+    // The values that the clients write to these settings do not affect anything else.
     private static readonly string[] Settings = ["idempotency_kept_keys", "max_shards", "max_workers"];
 
     private readonly string run;
@@ -39,8 +40,8 @@ internal sealed class HistoryClients : IAsyncDisposable
 
     /// <summary>Starts the clients.</summary>
     /// <param name="ground">The nodes.</param>
-    /// <param name="run">Tells this run's names from others'.</param>
-    /// <param name="seed">Decides what the clients ask.</param>
+    /// <param name="run">A prefix that makes this run's names unique.</param>
+    /// <param name="seed">Determines the clients' calls.</param>
     public HistoryClients(FaultGround ground, string run, int seed)
     {
         this.run = run;
@@ -53,19 +54,22 @@ internal sealed class HistoryClients : IAsyncDisposable
         }
     }
 
-    /// <summary>Everything that was asked.</summary>
+    /// <summary>All calls except heartbeats.</summary>
     public HistoryRecorder History { get; } = new();
 
-    /// <summary>Answers that tell the assignments epoch.</summary>
+    /// <summary>The heartbeats, whose answers contain the assignments epoch.</summary>
     public HistoryRecorder Epochs { get; } = new();
 
-    /// <summary>Calls that were answered.</summary>
+    /// <summary>The number of answered calls.</summary>
     public int Answered => Volatile.Read(ref answered);
 
     /// <summary>When the newest write was acknowledged, in ticks of <see cref="System.Diagnostics.Stopwatch"/>.</summary>
     public long LastWrite => Volatile.Read(ref lastWrite);
 
-    /// <summary>Whether nodes are recovering from a fault. Each client then waits VECTRON_PAUSE_MS between calls, so that they start faster.</summary>
+    /// <summary>
+    /// Whether nodes are recovering from a fault. Each client then waits VECTRON_PAUSE_MS between calls, so that the
+    /// nodes start faster.
+    /// </summary>
     public bool IsHealing { get; set; }
 
     public async Task StopAsync()
@@ -80,7 +84,7 @@ internal sealed class HistoryClients : IAsyncDisposable
         stopping.Dispose();
     }
 
-    /// <summary>What a client is told of an outcome in the log, of the write with this key.</summary>
+    /// <summary>Maps the logged outcome of the write with this key to the answer that a client would get.</summary>
     public static (Outcome Outcome, string? Answer) AnswerOf(string key, CommandOutcome outcome) => (key.Split('/')[0], outcome.Reason) switch
     {
         ("create", null) => (Outcome.Ok, "created"),
@@ -89,7 +93,7 @@ internal sealed class HistoryClients : IAsyncDisposable
         ("delete", RejectionReason.NotFound) => (Outcome.Ok, "absent"),
         ("register", null) => (Outcome.Ok, outcome.Id.ToString(CultureInfo.InvariantCulture)),
         ("write", null) => (Outcome.Ok, "written"),
-        ("beat", null) => (Outcome.Ok, null), // The epoch that is answered is the state's, not the outcome's.
+        ("beat", null) => (Outcome.Ok, null), // The epoch in the answer comes from the state, not from the outcome.
         _ => (Outcome.Failed, null),
     };
 
@@ -123,7 +127,7 @@ internal sealed class HistoryClients : IAsyncDisposable
             }
             catch (RpcException)
             {
-                // A node that is down is asked again, but not in a spin.
+                // Pause before a retry, so that the client does not spin while its node is down.
                 using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(15));
                 await pace.WaitForNextTickAsync();
             }
@@ -186,7 +190,7 @@ internal sealed class HistoryClients : IAsyncDisposable
         {
             var answer = await node.ListWorkersAsync(new ListWorkersRequest(), Options);
             return answer.Workers.FirstOrDefault(worker => worker.RaftAddress == raft) is { } worker
-                ? $"{worker.WorkerId} {worker.GrpcAddress} joining" // Nobody beats for it.
+                ? $"{worker.WorkerId} {worker.GrpcAddress} joining" // This worker never sends a heartbeat.
                 : "absent";
         });
 
@@ -215,7 +219,7 @@ internal sealed class HistoryClients : IAsyncDisposable
         async () => (await process.Operator.GetSettingsAsync(new GetSettingsRequest(), Options))
             .Settings.Single(each => each.Name == setting).Value.ToString(CultureInfo.InvariantCulture));
 
-    // The first worker holds shards; it lets go of what is deleted because it runs nothing.
+    // The first worker holds all shards. Its heartbeats report none as running, which completes deletions.
     private Task BeatAsync(PlacementService.PlacementServiceClient node, int client) => WriteAsync(
         Epochs, client, "epoch", "beat", string.Empty,
         async options =>
@@ -225,7 +229,7 @@ internal sealed class HistoryClients : IAsyncDisposable
             return answer.AssignmentsEpoch.ToString(CultureInfo.InvariantCulture);
         });
 
-    // The write has a name in the log, which begins with what it is.
+    // The idempotency key identifies the write in the log. It starts with the kind of write.
     private async Task WriteAsync(
         HistoryRecorder recorder, int client, string part, string what, string argument, Func<CallOptions, Task<string>> work,
         StatusCode? refusal = null, string refused = "")
@@ -275,8 +279,8 @@ internal sealed class HistoryClients : IAsyncDisposable
 
     private void Count() => Interlocked.Increment(ref answered);
 
-    // The node itself answered and did not say "unknown", or the call never left this machine: docs/api.md promises that
-    // nothing was written, and the check holds it to that.
+    // docs/api.md promises that nothing was written if the node answered without "unknown", or if the call was never
+    // sent. The check verifies that promise.
     private static bool WroteNothing(RpcException failed) =>
         (failed.StatusCode != StatusCode.DeadlineExceeded
             && failed.Trailers.GetValue("vectron-role") is not null

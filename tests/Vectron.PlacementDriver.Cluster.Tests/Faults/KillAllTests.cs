@@ -6,8 +6,9 @@ using Xunit.Abstractions;
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
 /// <summary>
-/// Kills every node right after an acknowledgement and starts any majority: what was acknowledged must be there.
-/// VECTRON_NODES says of how many, VECTRON_CYCLES how often, VECTRON_SECONDS after how long to stop, VECTRON_SEED with whom.
+/// Kills all nodes right after a write is acknowledged, restarts a random majority, and checks that the write survived.
+/// VECTRON_NODES sets the cluster size, VECTRON_CYCLES the number of cycles, VECTRON_SECONDS the time limit and
+/// VECTRON_SEED the seed.
 /// </summary>
 [Trait("Category", "Long")]
 public sealed class KillAllTests(ITestOutputHelper output)
@@ -51,7 +52,7 @@ public sealed class KillAllTests(ITestOutputHelper output)
         output.WriteLine($"{done} cycles in {Stopwatch.GetElapsedTime(began).TotalSeconds:F0} s, {acknowledged.Count} acknowledged writes, 0 lost");
     }
 
-    // Several at once, so that batches are on their way when the first answer comes.
+    // Send several writes at once, so that batches are in flight when the first answer arrives.
     private static async Task WriteUntilFirstAnswerAsync(DriverProcess node, string prefix, HashSet<string> acknowledged)
     {
         while (true)
@@ -82,11 +83,11 @@ public sealed class KillAllTests(ITestOutputHelper output)
             }
             catch (RpcException failed) when (failed.StatusCode is StatusCode.AlreadyExists)
             {
-                return; // An earlier attempt whose answer was lost.
+                return; // An earlier attempt succeeded, but its answer was lost.
             }
             catch (RpcException)
             {
-                // An election; the next attempt finds the leader.
+                // An election is in progress. Try again.
             }
         }
     }

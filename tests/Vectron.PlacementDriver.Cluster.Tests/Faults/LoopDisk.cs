@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
 /// <summary>
-/// A file system of its own for one node: ext4 in a sparse image on a small tmpfs. It can fill up, freeze, turn read-only,
-/// and fail to write, because the tmpfs below it has no room for the image's next block.
+/// A separate file system for one node: ext4 in a sparse image on a small tmpfs. A test can fill it, freeze it, make it
+/// read-only, or cause write errors by filling the tmpfs below it.
 /// </summary>
 internal sealed class LoopDisk : IAsyncDisposable
 {
@@ -16,7 +16,7 @@ internal sealed class LoopDisk : IAsyncDisposable
         Folder = Path.Combine(folder, "disk");
     }
 
-    /// <summary>Why there can be none here, which a first one shows; null when there can.</summary>
+    /// <summary>Mounts a trial disk and returns why that failed, or null if loop disks work here.</summary>
     public static async Task<string?> WhyNotAsync()
     {
         if (Shell.WhyNot("mkfs.ext4", "fsfreeze") is { } missing)
@@ -60,10 +60,10 @@ internal sealed class LoopDisk : IAsyncDisposable
         return disk;
     }
 
-    /// <summary>Leaves less room than the log keeps free.</summary>
+    /// <summary>Leaves less free space than the log's reserve.</summary>
     public void Fill() => FillUpTo(4L << 20);
 
-    /// <summary>Leaves this many bytes.</summary>
+    /// <summary>Fills the disk until at most this many bytes are free.</summary>
     public void FillUpTo(long room)
     {
         while (Room > room)
@@ -72,10 +72,10 @@ internal sealed class LoopDisk : IAsyncDisposable
         }
     }
 
-    /// <summary>Bytes that are free.</summary>
+    /// <summary>The number of free bytes.</summary>
     public long Room => new DriveInfo(Folder).AvailableFreeSpace;
 
-    /// <summary>Takes a MiB of what is free.</summary>
+    /// <summary>Uses up another MiB.</summary>
     public void FillMore()
     {
         using var file = new FileStream(Filler, FileMode.Append);
@@ -84,12 +84,14 @@ internal sealed class LoopDisk : IAsyncDisposable
 
     public void Free() => File.Delete(Filler);
 
-    /// <summary>Everything that would be written waits.</summary>
+    /// <summary>Blocks all writes until the disk is thawed.</summary>
     public Task FreezeAsync() => Shell.RunAsync($"fsfreeze -f {Folder}");
 
     public Task ThawAsync() => Shell.RunAsync($"fsfreeze -u {Folder}");
 
-    /// <summary>New blocks of the image find no room: writes fail with EIO once the kernel carries them out.</summary>
+    /// <summary>
+    /// Fills the tmpfs below the image, so that writes to new blocks fail with EIO when the kernel flushes them.
+    /// </summary>
     public void BreakBelow()
     {
         using var file = File.Create(FillerBelow);
@@ -104,11 +106,11 @@ internal sealed class LoopDisk : IAsyncDisposable
         }
         catch (IOException)
         {
-            // No room is left, which is what was wanted.
+            // The tmpfs is full, as intended.
         }
     }
 
-    /// <summary>Makes it a sound file system again; the node on it must have ended.</summary>
+    /// <summary>Repairs the file system. Its node must have exited.</summary>
     public async Task RepairAsync()
     {
         File.Delete(FillerBelow);
@@ -119,10 +121,10 @@ internal sealed class LoopDisk : IAsyncDisposable
         await MountImageAsync();
     }
 
-    /// <summary>Keeps what is on the device now, without what the kernel has not written to it yet.</summary>
+    /// <summary>Copies the device's current content, without the data that the kernel has not written yet.</summary>
     public Task CopyAsync() => Shell.RunAsync($"cp --sparse=always {Image} {Copy}");
 
-    /// <summary>Goes back to the copy, as after a power failure; the node must have ended.</summary>
+    /// <summary>Restores the copy to simulate a power failure. The node must have exited.</summary>
     public async Task RevertAsync()
     {
         await UnmountAsync(Folder);
@@ -130,7 +132,7 @@ internal sealed class LoopDisk : IAsyncDisposable
         await MountImageAsync();
     }
 
-    /// <summary>Refuses every write, as a file system does that has found itself damaged.</summary>
+    /// <summary>Triggers an ext4 error, which remounts the file system read-only.</summary>
     public async Task TurnReadOnlyAsync()
     {
         var device = (await Shell.TryAsync($"findmnt -n -o SOURCE {Folder}")).Output.Trim();
@@ -139,14 +141,14 @@ internal sealed class LoopDisk : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        // Lazily: whatever still holds something of it, nothing stays behind once that is gone.
+        // Unmount lazily, so that the mounts disappear even if something still holds them.
         _ = await Shell.TryAsync($"umount -l {Folder}");
         _ = await Shell.TryAsync($"umount -l {below}");
     }
 
-    // As a new file. A mount namespace that somebody on the machine made meanwhile keeps the file system in use, though umount
-    // succeeds here. The old image, mounted again, is then that same file system on the same loop device: read-only, for one, so
-    // that a file on it cannot be deleted.
+    // Restore into a new file. Another process's mount namespace may keep the old file system alive even though umount
+    // succeeded. Mounting the old image again would reuse that file system and its loop device, which may still be
+    // read-only.
     private async Task TakeCopyAsync()
     {
         File.Delete(Image);

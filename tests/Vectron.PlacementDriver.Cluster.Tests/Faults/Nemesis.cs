@@ -5,19 +5,19 @@ using Vectron.PlacementDriver.Testing.History;
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
 /// <summary>
-/// Does harm of the given kinds, one after the other in an order that the seed decides, while clients record what they are
-/// told; then everything is healed, read once more and checked.
+/// Injects faults one at a time, in a seeded random order, while clients record their calls. At the end, it checks the
+/// recorded history against the committed log.
 /// </summary>
 internal sealed class Nemesis(FaultGround ground, int seed, string run, Action<string> tell)
 {
-    /// <summary>After healing, a write must succeed within this.</summary>
+    /// <summary>After a fault is healed, a write must succeed within this time.</summary>
     private static readonly TimeSpan WritableWithin = TimeSpan.FromSeconds(60);
 
     private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(1.5);
 
     /// <summary>Runs the faults and checks everything.</summary>
-    /// <param name="faults">What may be done.</param>
-    /// <param name="folder">Where violations are drawn.</param>
+    /// <param name="faults">The faults to inject.</param>
+    /// <param name="folder">The folder for diagrams of violations.</param>
     public async Task<RunReport> RunAsync(IReadOnlyList<Fault> faults, string folder)
     {
         var random = new Random(seed);
@@ -33,7 +33,7 @@ internal sealed class Nemesis(FaultGround ground, int seed, string run, Action<s
         return await CheckAsync(clients, rounds.ToImmutable(), folder);
     }
 
-    // The holder of every shard; its beats also make the deleted ones go.
+    // This worker holds every shard, and its heartbeats complete the deletions.
     private async Task EnrollAsync()
     {
         var node = ground.Nodes[0].Process.Client;
@@ -45,7 +45,8 @@ internal sealed class Nemesis(FaultGround ground, int seed, string run, Action<s
             },
             () => "the first worker should be enrolled");
 
-        // Clocks that jump by an hour must not make the cluster forget a key: what became of a write is looked up by it.
+        // Keep idempotency keys for longer than any clock jump, because the check uses them to find each write's
+        // outcome.
         await ground.Nodes[0].Process.Operator.UpdateSettingsAsync(new()
         {
             Values = { ["idempotency_kept_ms"] = (long)TimeSpan.FromDays(1).TotalMilliseconds },
@@ -136,7 +137,8 @@ internal sealed class Nemesis(FaultGround ground, int seed, string run, Action<s
             equal);
     }
 
-    // What clients can have seen is up to an index that all nodes applied after the last call ended.
+    // Reads the log up to an index that all nodes applied after the last call. It covers everything that clients can
+    // have seen.
     private async Task<(bool StatesAreEqual, CommittedLog Log)> ReadLogAsync()
     {
         var equal = await StatesAreEqualAsync();

@@ -3,9 +3,9 @@ using Xunit.Abstractions;
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
 /// <summary>
-/// Faults of every kind on real nodes while clients record histories. Short: a few of each ground, by
-/// VECTRON_SEED. Long: <c>soak.sh</c> sets VECTRON_FAULTS to how many a run has, and VECTRON_REPORT to the file that a run
-/// adds its line to.
+/// Injects faults into real nodes while clients record their histories. A short run uses a few faults, chosen by
+/// VECTRON_SEED. For long runs, <c>soak.sh</c> sets VECTRON_FAULTS to the number of faults and VECTRON_REPORT to the
+/// file for the results.
 /// </summary>
 public sealed class NemesisTests(ITestOutputHelper output)
 {
@@ -70,7 +70,7 @@ public sealed class NemesisTests(ITestOutputHelper output)
         RunSettings.Keep(report);
     }
 
-    // False: the exception goes its way, with what the nodes said kept beside it.
+    // Saves the nodes' output. It returns false, so that the exception filter does not catch the failure.
     private bool KeepLogs(FaultGround ground, string folder)
     {
         foreach (var node in ground.Nodes)

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
-/// <summary>Harm in the network, where the nodes have namespaces.</summary>
+/// <summary>A network fault. It needs a network namespace for each node.</summary>
 internal abstract class NetworkFault : Fault
 {
     public override string? WhyNot(FaultGround ground) => ground.Network is null ? "needs network namespaces" : null;

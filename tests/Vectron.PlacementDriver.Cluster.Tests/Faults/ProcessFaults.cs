@@ -106,7 +106,7 @@ internal sealed class WipeFollower : Fault
     }
 }
 
-/// <summary>Stopped processes: alive to the network, and silent.</summary>
+/// <summary>Pauses processes with SIGSTOP. Their connections stay open, but they do not answer.</summary>
 internal abstract class Pause : Fault
 {
     private readonly List<DriverProcess> paused = [];
@@ -158,7 +158,7 @@ internal sealed class PauseAll : Pause
         Task.FromResult<IEnumerable<GroundNode>>(ground.Nodes);
 }
 
-/// <summary>A process that gets a part of its time only: pauses around the election timeout.</summary>
+/// <summary>Pauses the leader repeatedly, for up to about an election timeout.</summary>
 internal sealed class Stutter : Fault
 {
     private bool healed;
@@ -215,7 +215,7 @@ internal sealed class LittleMemory : Fault
     }
 }
 
-/// <summary>The wall clock jumps while the node runs; monotonic time does not, as on a real machine.</summary>
+/// <summary>Makes a running node's wall clock jump. As on a real machine, monotonic time is not affected.</summary>
 internal abstract class ClockJump(string jump) : Fault
 {
     private const string Library = "/usr/lib/x86_64-linux-gnu/faketime/libfaketime.so.1";

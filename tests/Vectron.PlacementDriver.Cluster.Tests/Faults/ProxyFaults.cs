@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
-/// <summary>Harm on the way to a node, where proxies stand.</summary>
+/// <summary>A network fault that is injected by the proxies in front of the nodes.</summary>
 internal abstract class ProxyFault : Fault
 {
     public override string? WhyNot(FaultGround ground) => ground.Network is null ? null : "needs proxies, which the namespaces replace";

@@ -3,17 +3,17 @@ using System.Text.Json;
 
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
-/// <summary>What makes a short run a long one: environment variables.</summary>
+/// <summary>Reads the environment variables that configure long runs.</summary>
 internal static class RunSettings
 {
-    /// <summary>How many nodes a cluster has: three, or what VECTRON_NODES says.</summary>
+    /// <summary>The cluster size: VECTRON_NODES, or three by default.</summary>
     public static int Nodes => Number("VECTRON_NODES", 3);
 
-    /// <summary>A variable's number, or the short run's.</summary>
+    /// <summary>Returns a variable's numeric value, or the default if it is not set.</summary>
     public static int Number(string variable, int otherwise) =>
         int.TryParse(Environment.GetEnvironmentVariable(variable), CultureInfo.InvariantCulture, out var number) ? number : otherwise;
 
-    /// <summary>Adds a run's result to the file that VECTRON_REPORT names, one line of JSON each; nothing without it.</summary>
+    /// <summary>Appends a result as one line of JSON to the file in VECTRON_REPORT, if that is set.</summary>
     public static void Keep<T>(T result)
     {
         if (Environment.GetEnvironmentVariable("VECTRON_REPORT") is { Length: > 0 } file)

@@ -2,19 +2,19 @@ using System.Diagnostics;
 
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
-/// <summary>The machine's own tools.</summary>
+/// <summary>Runs system commands.</summary>
 internal static class Shell
 {
-    /// <summary>Whether this process may make namespaces and mounts.</summary>
+    /// <summary>Whether this process may create namespaces and mounts.</summary>
     public static bool IsRoot { get; } = OperatingSystem.IsLinux() && Environment.UserName == "root";
 
-    /// <summary>Why a tool's faults cannot be made here; null when they can.</summary>
+    /// <summary>Why these tools cannot be used here; null if they can.</summary>
     public static string? WhyNot(params string[] tools) =>
         !IsRoot ? "needs root"
         : tools.FirstOrDefault(tool => !IsInstalled(tool)) is { } missing ? $"needs {missing}"
         : null;
 
-    /// <summary>Runs a command, words separated by spaces, and requires that it succeeds.</summary>
+    /// <summary>Runs a command whose arguments are separated by spaces, and throws if it fails.</summary>
     public static async Task RunAsync(string command)
     {
         var (code, output) = await TryAsync(command);

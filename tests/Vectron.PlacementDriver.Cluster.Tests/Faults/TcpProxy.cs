@@ -6,7 +6,9 @@ using System.Threading.Channels;
 
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
-/// <summary>Stands before one node's raft port and makes the way there slow, narrow, deaf or broken.</summary>
+/// <summary>
+/// A proxy in front of one node's raft port. It can add latency, limit bandwidth, drop data and break connections.
+/// </summary>
 internal sealed class TcpProxy : IDisposable
 {
     private const int MaxOnTheWay = 256;
@@ -24,22 +26,22 @@ internal sealed class TcpProxy : IDisposable
         _ = AcceptAsync();
     }
 
-    /// <summary>Added to everything that passes, in both directions.</summary>
+    /// <summary>The latency added in each direction.</summary>
     public TimeSpan Delay { get; set; }
 
-    /// <summary>Bytes a second and connection; 0 for no limit.</summary>
+    /// <summary>The bandwidth of each connection; 0 for no limit.</summary>
     public int BytesPerSecond { get; set; }
 
-    /// <summary>Swallows what is sent to the node, as a cable that is cut does.</summary>
+    /// <summary>Drops the data that is sent to the node.</summary>
     public bool SwallowsRequests { get; set; }
 
-    /// <summary>Swallows what the node answers.</summary>
+    /// <summary>Drops the node's answers.</summary>
     public bool SwallowsAnswers { get; set; }
 
     /// <summary>Closes each new connection at once.</summary>
     public bool Refuses { get; set; }
 
-    /// <summary>Breaks every connection there is.</summary>
+    /// <summary>Closes all open connections.</summary>
     public void BreakConnections()
     {
         foreach (var connection in connections.Keys)
@@ -48,7 +50,9 @@ internal sealed class TcpProxy : IDisposable
         }
     }
 
-    /// <summary>As if nothing stood here. Connections that swallowed something are broken: their streams have holes.</summary>
+    /// <summary>
+    /// Ends all faults. If data was dropped, it also closes the connections, because their streams have gaps.
+    /// </summary>
     public void Heal()
     {
         var hasHoles = SwallowsRequests || SwallowsAnswers;
@@ -79,7 +83,7 @@ internal sealed class TcpProxy : IDisposable
         }
         catch (Exception e) when (e is OperationCanceledException or SocketException or ObjectDisposedException)
         {
-            // The proxy is gone.
+            // The proxy was disposed.
         }
     }
 
@@ -102,7 +106,7 @@ internal sealed class TcpProxy : IDisposable
         }
         catch (Exception e) when (e is IOException or SocketException or OperationCanceledException or ObjectDisposedException or InvalidOperationException)
         {
-            // One end is gone: so is the other, below.
+            // One side has closed. The finally block closes the other.
         }
         finally
         {
@@ -112,7 +116,7 @@ internal sealed class TcpProxy : IDisposable
         }
     }
 
-    // What is on its way does not hold up what comes after it: a long cable is slow, not narrow.
+    // Delayed data does not block the data behind it, so latency does not reduce bandwidth.
     private async Task PumpAsync(NetworkStream from, NetworkStream to, Func<bool> swallows)
     {
         var cable = Channel.CreateBounded<(byte[] Bytes, long Sent, TimeSpan Delay)>(MaxOnTheWay);
@@ -127,7 +131,7 @@ internal sealed class TcpProxy : IDisposable
         }
         catch (Exception e) when (e is IOException or OperationCanceledException or ObjectDisposedException or ChannelClosedException)
         {
-            // The connection was broken, by one of its ends or by the test.
+            // One side or the test closed the connection.
         }
 
         cable.Writer.TryComplete();
@@ -159,7 +163,7 @@ internal sealed class TcpProxy : IDisposable
         }
         catch (Exception e) when (e is IOException or OperationCanceledException or ObjectDisposedException)
         {
-            // The connection was broken, by one of its ends or by the test.
+            // One side or the test closed the connection.
         }
         finally
         {

@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
 /// <summary>
-/// Network namespaces for the nodes, joined by a bridge in a namespace of its own; the test reaches each node's client
-/// port by a second way, which no partition touches. Everything goes with it.
+/// One network namespace per node, connected by a bridge in another namespace. The test reaches each node's client port
+/// over a separate link, which partitions do not affect. Disposal removes all of it.
 /// </summary>
 internal sealed class TestNetwork : IAsyncDisposable
 {
@@ -14,7 +14,7 @@ internal sealed class TestNetwork : IAsyncDisposable
     {
     }
 
-    /// <summary>Why there can be none here, which a first one shows; null when there can.</summary>
+    /// <summary>Builds a trial network and returns why that failed, or null if namespaces work here.</summary>
     public static async Task<string?> WhyNotAsync()
     {
         if (Shell.WhyNot("ip", "nsenter", "nft") is { } missing)
@@ -34,7 +34,7 @@ internal sealed class TestNetwork : IAsyncDisposable
         }
     }
 
-    /// <summary>Where the other nodes reach a node, counted from 1.</summary>
+    /// <summary>The address at which peers reach a node. Nodes are numbered from 1.</summary>
     public static string PeerAddress(int node) => $"10.214.0.{node}";
 
     /// <summary>Where the test reaches a node.</summary>
@@ -59,7 +59,7 @@ internal sealed class TestNetwork : IAsyncDisposable
         }
     }
 
-    // A test that was killed leaves its network. It has the same addresses, so this test's calls would end there.
+    // A killed test leaves its network behind. That network has the same addresses and would receive this test's calls.
     private static async Task RemoveAbandonedAsync()
     {
         foreach (var line in (await Shell.TryAsync("ip netns list")).Output.Split('\n'))
@@ -72,7 +72,7 @@ internal sealed class TestNetwork : IAsyncDisposable
         }
     }
 
-    /// <summary>Some nodes hear nothing more from others, or lose a part of it.</summary>
+    /// <summary>Makes some nodes drop all or a percentage of the packets from others.</summary>
     public async Task DropAsync(int[] at, int[] from, int percent = 100)
     {
         foreach (var node in at)
@@ -84,14 +84,14 @@ internal sealed class TestNetwork : IAsyncDisposable
         }
     }
 
-    /// <summary>Two groups of nodes hear nothing more from each other.</summary>
+    /// <summary>Partitions two groups of nodes from each other.</summary>
     public async Task CutAsync(int[] some, int[] others)
     {
         await DropAsync(some, others);
         await DropAsync(others, some);
     }
 
-    /// <summary>What a node sends to the others passes at this rate.</summary>
+    /// <summary>Limits the bandwidth from a node to its peers.</summary>
     public Task LimitAsync(int node, string rate) => Shell.RunAsync(
         $"ip netns exec {NamespaceOf(node)} tc qdisc replace dev peer root tbf rate {rate} burst 16kbit latency 300ms");
 

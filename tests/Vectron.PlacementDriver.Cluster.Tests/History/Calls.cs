@@ -2,7 +2,7 @@ using Vectron.PlacementDriver.Testing.History;
 
 namespace Vectron.PlacementDriver.Cluster.Tests.History;
 
-/// <summary>Short histories written by hand: time runs in small numbers.</summary>
+/// <summary>Builds the operations of short test histories. Times are small integers.</summary>
 internal static class Calls
 {
     private static int lastId;
@@ -16,9 +16,9 @@ internal static class Calls
     public static Operation Failed(long begin, long end, string call, string argument) =>
         new(++lastId, 1, "family", call, argument, string.Empty, begin, end, Outcome.Failed);
 
-    /// <summary>The write's name in the log.</summary>
+    /// <summary>Sets the write's idempotency key.</summary>
     public static Operation Keyed(this Operation operation, string key) => operation with { IdempotencyKey = key };
 
-    /// <summary>The write's place in the log.</summary>
+    /// <summary>Sets the write's position in the log.</summary>
     public static Operation At(this Operation operation, long position) => operation with { Position = position };
 }

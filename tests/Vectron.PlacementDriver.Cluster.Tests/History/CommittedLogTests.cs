@@ -6,12 +6,14 @@ using static Vectron.PlacementDriver.Cluster.Tests.History.Calls;
 
 namespace Vectron.PlacementDriver.Cluster.Tests.History;
 
-/// <summary>Histories together with the committed log: what it settles, and what only it finds.</summary>
+/// <summary>
+/// Checks histories against the committed log, which resolves unknown outcomes and reveals more violations.
+/// </summary>
 public sealed class CommittedLogTests
 {
     private static readonly HistoryCheck<string> Names = new(new NameSetModel());
 
-    /// <summary>A history and the log, by key: the outcome that it tells.</summary>
+    /// <summary>Each row has a description, a history, and the log as "key outcome" lines.</summary>
     public static TheoryData<string, Operation[], string[]> Good => new()
     {
         { "nothing", [], [] },
@@ -25,7 +27,7 @@ public sealed class CommittedLogTests
         { "beside each other in either order", [Ok(1, 9, "create", "a", "created").Keyed("k1"), Ok(2, 8, "delete", "a", "absent", 2).Keyed("k2")], ["k2 absent", "k1 created"] },
     };
 
-    /// <summary>The last column says whether the history alone is fine.</summary>
+    /// <summary>The last column is true if the violation can only be found with the log.</summary>
     public static TheoryData<string, Operation[], string[], bool> Bad => new()
     {
         { "stale after an unknown write that happened", [
@@ -58,7 +60,7 @@ public sealed class CommittedLogTests
     [Fact]
     public void Settle_ManyUnknownWritesOfOneName_LeaveNothingUndecided()
     {
-        // Each pair looks the same to the search; with places there is one order only.
+        // The search cannot tell these writes apart. With their log positions, only one order remains.
         Operation[] history = [
             .. Enumerable.Range(0, 40).Select(i => Unknown(i, "create", $"n{i}", i).Keyed($"k{i}")),
             Ok(50, 51, "list", "", string.Join(',', Enumerable.Range(0, 20).Select(i => $"n{i}").Order(StringComparer.Ordinal)), 50)];

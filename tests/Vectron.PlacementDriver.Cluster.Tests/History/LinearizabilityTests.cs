@@ -3,7 +3,7 @@ using static Vectron.PlacementDriver.Cluster.Tests.History.Calls;
 
 namespace Vectron.PlacementDriver.Cluster.Tests.History;
 
-/// <summary>The checker itself: what it must accept, and what it must find.</summary>
+/// <summary>Tests the linearizability checker itself with valid and invalid histories.</summary>
 public sealed class LinearizabilityTests
 {
     private static readonly LinearizabilityChecker<string> Names = new(new NameSetModel());
@@ -145,8 +145,8 @@ public sealed class LinearizabilityTests
         };
     }
 
-    // Whoever may be next: nobody that is left had ended before it began, or has an earlier place. Who is of unknown outcome
-    // may be left over, unless a later place was taken.
+    // A brute-force reference. A call may come next if no remaining call ended before it began or has an earlier log
+    // position. Calls with an unknown outcome may be left out, unless a call with a later position was used.
     private static bool CanBeExplained(Operation[] history, string state, List<Operation> left) =>
         left.TrueForAll(each => each.Outcome == Outcome.Unknown) || left.Exists(next =>
             left.TrueForAll(other => other.End >= next.Begin && !(other.Position < next.Position))

@@ -3,7 +3,7 @@ using static Vectron.PlacementDriver.Cluster.Tests.History.Calls;
 
 namespace Vectron.PlacementDriver.Cluster.Tests.History;
 
-/// <summary>The model of a worker's registration, and numbers that never go back.</summary>
+/// <summary>Tests the models for worker registration and settings, and the check for monotonic numbers.</summary>
 public sealed class ModelTests
 {
     private static readonly LinearizabilityChecker<string> Workers = new(new RegistrationModel());

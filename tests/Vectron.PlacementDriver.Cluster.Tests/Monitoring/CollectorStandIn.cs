@@ -10,7 +10,7 @@ using Vectron.PlacementDriver.Cluster.Tests.Monitoring.Otlp;
 
 namespace Vectron.PlacementDriver.Cluster.Tests.Monitoring;
 
-/// <summary>Takes what OTLP exporters send over gRPC, and keeps the spans.</summary>
+/// <summary>A fake OTLP collector that accepts gRPC exports and records the spans.</summary>
 internal sealed class CollectorStandIn : IAsyncDisposable
 {
     private const int FrameHeader = 5;
@@ -20,13 +20,13 @@ internal sealed class CollectorStandIn : IAsyncDisposable
 
     private CollectorStandIn(WebApplication app) => this.app = app;
 
-    /// <summary>Where to send.</summary>
+    /// <summary>The address to export to.</summary>
     public string Endpoint => app.Urls.Single();
 
-    /// <summary>Everything sent so far.</summary>
+    /// <summary>The spans received so far.</summary>
     public ConcurrentQueue<SeenSpan> Spans { get; } = [];
 
-    /// <summary>How often metrics were sent.</summary>
+    /// <summary>The number of metric exports received so far.</summary>
     public int MetricExports => Volatile.Read(ref metricExports);
 
     public static async Task<CollectorStandIn> StartAsync()

@@ -2,16 +2,16 @@ using System.Text.RegularExpressions;
 
 namespace Vectron.PlacementDriver.Cluster.Tests.Monitoring;
 
-/// <summary>What nodes export at /metrics, in Prometheus' text format: series by name, with the names of their labels.</summary>
+/// <summary>Parses the nodes' /metrics output into series names and their label names.</summary>
 internal sealed partial class ExportedMetrics
 {
     private readonly Dictionary<string, HashSet<string>> labelsBySeries = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> helpByFamily = new(StringComparer.Ordinal);
 
-    /// <summary>The names of families with their help, as exported.</summary>
+    /// <summary>The help text of each metric family, by name.</summary>
     public IReadOnlyDictionary<string, string> Families => helpByFamily;
 
-    /// <summary>Reads one node's answer and adds what it holds.</summary>
+    /// <summary>Adds the series in one node's /metrics output.</summary>
     public void Add(string text)
     {
         foreach (var line in text.Split('\n', StringSplitOptions.RemoveEmptyEntries))

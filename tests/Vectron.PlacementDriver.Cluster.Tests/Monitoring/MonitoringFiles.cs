@@ -6,10 +6,10 @@ namespace Vectron.PlacementDriver.Cluster.Tests.Monitoring;
 /// <summary>The dashboard and the alerts that the repository ships.</summary>
 internal static partial class MonitoringFiles
 {
-    /// <summary>Where they are.</summary>
+    /// <summary>The folder that contains them.</summary>
     public static string Folder { get; } = Path.Combine(Root(), "src", "Vectron.PlacementDriver.Server", "Monitoring");
 
-    /// <summary>The text that lists every metric.</summary>
+    /// <summary>The README that lists every metric.</summary>
     public static string List => File.ReadAllText(Path.Combine(Folder, "README.md"));
 
     /// <summary>Every expression of every panel and annotation.</summary>

@@ -5,16 +5,16 @@ namespace Vectron.PlacementDriver.Cluster.Tests.Monitoring;
 /// <summary>One PromQL expression of the shipped dashboard or alerts, and the labels that its legend or text shows.</summary>
 internal sealed partial record MonitoringQuery(string Where, string Expression, string Text)
 {
-    // Given by Prometheus itself, or made by the functions used.
+    // Labels that Prometheus or its functions add.
     private static readonly HashSet<string> OfTheTarget = ["job", "instance", "le"];
 
-    /// <summary>With Grafana's variables replaced by values, as Prometheus can read it.</summary>
+    /// <summary>The expression with Grafana's variables replaced, so that Prometheus can parse it.</summary>
     public string Plain => Expression
         .Replace("$__rate_interval", "5m", StringComparison.Ordinal)
         .Replace("$job", "vectron-pd", StringComparison.Ordinal)
         .Replace("$node", ".+", StringComparison.Ordinal);
 
-    /// <summary>Everything it names that the nodes do not export.</summary>
+    /// <summary>Lists the series and labels that the query uses but the nodes do not export.</summary>
     public IEnumerable<string> Missing(ExportedMetrics exported)
     {
         var known = new HashSet<string>(OfTheTarget, StringComparer.Ordinal);

@@ -2,7 +2,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Cluster.Tests.Monitoring;
 
-/// <summary>The shipped dashboard and alerts ask for what three real nodes export, and nothing else.</summary>
+/// <summary>The shipped dashboard and alerts use only metrics that real nodes export.</summary>
 public sealed class MonitoringTests
 {
     private const int SnapshotInterval = 100;
@@ -70,7 +70,7 @@ public sealed class MonitoringTests
         }
     }
 
-    // Writes and reads through every node, until each kind of measurement was made.
+    // Sends writes and reads through every node, so that every metric has been recorded.
     private static async Task WorkAsync(ProcessCluster cluster)
     {
         await cluster.EnrollWorkerAsync();

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Cluster.Tests.Monitoring;
 
-/// <summary>Traces of real processes, as a collector sees them.</summary>
+/// <summary>Checks the traces that real processes export to a collector.</summary>
 [Trait("Category", "Long")]
 public sealed class TraceTests
 {
@@ -14,8 +14,8 @@ public sealed class TraceTests
     public async Task Write_ThroughAFollower_IsOneTraceOverAllThreeNodes()
     {
         await using var collector = await CollectorStandIn.StartAsync();
-        // Read by the exporters of the nodes, which inherit it: sooner than by default, and what a busy machine takes long to
-        // receive is not given up after 10 s.
+        // The nodes inherit these variables. They export sooner than by default, and allow a busy machine more than the
+        // default 10 s.
         Environment.SetEnvironmentVariable("OTEL_EXPORTER_OTLP_TIMEOUT", "60000");
         Environment.SetEnvironmentVariable("OTEL_BSP_SCHEDULE_DELAY", "200");
         Environment.SetEnvironmentVariable("OTEL_METRIC_EXPORT_INTERVAL", "500");
@@ -47,7 +47,7 @@ public sealed class TraceTests
             trace.Where(span => span.Node == $"1/{node.NodeId}").Select(span => span.Name);
     }
 
-    // Nodes send their spans at different times: until all have, some lack their parents.
+    // Nodes export their spans at different times, so a parent span may still be missing.
     private static bool IsWhole(IReadOnlyList<SeenSpan> trace)
     {
         var ids = trace.Select(span => span.Id).Append(CallersSpan).ToHashSet();

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Compatibility.Tests.Data;
 
-/// <summary>The moment at which the data was stored: nothing has become old since.</summary>
+/// <summary>A clock that stands still at the time when the data was stored, so that nothing expires.</summary>
 internal sealed class FrozenTime(long unixMs) : TimeProvider
 {
     public override DateTimeOffset GetUtcNow() => DateTimeOffset.FromUnixTimeMilliseconds(unixMs);

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Data;
 
-/// <summary>Whether a document holds everything that another one does; it may hold more.</summary>
+/// <summary>Checks that a JSON document contains everything in another one. Extra properties are allowed.</summary>
 internal static class JsonParts
 {
     /// <summary>Removes a property from every object of a document.</summary>
@@ -15,7 +15,7 @@ internal static class JsonParts
         }
     }
 
-    /// <summary>What is missing or different, a line each.</summary>
+    /// <summary>Returns one line for each missing or different value.</summary>
     public static IEnumerable<string> Missing(JsonNode? expected, JsonNode? actual, string path = "") => (expected, actual) switch
     {
         (JsonObject some, JsonObject all) => some.SelectMany(property => all.ContainsKey(property.Key)

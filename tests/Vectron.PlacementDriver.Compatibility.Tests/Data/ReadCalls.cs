@@ -7,20 +7,20 @@ using Vectron.PlacementDriver.Compatibility.Tests.Surface;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Data;
 
-/// <summary>Every call that tells something of the state, with the answers as JSON.</summary>
+/// <summary>Makes every read call of the API and collects the answers as JSON.</summary>
 internal sealed class ReadCalls(CallInvoker invoker, IReadOnlyDictionary<string, string[]> subjects)
 {
     private static readonly string[] Verbs = ["Get", "List", "Describe"];
 
-    // What these answer depends on the node and the moment, or is only sentences for people.
+    // These answers depend on the node and the time, or contain only human-readable text.
     private static readonly string[] LeftOut = ["GetLeader", "GetClusterStatus", "GetProgress"];
 
     private static readonly JsonFormatter Formatter = new(JsonFormatter.Settings.Default.WithFormatDefaultValues(true));
 
     private static readonly Marshaller<byte[]> Bytes = Marshallers.Create(bytes => bytes, bytes => bytes);
 
-    /// <summary>Makes each of them, once for each thing that it can be asked about.</summary>
-    /// <returns>By call and request.</returns>
+    /// <summary>Makes each call once for every collection or worker that it accepts.</summary>
+    /// <returns>The answers, keyed by method and request.</returns>
     public async Task<JsonObject> AskAllAsync()
     {
         var answers = new JsonObject();
@@ -42,7 +42,7 @@ internal sealed class ReadCalls(CallInvoker invoker, IReadOnlyDictionary<string,
             && !LeftOut.Contains(method.Name)
             && Verbs.Any(verb => method.Name.StartsWith(verb, StringComparison.Ordinal)));
 
-    // About everything, and about each thing that it can name.
+    // One empty request, plus one for each collection or worker that the request can name.
     private IEnumerable<IMessage> Requests(MessageDescriptor type) => type.Fields.InDeclarationOrder()
         .Where(field => subjects.ContainsKey(field.Name))
         .SelectMany(field => subjects[field.Name].Select(value => $"{{\"{field.JsonName}\":{JsonSerializer.Serialize(value)}}}"))
@@ -63,7 +63,7 @@ internal sealed class ReadCalls(CallInvoker invoker, IReadOnlyDictionary<string,
         }
     }
 
-    // What a setting is for may be said in other words.
+    // The descriptions of settings may be reworded.
     private static JsonNode? WithoutDescriptions(JsonNode? answer)
     {
         foreach (var setting in answer?["settings"] as JsonArray ?? [])

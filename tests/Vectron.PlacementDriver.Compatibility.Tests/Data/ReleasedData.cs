@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Replication.Offline;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Data;
 
-/// <summary>What a release stored: the directory of a node that was killed under load, and a backup.</summary>
+/// <summary>The data that a release stored: the directory of a node that was killed under load, and a backup.</summary>
 internal static class ReleasedData
 {
     /// <summary>A fresh copy of the node's directory, inside a folder that the caller deletes.</summary>

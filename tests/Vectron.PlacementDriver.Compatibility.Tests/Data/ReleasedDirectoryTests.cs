@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Data;
 
-/// <summary>A node starts on the directory that a node of a release left when it was killed.</summary>
+/// <summary>A node starts on the data directory of a released node that was killed.</summary>
 public sealed class ReleasedDirectoryTests
 {
     [Theory]

@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Server.Settings;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Data;
 
-/// <summary>The files that operators of a release wrote by its manual are read as they were.</summary>
+/// <summary>Settings and token files that follow a release's manual still have the same meaning.</summary>
 public sealed class ReleasedSettingsTests
 {
     [Theory]

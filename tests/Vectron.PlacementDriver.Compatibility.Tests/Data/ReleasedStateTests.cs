@@ -11,7 +11,7 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Data;
 
-/// <summary>What a release stored is all there: this build answers every question about it as that one did.</summary>
+/// <summary>This build gives the same answers as the release for the data that the release stored.</summary>
 public sealed class ReleasedStateTests
 {
     private static readonly JsonSerializerOptions Readable = new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
@@ -75,7 +75,8 @@ public sealed class ReleasedStateTests
         (await again.Should().ThrowAsync<RpcException>()).Which.StatusCode.Should().Be(StatusCode.AlreadyExists);
     }
 
-    // A correction since the releases: they sent gateways to replicas that their workers had not started yet.
+    // The releases routed gateways to replicas that had not been started yet. That was a bug, so remove those routes
+    // from the expected answers.
     private static void RemoveRoutesToStoppedReplicas(JsonNode released, PlacementSnapshot state)
     {
         foreach (var name in state.Collections.Keys)
@@ -96,7 +97,7 @@ public sealed class ReleasedStateTests
         }
     }
 
-    // Follows, so that it plans nothing of its own.
+    // Serve as a follower, so that the scheduler changes nothing.
     private static Task<RunningServer> ServeAsync(PlacementSnapshot state)
     {
         var time = new FrozenTime(state.ClockUnixMs);

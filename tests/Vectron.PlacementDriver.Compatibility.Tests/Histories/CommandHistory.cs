@@ -3,12 +3,12 @@ using System.IO.Compression;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Histories;
 
-/// <summary>Log entries of one cluster, from its first on.</summary>
-/// <param name="Name">What happens in it.</param>
-/// <param name="Entries">Their indexes and their bytes as text.</param>
+/// <summary>The log entries of one cluster, starting with its first.</summary>
+/// <param name="Name">The scenario's name.</param>
+/// <param name="Entries">The index and JSON of each entry.</param>
 internal sealed record CommandHistory(string Name, IReadOnlyList<(long Index, string Json)> Entries)
 {
-    /// <summary>The same in a cluster whose first entry raises the feature level.</summary>
+    /// <summary>Returns this history with an extra first entry that raises the feature level.</summary>
     public CommandHistory At(int level) => this with
     {
         Entries =
@@ -18,7 +18,9 @@ internal sealed record CommandHistory(string Name, IReadOnlyList<(long Index, st
         ],
     };
 
-    /// <summary>Reads a file of histories: a line "# name" for each, then one line "index entry" for each of its entries.</summary>
+    /// <summary>
+    /// Reads a file of histories. Each starts with a "# name" line, followed by one "index entry" line per entry.
+    /// </summary>
     public static IReadOnlyList<CommandHistory> ReadAll(string path)
     {
         var histories = new List<CommandHistory>();

@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Compatibility.Tests.Histories;
 
 /// <summary>
-/// Nodes of two releases carry out the same log entries while a cluster is upgraded, and must end in the same state to the
-/// byte. Here a new build carries out what the released one did.
+/// During an upgrade, nodes of two versions apply the same entries and must reach byte-identical states. These tests
+/// replay recorded entries and compare the effects with the release's.
 /// </summary>
 public sealed class CommandHistoryTests
 {
@@ -32,7 +32,8 @@ public sealed class CommandHistoryTests
 
     private static string EffectsOf(int level) => GoldenFiles.PathOf($"histories/level-{level}.effects.gz");
 
-    // Each level has a file of histories that raise the level themselves. Those of earlier levels are played at this level too.
+    // Each level has its own file of histories, which raise the level themselves. The histories of earlier levels are
+    // replayed at this level too.
     private static IEnumerable<CommandHistory> Histories(int level) => Enumerable.Range(1, level).SelectMany(since =>
         CommandHistory.ReadAll(GoldenFiles.PathOf($"histories/level-{since}.entries.gz"))
             .Select(history => since == level ? history : history.At(level)));

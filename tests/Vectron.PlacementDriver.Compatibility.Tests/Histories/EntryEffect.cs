@@ -2,9 +2,12 @@ using System.Text.Json;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Histories;
 
-/// <summary>What a log entry did: its outcomes, and now and then how the lines of the snapshot changed since they were last looked at.</summary>
-/// <param name="Outcomes">As a follower gets them.</param>
-/// <param name="Change">Null where the state was not looked at.</param>
+/// <summary>
+/// The effect of a log entry: its outcomes and, for sampled entries, the snapshot lines that changed since the previous
+/// sample.
+/// </summary>
+/// <param name="Outcomes">The outcomes as JSON, in the form that a follower receives.</param>
+/// <param name="Change">Null if the state was not sampled after this entry.</param>
 internal sealed record EntryEffect(string Outcomes, LineChange? Change)
 {
     public string Write() => Change is null ? $"{{\"outcomes\":{Outcomes}}}" : $"{{\"outcomes\":{Outcomes},{Change.Write()}}}";

@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Domain.Serialization;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Histories;
 
-/// <summary>A node that applies a history, entry by entry.</summary>
+/// <summary>Applies a history to a state machine, entry by entry.</summary>
 internal sealed class HistoryReplay
 {
     private readonly PlacementStateMachine machine = new();
@@ -13,10 +13,10 @@ internal sealed class HistoryReplay
     /// <summary>The state.</summary>
     public PlacementSnapshot State => machine.Current;
 
-    /// <summary>The lines of the state as it was looked at last.</summary>
+    /// <summary>The state's snapshot lines at the last sample.</summary>
     public string[] Seen { get; private set; } = StateLines.Of(PlacementSnapshot.Empty);
 
-    /// <summary>The hash of the state by which nodes are compared.</summary>
+    /// <summary>The state hash that nodes compare.</summary>
     public string Hash => StateHash.Of(machine.Current).Hash;
 
     /// <summary>Applies an entry and returns its outcomes as JSON.</summary>
@@ -28,6 +28,6 @@ internal sealed class HistoryReplay
         return Encoding.UTF8.GetString(outcomes.WrittenSpan);
     }
 
-    /// <summary>Looks at the state.</summary>
+    /// <summary>Samples the state and returns its snapshot lines.</summary>
     public string[] Look() => Seen = StateLines.Of(machine.Current);
 }

@@ -3,9 +3,9 @@ using System.Text.Json;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Histories;
 
-/// <summary>How the lines of one state become those of a later one.</summary>
-/// <param name="Removed">Positions of the lines that went, in the earlier state.</param>
-/// <param name="Added">The lines that came, with their positions in the later state.</param>
+/// <summary>The difference between the snapshot lines of two states.</summary>
+/// <param name="Removed">The positions of the removed lines in the earlier state.</param>
+/// <param name="Added">The added lines, with their positions in the later state.</param>
 internal sealed record LineChange(IReadOnlyList<int> Removed, IReadOnlyList<(int Position, string Line)> Added)
 {
     public static LineChange Between(string[] before, string[] after)

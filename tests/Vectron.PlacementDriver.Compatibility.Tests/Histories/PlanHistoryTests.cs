@@ -9,14 +9,14 @@ using Vectron.PlacementDriver.Domain.Serialization;
 namespace Vectron.PlacementDriver.Compatibility.Tests.Histories;
 
 /// <summary>
-/// Until the feature level is raised, a leader of this build plans the same moves as a leader of the release. Otherwise a node of
-/// the release might not be able to read a move's reason, and an operator could not hold a changed decision back.
+/// Until the feature level is raised, this build plans the same moves as the release. Otherwise a released node might
+/// not be able to read a move's reason, and an operator could not postpone the new behaviour.
 /// </summary>
 public sealed class PlanHistoryTests
 {
     private const int EntriesBetweenPlans = 5;
 
-    /// <summary>The first level is left to <see cref="PlannedReasonTests"/>.</summary>
+    /// <summary>Level 1 is covered by <see cref="PlannedReasonTests"/>.</summary>
     public static TheoryData<int> ReleasedLevels => [.. Release.Checked.Select(release => release.FeatureLevel).Where(level => level > 1).Distinct()];
 
     [Theory]

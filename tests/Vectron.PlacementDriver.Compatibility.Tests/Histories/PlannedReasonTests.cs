@@ -6,8 +6,8 @@ using Vectron.PlacementDriver.Domain.Scheduling;
 namespace Vectron.PlacementDriver.Compatibility.Tests.Histories;
 
 /// <summary>
-/// Until the feature level is raised, any node may be the leader that proposes moves, and the released program has to read them.
-/// So the planners give the reasons that it gave, word for word.
+/// Until the feature level is raised, released nodes must be able to read the moves that this build proposes. So the
+/// planners must give exactly the same reasons as the release.
 /// </summary>
 public sealed class PlannedReasonTests
 {
@@ -37,8 +37,8 @@ public sealed class PlannedReasonTests
     private static IEnumerable<string> Plan(PlacementSnapshot state) => MovePlanner.Plan(state).Select(start => start.Reason.ToString())
         .Concat(ReshapePlanner.Plan(state, LoadMap.Of(state)).Select(start => start.Reason.ToString()));
 
-    // A plan is made of the state before its entry, if that has no other proposal. Tests that start a move themselves give a
-    // reason without numbers.
+    // Only an entry with a single proposal was planned from the state right before it. Reasons without numbers are
+    // skipped, because they come from tests that started a move directly.
     private static string[] ReasonsIn(string entry)
     {
         if (!entry.Contains("\"startMoves\"", StringComparison.Ordinal) && !entry.Contains("\"startReshapes\"", StringComparison.Ordinal))

@@ -3,12 +3,14 @@ using Vectron.PlacementDriver.Domain.Serialization;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Histories;
 
-/// <summary>What the released program made of histories: one line for each entry, and the state's hash after the last of each.</summary>
+/// <summary>
+/// Records and compares the effects of histories: one line per entry, and the final state hash of each history.
+/// </summary>
 internal static class RecordedEffects
 {
     private const string HashMark = "= ";
 
-    // Writing the state down takes far longer than changing it.
+    // Serializing the state takes far longer than applying an entry, so only sample it.
     private const int EntriesBetweenLooks = 10;
 
     public static void Write(string path, IEnumerable<CommandHistory> histories)
@@ -28,8 +30,10 @@ internal static class RecordedEffects
         }
     }
 
-    /// <summary>Carries out histories and finds the first entry that has another effect than the recorded one.</summary>
-    /// <returns>For each history that ends differently what happened, for people.</returns>
+    /// <summary>
+    /// Replays the histories and finds each one's first entry whose effect differs from the recorded one.
+    /// </summary>
+    /// <returns>A description of the difference for each history that has one.</returns>
     public static IEnumerable<string> Compare(string path, IEnumerable<CommandHistory> histories)
     {
         using var recorded = CommandHistory.ReadLines(path).GetEnumerator();

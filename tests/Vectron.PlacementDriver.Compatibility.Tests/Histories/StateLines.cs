@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Domain.Serialization;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Histories;
 
-/// <summary>A state as the lines of its snapshot, and what differs between two of them.</summary>
+/// <summary>Splits a state into its snapshot lines, and compares two such states.</summary>
 internal static class StateLines
 {
     private const int Shown = 12;
@@ -12,7 +12,7 @@ internal static class StateLines
     // Characters shown on either side of the first difference of two lines.
     private const int Around = 100;
 
-    /// <summary>The lines without the last, which holds nothing but their number and hash.</summary>
+    /// <summary>Returns the snapshot's lines without the last, which holds only their count and hash.</summary>
     public static string[] Of(PlacementSnapshot state)
     {
         using var bytes = new MemoryStream();
@@ -21,7 +21,9 @@ internal static class StateLines
         return lines[..^1];
     }
 
-    /// <summary>The lines that only one of two states has, those of the same object side by side and cut to where they differ.</summary>
+    /// <summary>
+    /// Describes the lines that differ. Lines for the same object are shown together, trimmed to the difference.
+    /// </summary>
     public static string Compare(string[] expected, string[] actual)
     {
         var missing = new Queue<string>(expected.Except(actual));

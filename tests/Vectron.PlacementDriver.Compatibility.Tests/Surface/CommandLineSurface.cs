@@ -10,7 +10,7 @@ internal static class CommandLineSurface
 
     private static IEnumerable<(string, string)> Describe(Command command, string path)
     {
-        // A command that runs by itself may gain subcommands.
+        // A command that has its own action may gain subcommands later.
         if (command.Action is not null || command.Subcommands.Count == 0)
         {
             yield return (path, "command");

@@ -5,8 +5,8 @@ using System.Text.RegularExpressions;
 namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
 
 /// <summary>
-/// How each command of vectron-pd ends and what JSON it prints, taken from the recorded runs that
-/// <c>CommandGoldenTests</c> compares with the program.
+/// Describes the exit code and JSON output of each vectron-pd command, based on the recorded runs that
+/// <c>CommandGoldenTests</c> checks.
 /// </summary>
 internal static partial class CommandOutputSurface
 {
@@ -29,7 +29,7 @@ internal static partial class CommandOutputSurface
             yield break;
         }
 
-        // What differs from run to run was replaced by names in angle brackets, numbers too.
+        // Values that vary between runs, including numbers, were replaced by placeholders in angle brackets.
         var output = string.Join('\n', lines.Skip(1).TakeWhile(line => !line.StartsWith("---", StringComparison.Ordinal)));
         foreach (var document in Parse(BareName().Replace(output, "$1 0")))
         {
@@ -40,7 +40,7 @@ internal static partial class CommandOutputSurface
         }
     }
 
-    // A watch prints one document after the other.
+    // A watch prints several documents in a row.
     private static List<JsonElement> Parse(string text)
     {
         var documents = new List<JsonElement>();

@@ -2,17 +2,17 @@ using System.Text.Json;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
 
-/// <summary>The property names and types of a JSON document, whatever its values.</summary>
+/// <summary>Describes the property names and types of a JSON document, ignoring its values.</summary>
 internal static class JsonShape
 {
-    /// <summary>A line for each property; those of an array's elements stand under "[]".</summary>
+    /// <summary>Returns one line per property. Array elements appear under "[]".</summary>
     public static IEnumerable<(string Name, string Is)> Of(string path, JsonElement element) => element.ValueKind switch
     {
         JsonValueKind.Object => element.EnumerateObject().SelectMany(property => Of($"{path}.{property.Name}", property.Value)).Prepend((path, "object")),
         JsonValueKind.Array => element.EnumerateArray().SelectMany(item => Of($"{path}[]", item)).Prepend((path, "array")),
         JsonValueKind.True or JsonValueKind.False => [(path, "boolean")],
 
-        // A value that may be missing has its type in another document.
+        // A null has no type. Another document supplies it.
         JsonValueKind.Null => [],
         var simple => [(path, simple.ToString().ToLowerInvariant())],
     };

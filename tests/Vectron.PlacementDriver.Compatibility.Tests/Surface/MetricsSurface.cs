@@ -2,12 +2,12 @@ using System.Text.RegularExpressions;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
 
-/// <summary>The metrics of a node as Prometheus reads them: their names, which hold the units, their types and their labels.</summary>
+/// <summary>Describes a node's Prometheus metrics: their names (which include the units), types and labels.</summary>
 internal static partial class MetricsSurface
 {
     private const string TypeMark = "# TYPE ";
 
-    /// <summary>Reads the text of /metrics. Left out is what the runtime and the web server measure under names of their own.</summary>
+    /// <summary>Parses the output of /metrics, ignoring the metrics of the runtime and the web server.</summary>
     public static IEnumerable<(string Name, string Is)> Describe(string text) =>
         Read(text).Where(line => line.Name.StartsWith("vectron_", StringComparison.Ordinal));
 

@@ -9,15 +9,15 @@ using Vectron.PlacementDriver.Routing;
 namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
 
 /// <summary>
-/// What programs can name of the libraries that are packed. Each line is something that a program can do, so that more of them
-/// never hurts: a type that is no longer sealed has one line more, one that becomes sealed has one less.
+/// Describes the public API of the packaged libraries. Each line is a capability, so adding lines is always compatible.
+/// For example, unsealing a type adds a line, and sealing it removes one.
 /// </summary>
 internal static class PackageSurface
 {
     private const BindingFlags Declared =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static | BindingFlags.Instance | BindingFlags.DeclaredOnly;
 
-    // Every message has these from the code generator, whatever is in its proto file.
+    // The code generator adds these methods to every message.
     private static readonly HashSet<string> OfEveryMessage = [.. typeof(IMessage<>).GetMethods()
         .Concat(typeof(IMessage).GetMethods()).Concat(typeof(IDeepCloneable<>).GetMethods()).Concat(typeof(object).GetMethods())
         .Select(method => method.Name)];
@@ -69,7 +69,8 @@ internal static class PackageSurface
 
     private static string Types(MethodBase method) => string.Join(", ", method.GetParameters().Select(Of));
 
-    // Callers may name arguments, and have the defaults compiled in.
+    // Parameter names and defaults are part of the API: callers may use named arguments, and defaults are compiled into
+    // them.
     private static string Names(MethodBase method) => string.Join(", ", method.GetParameters()
         .Select(parameter => parameter.HasDefaultValue ? $"{parameter.Name} = {Value(parameter.RawDefaultValue)}" : parameter.Name));
 

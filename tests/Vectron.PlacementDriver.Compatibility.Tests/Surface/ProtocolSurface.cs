@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
 
-/// <summary>The messages, fields, enums and calls of every proto file, by their descriptors.</summary>
+/// <summary>Describes the messages, fields, enums and calls of every proto file.</summary>
 internal static class ProtocolSurface
 {
     public static IEnumerable<(string Name, string Is)> Describe() => Files().SelectMany(file =>
@@ -12,7 +12,7 @@ internal static class ProtocolSurface
             .Concat(file.MessageTypes.SelectMany(Describe))
             .Concat(file.EnumTypes.SelectMany(Describe)));
 
-    /// <summary>Every proto file: each has a class of its own that holds its descriptor.</summary>
+    /// <summary>Finds the descriptor of every proto file through its generated class.</summary>
     public static IEnumerable<FileDescriptor> Files() => typeof(PlacementService).Assembly.GetExportedTypes()
         .Select(type => type.GetProperty("Descriptor", BindingFlags.Public | BindingFlags.Static)?.GetValue(null))
         .OfType<FileDescriptor>();

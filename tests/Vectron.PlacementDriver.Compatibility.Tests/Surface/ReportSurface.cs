@@ -5,10 +5,10 @@ using Vectron.PlacementDriver.Cli.Output;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
 
-/// <summary>The JSON of everything that vectron-pd reports, by walking over the types as its serializer does.</summary>
+/// <summary>Describes the JSON of every vectron-pd report by walking its types as the serializer does.</summary>
 internal static class ReportSurface
 {
-    // The very options that the program writes with.
+    // Use the program's own serializer options.
     private static readonly JsonSerializerOptions Options = (JsonSerializerOptions)typeof(CommandOutput)
         .GetField("JsonOptions", BindingFlags.NonPublic | BindingFlags.Static)!.GetValue(null)!;
 

@@ -9,15 +9,16 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
 
-/// <summary>What a node offers beside its calls: HTTP paths, the document of its state, the events that it logs.</summary>
+/// <summary>Describes a node's interfaces other than gRPC: HTTP paths, the state document and log events.</summary>
 internal static class ServerSurface
 {
-    /// <summary>The paths that browsers, supervisors and Prometheus ask for.</summary>
+    /// <summary>The paths that browsers, supervisors and Prometheus use.</summary>
     public static IEnumerable<(string Name, string Is)> DescribePaths(RunningServer server) =>
         server.Services.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>()
             .SelectMany(endpoint => Methods(endpoint).Select(method => (endpoint.RoutePattern.RawText ?? "", method)))
 
-            // What the web page asks belongs to it; what has no slash answers calls that do not exist.
+            // Skip the web page's private API, and the fallback routes for unknown gRPC calls, which have no leading
+            // slash.
             .Where(path => path.Item1.StartsWith('/') && !path.Item1.StartsWith("/ui/api/", StringComparison.Ordinal));
 
     /// <summary>The JSON of /debug/state.</summary>
@@ -38,7 +39,7 @@ internal static class ServerSurface
             .Select(found => ($"event {found.EventId}", found.Name))
             .Append(("category of the audit log", AuditLog.Category));
 
-    // None means any.
+    // An endpoint without methods accepts all of them.
     private static IEnumerable<string> Methods(RouteEndpoint endpoint) =>
         endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods.DefaultIfEmpty("") ?? [""];
 }

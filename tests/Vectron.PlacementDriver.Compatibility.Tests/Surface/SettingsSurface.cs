@@ -5,10 +5,10 @@ using Vectron.PlacementDriver.Server.Settings;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
 
-/// <summary>What can be set, under which names, and what holds where it is not.</summary>
+/// <summary>Describes the names and defaults of all settings.</summary>
 internal static class SettingsSurface
 {
-    /// <summary>The settings of a node under their three names.</summary>
+    /// <summary>Each node setting as a flag, an environment variable and an appsettings key.</summary>
     public static IEnumerable<(string Name, string Is)> DescribeNode() => NodeSettings.All.SelectMany(setting =>
     {
         var isNewestLevel = setting == NodeSettings.MaxFeatureLevel && setting.Default == $"{FeatureLevels.Newest}";
@@ -26,7 +26,7 @@ internal static class SettingsSurface
         setting.Name,
         $"{setting.Unit}, {setting.Lowest} to {setting.Highest}{(setting.OddOnly ? ", odd" : "")}, by default {setting.Read(ClusterSettings.Default)}"));
 
-    /// <summary>What the file holds that comes with the program.</summary>
+    /// <summary>The shape of the appsettings.json that ships with the program.</summary>
     public static IEnumerable<(string Name, string Is)> DescribeShippedFile()
     {
         using var file = JsonDocument.Parse(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "appsettings.json")));

@@ -3,8 +3,8 @@ using System.Text;
 namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
 
 /// <summary>
-/// One part of what programs and operators rely on, as lines "name: what it is", in ordinal order. More may be offered than
-/// a release did, nothing less and nothing else.
+/// A golden file with sorted "name: description" lines for one part of the public interface. A build may add lines, but
+/// must not remove or change any that a release had.
 /// </summary>
 internal static class SurfaceFile
 {
@@ -20,7 +20,9 @@ internal static class SurfaceFile
     /// <summary>Compares what this build offers with what one release did, or records it for that release.</summary>
     /// <param name="release">The release.</param>
     /// <param name="name">The file's name without extension.</param>
-    /// <param name="offered">Names and what stands behind them. A name may come several times, with different things behind it.</param>
+    /// <param name="offered">
+    /// Names and their descriptions. A name may appear several times with different descriptions.
+    /// </param>
     public static void ShouldStillOffer(Release release, string name, IEnumerable<(string Name, string Is)> offered)
     {
         var lines = offered.Select(item => $"{item.Name}{Separator}{item.Is}").Distinct().Order(StringComparer.Ordinal).ToArray();
@@ -41,7 +43,7 @@ internal static class SurfaceFile
             """);
     }
 
-    /// <summary>What is missing or different, a line each; empty when nothing is.</summary>
+    /// <summary>Returns one line for each removed or changed item, or an empty string.</summary>
     public static string Compare(IEnumerable<string> released, IReadOnlyCollection<string> offered)
     {
         var same = offered.ToHashSet(StringComparer.Ordinal);

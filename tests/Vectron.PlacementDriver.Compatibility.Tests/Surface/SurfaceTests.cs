@@ -6,7 +6,9 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
 
-/// <summary>A program written against a release keeps working: everything that it can name is still there and means the same.</summary>
+/// <summary>
+/// A program written against a release keeps working: everything that it uses still exists and means the same.
+/// </summary>
 public sealed class SurfaceTests
 {
     [Fact]

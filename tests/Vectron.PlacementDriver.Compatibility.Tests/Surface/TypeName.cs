@@ -2,7 +2,7 @@ using System.Reflection;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
 
-/// <summary>Types as a reader of code spells them.</summary>
+/// <summary>Formats type names in C# syntax.</summary>
 internal static class TypeName
 {
     public static string Of(Type type) =>
@@ -11,7 +11,7 @@ internal static class TypeName
         : type.IsGenericType ? $"{type.Name.Split('`')[0]}<{string.Join(", ", type.GetGenericArguments().Select(Of))}>"
         : type.Name;
 
-    /// <summary>The same with a question mark behind references that may be null.</summary>
+    /// <summary>Formats a type with a question mark after each nullable reference.</summary>
     public static string Of(NullabilityInfo info) => (info.Type switch
     {
         { IsValueType: true } => Of(info.Type),

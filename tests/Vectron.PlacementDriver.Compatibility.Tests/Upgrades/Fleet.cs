@@ -3,8 +3,8 @@ using System.Diagnostics;
 namespace Vectron.PlacementDriver.Compatibility.Tests.Upgrades;
 
 /// <summary>
-/// Simulated workers and a gateway beside a cluster that is upgraded. They are as stubborn as real ones: their program fails
-/// when data is lost, a wrong worker is asked for, or an answer breaks the contract.
+/// Runs simulated workers and a gateway during an upgrade. The simulator fails if data is lost, a request is routed to
+/// the wrong worker, or an answer breaks the contract.
 /// </summary>
 internal sealed class Fleet : IDisposable
 {
@@ -15,8 +15,8 @@ internal sealed class Fleet : IDisposable
     private readonly Task<string> output;
     private readonly Task<string> narration;
 
-    /// <param name="scenario">What befalls the workers, as the simulator's scenario files say it.</param>
-    /// <param name="addresses">The driver's nodes.</param>
+    /// <param name="scenario">The content of a simulator scenario file.</param>
+    /// <param name="addresses">The addresses of the driver's nodes.</param>
     public Fleet(string scenario, IEnumerable<string> addresses)
     {
         File.WriteAllText(story, scenario);
@@ -30,7 +30,7 @@ internal sealed class Fleet : IDisposable
         narration = process.StandardError.ReadToEndAsync();
     }
 
-    /// <summary>Waits for the story's end, which has to be a good one.</summary>
+    /// <summary>Waits for the scenario to end and checks that it succeeded.</summary>
     public async Task ShouldEndWellAsync()
     {
         await process.WaitForExitAsync();

@@ -3,17 +3,19 @@ using Vectron.PlacementDriver.Cluster.Tests;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Upgrades;
 
-/// <summary>What nodes logged as errors. Warnings are expected: nodes miss the one that is being replaced.</summary>
+/// <summary>
+/// Finds errors in the nodes' logs. Warnings are expected, because nodes cannot reach the one that is being replaced.
+/// </summary>
 internal static class NodeLog
 {
-    /// <summary>Each message, once.</summary>
+    /// <summary>Returns each distinct error.</summary>
     public static IEnumerable<string> ProblemsOf(IEnumerable<DriverProcess> nodes) => nodes
         .SelectMany(node => node.Output.Split('\n').Select(line => (node.NodeId, Problem: ProblemIn(line))))
         .Where(found => found.Problem is not null)
         .Select(found => $"node {found.NodeId}: {found.Problem}")
         .Distinct();
 
-    // One JSON object a line; whatever else a node prints is the end of a program that failed.
+    // Each log line is a JSON object. Any other output comes from a crash.
     private static string? ProblemIn(string line)
     {
         if (line.Length == 0)

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Upgrades;
 
-/// <summary>The node's program as it was released, built from the history when it is needed first.</summary>
+/// <summary>The released server, built from the Git history on first use.</summary>
 internal static class ReleasedProgram
 {
     private static readonly Lazy<Task<string>> Built = new(BuildAsync);

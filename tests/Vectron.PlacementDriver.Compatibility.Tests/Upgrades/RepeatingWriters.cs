@@ -8,15 +8,15 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Compatibility.Tests.Upgrades;
 
 /// <summary>
-/// Clients that write until they are stopped, each write twice under one idempotency key: the second time through another
-/// node, as after a lost answer. What it is answered then must be what it was answered first.
+/// Clients that send each write twice with the same idempotency key, the second time through another node, as if the
+/// first answer had been lost. Both answers must be equal.
 /// </summary>
 internal sealed class RepeatingWriters : IAsyncDisposable
 {
-    // Bounds the writes: at most 40 a second for each node.
+    // Limits the rate to 40 writes per second and node.
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(50);
 
-    // Each client sets values of its own: setting what is set already changes nothing.
+    // Each client uses its own range of values, because setting the current value again changes nothing.
     private const int FirstHistoryKept = 10_000;
     private const int ValuesOfEach = 10_000;
 
@@ -32,7 +32,7 @@ internal sealed class RepeatingWriters : IAsyncDisposable
     /// <summary>Addresses of the rerankers whose registration was acknowledged.</summary>
     public IReadOnlyCollection<string> Registered => registered;
 
-    /// <summary>Writes that the client library gave up, and those that were answered differently the second time.</summary>
+    /// <summary>The writes that failed, or got a different answer the second time.</summary>
     public IReadOnlyCollection<string> Failures => failures;
 
     /// <summary>Waits until this many more writes are acknowledged.</summary>
@@ -44,7 +44,7 @@ internal sealed class RepeatingWriters : IAsyncDisposable
             () => $"clients should get on with writing; failed so far: {string.Join("; ", failures)}");
     }
 
-    /// <summary>Lets each client finish the write that it is about.</summary>
+    /// <summary>Stops the clients after their current writes.</summary>
     public async Task StopAsync()
     {
         await stop.CancelAsync();
@@ -71,7 +71,7 @@ internal sealed class RepeatingWriters : IAsyncDisposable
                 registered.Enqueue(address);
             }
 
-            // Each changes something and so makes a revision of its own, unless it is known to be the same write.
+            // Each update creates a new revision, unless it is recognized as a repeat.
             var settings = new UpdateSettingsRequest { By = writer, Values = { ["history_kept"] = firstValue + (number % ValuesOfEach) } };
             await TwiceAsync(
                 $"settings of {writer}", async call => (await client.Admin.UpdateSettingsAsync(settings, call)).Value.Revision, async call => (await other.Admin.UpdateSettingsAsync(settings, call)).Value.Revision);

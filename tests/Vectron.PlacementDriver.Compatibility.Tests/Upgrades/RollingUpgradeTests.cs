@@ -6,8 +6,8 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Compatibility.Tests.Upgrades;
 
 /// <summary>
-/// Three nodes of the newest release are replaced by this build, and back, while workers, clients and watchers are busy.
-/// <c>tests/rolling-upgrade.sh</c> runs this alone, from any release.
+/// Upgrades three nodes from the newest release to this build and rolls them back, while workers, clients and watchers
+/// are busy. <c>tests/rolling-upgrade.sh</c> runs only this test, from any release.
 /// </summary>
 [Trait("Category", "Long")]
 public sealed class RollingUpgradeTests : IAsyncLifetime
@@ -16,11 +16,12 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
 
     private const string MaxFeatureLevel = "VECTRON_PD_MAX_FEATURE_LEVEL";
 
-    // More than a snapshot's worth of entries while a node is away: it comes back by the snapshot of the other build.
+    // Write enough entries for a snapshot while a node is down, so that it must install a snapshot from the other
+    // build.
     private const int SnapshotInterval = 100;
     private const int WritesWhileAway = 60;
 
-    // Replicas move because an operator drains a worker, one dies and one restarts again and again.
+    // Replicas move because one worker is drained, one dies and one restarts repeatedly.
     private const string Story = """
         {
           "about": "The driver's nodes are replaced one after the other.",
@@ -61,12 +62,12 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
             cluster.StartAll();
             await cluster.WaitUntilReadyAsync();
 
-            // The first release has no levels and reports none.
+            // The first release has no feature levels and reports 0.
             await Eventually.ResultAsync(FeatureLevelAsync, level => Math.Max(level, FeatureLevels.First) == ReleasedProgram.Release.FeatureLevel);
         }
         catch
         {
-            // Nobody disposes what did not begin.
+            // xUnit does not call DisposeAsync if initialization fails.
             await cluster.DisposeAsync();
             throw;
         }
@@ -118,7 +119,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
         }
     }
 
-    // Nodes return to the released program only while the cluster is at its feature level.
+    // A rollback is possible only while the cluster is still at the release's feature level.
     private void HoldLevelBack(bool back)
     {
         foreach (var node in cluster.Nodes)
@@ -130,7 +131,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
     private async Task<long> FeatureLevelAsync() =>
         (await cluster.Nodes[0].Operator.GetClusterStatusAsync(new GetClusterStatusRequest())).FeatureLevel;
 
-    // The leader last: until then it sends its snapshots to nodes of the other build.
+    // Replace the leader last, so that it sends its snapshots to nodes of the other build.
     private async Task ReplaceAllAsync(string program, string name)
     {
         var leader = await cluster.LeaderAsync();

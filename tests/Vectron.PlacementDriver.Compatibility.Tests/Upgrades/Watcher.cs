@@ -19,7 +19,7 @@ internal sealed class Watcher : IAsyncDisposable
         watching = WatchAsync();
     }
 
-    /// <summary>Waits until it has seen everything that the cluster knows now.</summary>
+    /// <summary>Waits until the watcher has caught up, and compares its picture with the cluster's.</summary>
     public async Task ShouldSeeEverythingAsync()
     {
         var now = await client.GetPictureAsync(new WatchRequest());
