@@ -4,13 +4,15 @@ using Vectron.PlacementDriver.Cli.Commands;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary>Backups whose checksum is right, but that are none: named, never a failure of the program.</summary>
+/// <summary>
+/// Checks backup files whose checksum is correct. Invalid content gives a clear error and never crashes the program.
+/// </summary>
 public sealed class BackupFileTests
 {
     private const string Header = """{"format":"vectron placement driver snapshot","version":1}""";
 
     [Fact]
-    public void Check_OfLinesThatABackupMayHave_CountsThem() =>
+    public void Check_ValidLines_CountsThem() =>
         Check(
             Header, """{"worker":{"id":1}}""", """{"worker":{"id":2}}""", """{"shard":{"id":1}}""", """{"history":{}}""",
             """{"collection":{"name":"docs","shardIds":[1]}}""").Should().Match<BackupSummary>(
@@ -24,7 +26,7 @@ public sealed class BackupFileTests
     [InlineData("line 2", """{}""")]
     [InlineData("line 2", """{"worker":{"id":1},"shard":{"id":1}}""")]
     [InlineData("line 2", """{"worker":{"id":-1}}""")]
-    public void Check_OfLinesThatDoNotFit_NamesTheFirst(string sentence, params string[] lines) =>
+    public void Check_InvalidLines_NamesTheFirst(string sentence, params string[] lines) =>
         FluentActions.Invoking(() => Check([Header, .. lines])).Should().Throw<InvalidDataException>().WithMessage($"*saved*{sentence}*");
 
     [Theory]
@@ -34,7 +36,7 @@ public sealed class BackupFileTests
     [InlineData("utf-8", "\ufeff", "\n", "\n")]
     [InlineData("utf-16", "\ufeff", "\r\n", "\r\n")]
     [InlineData("utf-16BE", "\ufeff", "\n", "")]
-    public void Check_OfABackupThatAnEditorSaved_PassesOnTheOriginal(string encoding, string start, string lineEnd, string fileEnd)
+    public void Check_BackupSavedByAnEditor_YieldsTheOriginalBytes(string encoding, string start, string lineEnd, string fileEnd)
     {
         var original = WithEnd(Header, """{"worker":{"id":1,"zone":"Zürich"}}""");
         using var saved = new MemoryStream(Encoding.GetEncoding(encoding).GetBytes(start + original.TrimEnd().ReplaceLineEndings(lineEnd) + fileEnd));
@@ -46,7 +48,7 @@ public sealed class BackupFileTests
     }
 
     [Fact]
-    public void Check_OfTwoBackupsInOneFile_SaysThatItGoesOn() =>
+    public void Check_TwoBackupsInOneFile_ReportsTrailingData() =>
         FluentActions.Invoking(() => Read($"{WithEnd(Header)}\n{WithEnd(Header)}")).Should().Throw<InvalidDataException>().WithMessage("*goes on after its last line");
 
     [Fact]
@@ -73,7 +75,7 @@ public sealed class BackupFileTests
     [InlineData("line 2", Header, "[]")]
     [InlineData("line 2", Header, """{"totals":{}}""")]
     [InlineData("line 2", Header, """{"totals":5}""")]
-    public void Check_OfJsonOfAnotherShape_NamesTheLine(string sentence, params string[] lines) =>
+    public void Check_JsonOfTheWrongShape_NamesTheLine(string sentence, params string[] lines) =>
         FluentActions.Invoking(() => Check(lines)).Should().Throw<InvalidDataException>().WithMessage($"*saved*{sentence}*");
 
     [Theory]
@@ -81,7 +83,7 @@ public sealed class BackupFileTests
     [InlineData("""{"end":{}}""")]
     [InlineData("""{"end":{"lines":"1"}}""")]
     [InlineData("""{"end":{"lines":1}}""")]
-    public void Check_OfAnEndOfAnotherShape_NamesTheLine(string end) =>
+    public void Check_MalformedEndLine_NamesTheLine(string end) =>
         FluentActions.Invoking(() => Read($"{Header}\n{end}\n")).Should().Throw<InvalidDataException>().WithMessage("saved: line 2*");
 
     private static BackupSummary Check(params string[] lines) => Read(WithEnd(lines));

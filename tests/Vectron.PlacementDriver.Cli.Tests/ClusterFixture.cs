@@ -6,8 +6,8 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Cli.Tests;
 
 /// <summary>
-/// Three nodes as real processes with four workers and the collection <c>docs</c>, whose shards all have leaders. The
-/// workers beat once and are healthy for an hour.
+/// Three nodes as real processes, with four workers and the collection <c>docs</c>, whose shards all have leaders. The
+/// workers send heartbeats only on request and count as healthy for an hour.
 /// </summary>
 public sealed class ClusterFixture : IAsyncLifetime
 {
@@ -17,10 +17,10 @@ public sealed class ClusterFixture : IAsyncLifetime
 
     internal IReadOnlyList<DriverProcess> Nodes => cluster.Nodes;
 
-    /// <summary>Another node that wants to join; not started.</summary>
+    /// <summary>Creates a node that can join the cluster, without starting it.</summary>
     internal DriverProcess Newcomer(ulong nodeId) => cluster.Newcomer(nodeId, [.. Nodes.Take(2)]);
 
-    /// <summary>All nodes, for --address.</summary>
+    /// <summary>The addresses of all nodes, for --address.</summary>
     public string Addresses => string.Join(',', Nodes.Select(node => node.Addresses.Grpc));
 
     public async Task InitializeAsync()
@@ -43,7 +43,7 @@ public sealed class ClusterFixture : IAsyncLifetime
 
         await Nodes[0].Client.CreateCollectionAsync(
             new CreateCollectionRequest { Name = "docs", Dimension = 128, Distance = "cosine" });
-        await LeadAllAsync("docs");
+        await ReportLeadersAsync("docs");
     }
 
     public async Task DisposeAsync() => await cluster.DisposeAsync();
@@ -52,8 +52,8 @@ public sealed class ClusterFixture : IAsyncLifetime
     internal Task<CliRun> RunAsync(params string[] arguments) =>
         InProcess.RunAsync([.. arguments, "--address", Addresses]);
 
-    /// <summary>Lets each worker show that it knows of the shards that are to go.</summary>
-    internal async Task LetGoAsync()
+    /// <summary>Sends a heartbeat from each worker that acknowledges the retirement of deleted shards.</summary>
+    internal async Task ReleaseDeletedShardsAsync()
     {
         await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [Nodes[0].Addresses.Grpc] });
         var picture = await client.GetPictureAsync(new WatchRequest());
@@ -71,8 +71,8 @@ public sealed class ClusterFixture : IAsyncLifetime
         }
     }
 
-    /// <summary>Lets each shard's first replica lead, as all replicas see it.</summary>
-    internal async Task LeadAllAsync(string collection)
+    /// <summary>Sends a heartbeat from each worker that names the first replica of each shard as its leader.</summary>
+    internal async Task ReportLeadersAsync(string collection)
     {
         var status = await Nodes[0].Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = collection });
         for (var worker = 1UL; worker <= Workers; worker++)

@@ -3,12 +3,15 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary>Collections made and removed by command, on a cluster of its own: others count what there is.</summary>
+/// <summary>
+/// Creates and deletes collections. Each test has its own cluster, because other tests count the collections of the
+/// shared one.
+/// </summary>
 [Collection(ClusterScene.Name)]
 public sealed class CollectionCommandTests
 {
     [Fact]
-    public async Task Collections_CreatedAndDeleted_SayEachOutcome()
+    public async Task Collections_CreatedAndDeleted_ReportEachOutcome()
     {
         await using var cluster = await ProcessCluster.StartAsync(1);
         var node = cluster.Nodes[0];
@@ -28,7 +31,7 @@ public sealed class CollectionCommandTests
 
         created.Output.Trim().Should().Be("docs is created; to see its shards: vectron-pd shards docs");
         (twice.ExitCode, wrong.ExitCode, unconfirmed.ExitCode, gone.ExitCode).Should().Be((5, 2, 9, 4));
-        mistyped.ExitCode.Should().Be(4, "nobody is asked about what is not there");
+        mistyped.ExitCode.Should().Be(4, "an unknown collection fails before the confirmation prompt");
         wrong.Errors.Should().Contain("dimension");
         unconfirmed.Errors.Should().Contain("deleted for good");
         deleted.Output.Trim().Should().Be("docs is deleted; its workers are removing its shards");
@@ -36,13 +39,13 @@ public sealed class CollectionCommandTests
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Wait_ForShardsToBeLedAndToBeLetGo_EndsWhenTheyAre()
+    public async Task Wait_AfterCreateAndDelete_EndsWhenShardsHaveLeadersOrAreRemoved()
     {
         var cluster = new ClusterFixture();
         await cluster.InitializeAsync();
         try
         {
-            await WaitForBothAsync(cluster);
+            await CreateAndDeleteWithWaitAsync(cluster);
         }
         finally
         {
@@ -50,31 +53,31 @@ public sealed class CollectionCommandTests
         }
     }
 
-    private static async Task WaitForBothAsync(ClusterFixture cluster)
+    private static async Task CreateAndDeleteWithWaitAsync(ClusterFixture cluster)
     {
         var creating = cluster.RunAsync("collections", "create", "notes", "--dimension", "8", "--wait");
         await Eventually.TrueAsync(
             async () =>
             {
-                await cluster.LeadAllAsync("notes");
+                await cluster.ReportLeadersAsync("notes");
                 return creating.IsCompleted;
             },
             () => "each shard has a leader");
-        var impatient = await cluster.RunAsync("collections", "delete", "notes", "--yes", "--wait", "--wait-timeout", "500ms");
+        var timedOut = await cluster.RunAsync("collections", "delete", "notes", "--yes", "--wait", "--wait-timeout", "500ms");
         var again = await cluster.RunAsync("collections", "create", "notes", "--dimension", "8");
         var deleting = cluster.RunAsync("collections", "delete", "notes", "--yes", "--wait");
         await Eventually.TrueAsync(
             async () =>
             {
-                await cluster.LetGoAsync();
+                await cluster.ReleaseDeletedShardsAsync();
                 return deleting.IsCompleted;
             },
-            () => "the workers let go of them");
+            () => "the workers release the deleted shards");
 
         (await creating).Output.Trim().Should().Be("notes is created, and every shard of it has a leader");
         (await creating).Errors.Should().Contain("shards of notes without a leader: 0 left");
-        impatient.ExitCode.Should().Be(8, impatient.ToString());
-        impatient.Output.Trim().Should().StartWith("notes is deleted; its workers are removing its shards; ").And.EndWith("; the change continues");
+        timedOut.ExitCode.Should().Be(8, timedOut.ToString());
+        timedOut.Output.Trim().Should().StartWith("notes is deleted; its workers are removing its shards; ").And.EndWith("; the change continues");
         again.ExitCode.Should().Be(0);
         (await deleting).Output.Trim().Should().Be("notes is deleted, and its workers have removed its shards");
     }

@@ -3,15 +3,15 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <content>How a command is run, and what of its output may differ.</content>
+/// <content>Helpers that run commands and mask the output that varies between runs.</content>
 public sealed partial class CommandGoldenTests
 {
-    // Says what would be, and nothing is.
-    private async Task TryAsync(string name, params string[] arguments)
+    // Runs a command with --dry-run, checks its output, and asserts that the state did not change.
+    private async Task DryRunAsync(string name, params string[] arguments)
     {
         var before = await StateAsync();
         await TableAsync($"{name}-dry-run", [.. arguments.Length == 0 ? [name] : arguments, "--dry-run"]);
-        (await StateAsync()).Should().Be(before, "{0} was only tried", name);
+        (await StateAsync()).Should().Be(before, "{0} was a dry run", name);
     }
 
     private async Task<string> StateAsync()
@@ -28,7 +28,7 @@ public sealed partial class CommandGoldenTests
         return string.Join('\n', state);
     }
 
-    private async Task BothAsync(string name, params string[] arguments)
+    private async Task TableAndJsonAsync(string name, params string[] arguments)
     {
         await TableAsync(name, arguments);
         await JsonAsync(name, arguments);
@@ -42,12 +42,12 @@ public sealed partial class CommandGoldenTests
 
     private void Check(string name, CliRun run) => GoldenOutput.ShouldEqual(
         name,
-        run with { Output = Nameless(run.Output), Errors = Nameless(run.Errors) },
+        run with { Output = Mask(run.Output), Errors = Mask(run.Errors) },
         cluster,
-        numbers: Uncertain.Contains(name.Replace("-json", "", StringComparison.Ordinal)));
+        numbers: WithVaryingNumbers.Contains(name.Replace("-json", "", StringComparison.Ordinal)));
 
-    // Which node leads is the election's choice, and so are the addresses of the others.
-    private string Nameless(string text)
+    // Masks ports, the temporary directory and node roles, which differ between runs.
+    private string Mask(string text)
     {
         foreach (var node in newcomers.Concat(cluster.Nodes))
         {

@@ -7,26 +7,26 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary>Every command has a golden file of what it prints for people and one of what it prints for scripts.</summary>
+/// <summary>Every command has one golden file for its table output and one for its JSON output.</summary>
 public sealed partial class CommandGoldenTests : IAsyncLifetime
 {
     private static readonly string[] Completion = ["completion"];
 
-    // Everything else changes something.
-    private static readonly string[] Readers =
+    // All other commands change something.
+    private static readonly string[] ReadOnlyCommands =
     [
         "status", "members", "leader", "workers", "collections", "shards", "route", "explain", "can-stop", "plan", "moves", "history", "scheduling",
         "watch", "backup", "backup-check", "doctor", "verify", "placement-show", "settings-get", "settings-history", "completion",
     ];
 
-    // Elections and the scheduler decide about the numbers in these.
-    private static readonly string[] Uncertain =
+    // The numbers in these outputs depend on elections and on the scheduler.
+    private static readonly string[] WithVaryingNumbers =
     [
         "members", "explain", "watch", "verify", "moves", "shards", "history", "plan", "settings-history", "leader-transfer", "backup", "backup-check",
         "leader-transfer-dry-run", "freeze-leave-dry-run", "worker-maintenance-dry-run",
     ];
 
-    // Its own: commands that change the nodes and workers leave nothing as it was.
+    // This test has its own cluster, because its commands change the nodes and workers permanently.
     private readonly ClusterFixture cluster = new();
     private readonly string directory = Directory.CreateTempSubdirectory("vectron-pd-golden-").FullName;
     private readonly List<DriverProcess> newcomers = [];
@@ -47,7 +47,7 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
 
     [Theory]
     [MemberData(nameof(Commands))]
-    public void Command_OfTheTree_HasItsGoldenOutputs(string command)
+    public void EveryCommand_HasGoldenFiles(string command)
     {
         var golden = Path.Combine(AppContext.BaseDirectory, "Golden");
         string[] files = Completion.Contains(command) ? [$"{command}-bash.txt"] : [$"{command}.txt", $"{command}-json.txt"];
@@ -58,21 +58,21 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
     [Fact]
     public void DryRun_IsOfferedByEveryCommandThatChangesSomething_AndHasItsGoldenOutput()
     {
-        var trying = Walk(CommandTree.Build(), "", command => command.Options.Contains(Change.DryRun)).ToArray();
+        var withDryRun = Walk(CommandTree.Build(), "", command => command.Options.Contains(Change.DryRun)).ToArray();
 
-        Walk(CommandTree.Build(), "").Except(Readers).Should().BeEquivalentTo(trying);
+        Walk(CommandTree.Build(), "").Except(ReadOnlyCommands).Should().BeEquivalentTo(withDryRun);
         var golden = Path.Combine(AppContext.BaseDirectory, "Golden");
-        trying.Where(command => !File.Exists(Path.Combine(golden, $"{command}-dry-run.txt"))).Should().BeEmpty();
+        withDryRun.Where(command => !File.Exists(Path.Combine(golden, $"{command}-dry-run.txt"))).Should().BeEmpty();
     }
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Commands_OneAfterAnother_PrintWhatTheyPrinted()
+    public async Task Commands_RunInSequence_MatchTheirGoldenFiles()
     {
         await cluster.InitializeAsync();
         try
         {
-            await LookAsync();
+            await RunReadOnlyCommandsAsync();
             await ChangeSchedulingAsync();
             await ChangeCollectionsAsync();
             await ChangeWorkersAsync();
@@ -85,19 +85,19 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
         }
     }
 
-    private async Task LookAsync()
+    private async Task RunReadOnlyCommandsAsync()
     {
-        await BothAsync("leader");
+        await TableAndJsonAsync("leader");
         await JsonAsync("members");
-        await BothAsync("explain", "explain", "1");
-        await BothAsync("can-stop", "can-stop", "1");
+        await TableAndJsonAsync("explain", "explain", "1");
+        await TableAndJsonAsync("can-stop", "can-stop", "1");
         Check("watch", await FirstLineAsync("watch", "--collection", "docs"));
         Check("watch-json", await FirstLineAsync("watch", "--collection", "docs", "-o", "json"));
-        await BothAsync("verify");
-        await BothAsync("placement-show", "placement", "show", "docs");
-        await BothAsync("moves");
-        await TryAsync("rebalance");
-        await BothAsync("rebalance");
+        await TableAndJsonAsync("verify");
+        await TableAndJsonAsync("placement-show", "placement", "show", "docs");
+        await TableAndJsonAsync("moves");
+        await DryRunAsync("rebalance");
+        await TableAndJsonAsync("rebalance");
         await TableAsync("rebalance-wait", "rebalance", "--wait");
         await JsonAsync("collections");
         await JsonAsync("shards", "shards", "docs");
@@ -107,25 +107,25 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
 
     private async Task ChangeSchedulingAsync()
     {
-        await TryAsync("scheduling-pause", "scheduling", "pause", "merge", "--reason", "night shift");
+        await DryRunAsync("scheduling-pause", "scheduling", "pause", "merge", "--reason", "night shift");
         await TableAsync("scheduling-pause", "scheduling", "pause", "merge", "--reason", "night shift");
-        await BothAsync("scheduling");
-        await TryAsync("scheduling-resume", "scheduling", "resume", "all");
+        await TableAndJsonAsync("scheduling");
+        await DryRunAsync("scheduling-resume", "scheduling", "resume", "all");
         await TableAsync("scheduling-resume", "scheduling", "resume", "merge");
         await JsonAsync("scheduling-pause", "scheduling", "pause", "merge");
         await JsonAsync("scheduling-resume", "scheduling", "resume", "merge");
         foreach (var kind in new[] { "repair", "drain", "rebalance", "leader-balance" })
         {
-            // What follows asks for moves that nobody is there to carry out.
+            // Later commands cause moves, and no worker is running to carry them out.
             (await cluster.RunAsync("scheduling", "pause", kind)).ExitCode.Should().Be(0);
         }
 
-        await BothAsync("plan");
+        await TableAndJsonAsync("plan");
         var plan = await cluster.RunAsync("plan", "-o", "json");
         using var json = JsonDocument.Parse(plan.Output);
-        await TryAsync("plan-apply", "plan", "apply", json.RootElement.GetProperty("hash").GetString()!);
-        await BothAsync("plan-apply", "plan", "apply", json.RootElement.GetProperty("hash").GetString()!);
-        await TryAsync("settings-set", "settings", "set", "max_workers=500");
+        await DryRunAsync("plan-apply", "plan", "apply", json.RootElement.GetProperty("hash").GetString()!);
+        await TableAndJsonAsync("plan-apply", "plan", "apply", json.RootElement.GetProperty("hash").GetString()!);
+        await DryRunAsync("settings-set", "settings", "set", "max_workers=500");
         await JsonAsync("settings-get", "settings", "get");
         await JsonAsync("settings-set", "settings", "set", "max_workers=500");
         await JsonAsync("settings-history", "settings", "history");
@@ -133,15 +133,15 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
 
     private async Task ChangeCollectionsAsync()
     {
-        await TryAsync("collections-create", "collections", "create", "notes", "--dimension", "8");
+        await DryRunAsync("collections-create", "collections", "create", "notes", "--dimension", "8");
         await TableAsync("collections-create", "collections", "create", "notes", "--dimension", "8");
         await JsonAsync("collections-create", "collections", "create", "more", "--dimension", "8");
-        await TryAsync("collections-delete", "collections", "delete", "notes");
+        await DryRunAsync("collections-delete", "collections", "delete", "notes");
         await TableAsync("collections-delete", "collections", "delete", "notes", "--yes");
         await JsonAsync("collections-delete", "collections", "delete", "more", "--yes");
-        await TryAsync("placement-set", "placement", "set", "docs", "--avoid-zone", "moon");
-        await BothAsync("placement-set", "placement", "set", "docs", "--avoid-zone", "moon", "--dry-run");
-        await BothAsync("history", "history", "--subject", "scheduling");
+        await DryRunAsync("placement-set", "placement", "set", "docs", "--avoid-zone", "moon");
+        await TableAndJsonAsync("placement-set", "placement", "set", "docs", "--avoid-zone", "moon", "--dry-run");
+        await TableAndJsonAsync("history", "history", "--subject", "scheduling");
     }
 
     private async Task ChangeWorkersAsync()
@@ -151,19 +151,19 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
             await cluster.Nodes[0].Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = $"worker-{id}:9190", RaftAddress = $"worker-{id}:9191" });
         }
 
-        await TryAsync("worker-maintenance", "worker", "maintenance", "4", "15m");
+        await DryRunAsync("worker-maintenance", "worker", "maintenance", "4", "15m");
         await TableAsync("worker-maintenance", "worker", "maintenance", "4", "15m");
         await JsonAsync("worker-maintenance", "worker", "maintenance", "4", "0");
-        await TryAsync("worker-drain", "worker", "drain", "4");
+        await DryRunAsync("worker-drain", "worker", "drain", "4");
         await JsonAsync("worker-drain-dry-run", "worker", "drain", "4", "--dry-run");
-        await BothAsync("worker-drain", "worker", "drain", "4");
+        await TableAndJsonAsync("worker-drain", "worker", "drain", "4");
         await TableAsync("worker-drain-wait", "worker", "drain", "4", "--wait", "--wait-timeout", "1s");
-        await TryAsync("worker-undrain", "worker", "undrain", "4");
-        await BothAsync("worker-undrain", "worker", "undrain", "4");
-        await TryAsync("worker-remove", "worker", "remove", "5");
+        await DryRunAsync("worker-undrain", "worker", "undrain", "4");
+        await TableAndJsonAsync("worker-undrain", "worker", "undrain", "4");
+        await DryRunAsync("worker-remove", "worker", "remove", "5");
         await TableAsync("worker-remove", "worker", "remove", "5");
         await JsonAsync("worker-remove", "worker", "remove", "6");
-        await TryAsync("worker-disk-lost", "worker", "disk-lost", "1");
+        await DryRunAsync("worker-disk-lost", "worker", "disk-lost", "1");
         await TableAsync("worker-disk-lost", "worker", "disk-lost", "7", "--yes");
         await JsonAsync("worker-disk-lost", "worker", "disk-lost", "8", "--yes");
     }
@@ -172,25 +172,25 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
     {
         var members = await cluster.Nodes[0].Operator.GetClusterStatusAsync(new GetClusterStatusRequest());
         var three = members.Nodes.Single(node => node.NodeId == 3).Incarnation;
-        await TryAsync("members-readmit", "members", "readmit", "3", three);
-        await BothAsync("members-readmit", "members", "readmit", "3", three);
+        await DryRunAsync("members-readmit", "members", "readmit", "3", three);
+        await TableAndJsonAsync("members-readmit", "members", "readmit", "3", three);
         var four = await StartAsync(4);
-        await TryAsync("members-add", "members", "add", "4", four);
+        await DryRunAsync("members-add", "members", "add", "4", four);
         await TableAsync("members-add", "members", "add", "4", four);
         (await cluster.RunAsync("members")).Output.Should().NotContain("not a member", "it was just added");
-        await LetFollowAsync(4);
-        await TryAsync("members-remove", "members", "remove", "4");
+        await EnsureFollowerAsync(4);
+        await DryRunAsync("members-remove", "members", "remove", "4");
         await TableAsync("members-remove", "members", "remove", "4", "--yes");
         await JsonAsync("members-add", "members", "add", "5", await StartAsync(5));
-        await LetFollowAsync(5);
+        await EnsureFollowerAsync(5);
         await JsonAsync("members-remove", "members", "remove", "5", "--yes");
-        await LetFollowAsync(3);
+        await EnsureFollowerAsync(3);
         var six = await StartAsync(6);
-        await TryAsync("members-replace", "members", "replace", "3", "6", six);
+        await DryRunAsync("members-replace", "members", "replace", "3", "6", six);
         await TableAsync("members-replace", "members", "replace", "3", "6", six, "--yes");
-        await LetFollowAsync(6);
+        await EnsureFollowerAsync(6);
         await JsonAsync("members-replace", "members", "replace", "6", "7", await StartAsync(7), "--yes");
-        await TryAsync("leader-transfer", "leader", "transfer");
+        await DryRunAsync("leader-transfer", "leader", "transfer");
         await JsonAsync("leader-transfer", "leader", "transfer");
     }
 
@@ -199,9 +199,9 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
         var backup = Path.Combine(directory, "backup.jsonl");
         await JsonAsync("backup", "backup", backup);
         await JsonAsync("backup-check", "backup", "check", backup);
-        await TryAsync("freeze-declare", "freeze", "declare", "--reason", "tape 7");
+        await DryRunAsync("freeze-declare", "freeze", "declare", "--reason", "tape 7");
         await TableAsync("freeze-declare", "freeze", "declare", "--reason", "tape 7");
-        await TryAsync("freeze-leave", "freeze", "leave", "--force");
+        await DryRunAsync("freeze-leave", "freeze", "leave", "--force");
         await JsonAsync("freeze-leave", "freeze", "leave", "--yes", "--force");
         await JsonAsync("freeze-declare", "freeze", "declare", "--reason", "tape 8");
         (await cluster.RunAsync("freeze", "leave", "--yes", "--force")).ExitCode.Should().Be(0);
@@ -215,14 +215,14 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
         return node.Addresses.Raft;
     }
 
-    // Of a command that does not end by itself.
+    // Returns the first output line of a command that does not exit by itself.
     private async Task<CliRun> FirstLineAsync(params string[] arguments)
     {
         using var process = CliProcess.Start([.. arguments, "--address", cluster.Addresses]);
-        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         try
         {
-            return new CliRun(0, $"{await process.StandardOutput.ReadLineAsync(patience.Token)}\n", "");
+            return new CliRun(0, $"{await process.StandardOutput.ReadLineAsync(timeout.Token)}\n", "");
         }
         finally
         {
@@ -230,8 +230,8 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
         }
     }
 
-    // A node that leads cannot be removed.
-    private Task LetFollowAsync(ulong nodeId) => Eventually.TrueAsync(
+    // Moves the leadership away from a node, because the leader cannot be removed.
+    private Task EnsureFollowerAsync(ulong nodeId) => Eventually.TrueAsync(
         async () =>
         {
             var status = await cluster.Nodes[0].Operator.GetClusterStatusAsync(new GetClusterStatusRequest());
@@ -242,7 +242,7 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
 
             return status.LeaderNodeId != 0 && status.LeaderNodeId != nodeId;
         },
-        () => $"another node than {nodeId} should lead");
+        () => $"a node other than {nodeId} should lead");
 
     private static IEnumerable<string> Walk(Command command, string path, Predicate<Command>? wanted = null)
     {

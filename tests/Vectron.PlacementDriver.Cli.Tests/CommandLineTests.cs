@@ -13,7 +13,7 @@ public sealed class CommandLineTests(ClusterFixture cluster)
         (await CliProcess.RunAsync("nothing")).ExitCode.Should().Be((int)ExitCode.WrongUsage);
 
     [Fact]
-    public async Task Run_WithAMisspeltOption_SaysOnlyThat()
+    public async Task Run_WithAMisspeltOption_NamesItWithoutPrintingUsage()
     {
         var run = await CliProcess.RunAsync("worker", "drain", "1", "--dry-rum");
 
@@ -23,7 +23,7 @@ public sealed class CommandLineTests(ClusterFixture cluster)
     }
 
     [Fact]
-    public async Task Run_WithACommandLeftOut_ListsThem()
+    public async Task Run_WithoutASubcommand_ListsTheSubcommands()
     {
         var run = await CliProcess.RunAsync("worker");
 
@@ -32,13 +32,13 @@ public sealed class CommandLineTests(ClusterFixture cluster)
     }
 
     [Fact]
-    public async Task Run_WithAWrongAddress_NamesIt() => GoldenOutput.ShouldEqual(
+    public async Task Run_WithAnInvalidAddress_NamesIt() => GoldenOutput.ShouldEqual(
         "wrong-address", await CliProcess.RunAsync("status", "--address", "localhost"), cluster);
 
     [Fact]
-    public async Task Run_WithNobodyThere_IsUnreachable()
+    public async Task Run_WithNoDriverListening_IsUnreachable()
     {
-        // Half a second may be over on a busy machine before anything was tried.
+        // Retry, because on a busy machine the 500 ms may pass before the first connection attempt.
         var run = await Eventually.ResultAsync(
             () => InProcess.RunAsync("status", "--address", "127.0.0.1:1", "--timeout", "500ms"), run => run.Errors.Contains("127.0.0.1:1", StringComparison.Ordinal));
 
@@ -47,7 +47,7 @@ public sealed class CommandLineTests(ClusterFixture cluster)
     }
 
     [Fact]
-    public async Task DryRun_OfADriverThatKnowsNone_IsRefusedAndNothingElseIsSent()
+    public async Task DryRun_AgainstADriverWithoutDryRuns_IsRefusedAndChangesNothing()
     {
         await using var older = await RecordedDriver.StartAsync(untilMs: 80_000);
 
@@ -71,7 +71,7 @@ public sealed class CommandLineTests(ClusterFixture cluster)
     {
         var line = $"vectron-pd --address {cluster.Addresses} {what}";
 
-        // Who waits at a prompt is offered nothing when the driver is slow.
+        // Retry, because completion offers nothing rather than block the prompt when the driver is slow.
         var run = await Eventually.ResultAsync(
             () => InProcess.RunAsync($"[suggest:{line.Length}]", line), run => run.Output.Trim().Length > 0);
 

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 public sealed class DryRunReportTests
 {
     [Fact]
-    public void Render_OfAPlanOfSeveralSentences_CallsOnlyTheFirstThePlan()
+    public void Render_PlanOfSeveralSentences_PrefixesOnlyTheFirst()
     {
         var answer = new DryRunResponse
         {

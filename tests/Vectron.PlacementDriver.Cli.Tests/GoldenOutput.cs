@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 namespace Vectron.PlacementDriver.Cli.Tests;
 
 /// <summary>
-/// Output that a command printed before, with everything that differs from run to run replaced. To write the files anew,
-/// run the tests with VECTRON_GOLDEN_DIR naming the Golden folder of this project, and read the difference.
+/// Compares command output with a golden file, after masking everything that differs between runs. To rewrite the
+/// files, run the tests with VECTRON_GOLDEN_DIR set to this project's Golden folder, and review the diff.
 /// </summary>
 internal static partial class GoldenOutput
 {
@@ -20,7 +20,7 @@ internal static partial class GoldenOutput
         }
 
         actual.Should().Be(
-            File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Golden", $"{name}.txt")), "of Golden/{0}.txt", name);
+            File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Golden", $"{name}.txt")), "Golden/{0}.txt says so", name);
     }
 
     private static string Normalize(string text, ClusterFixture? cluster, bool numbers)
@@ -43,7 +43,7 @@ internal static partial class GoldenOutput
         return RowEnd().Replace(Rule().Replace(text, "──"), "");
     }
 
-    // The election, the announcements of the nodes and the scheduler decide about these.
+    // These numbers depend on elections, node announcements and the scheduler.
     [GeneratedRegex("((?:node|revision|index|epoch|term|\"(?:leaderNodeId|term|revision|index|assignmentsEpoch|clockOffsetMs|lag)\":) +)-?[0-9]+")]
     private static partial Regex Volatile();
 

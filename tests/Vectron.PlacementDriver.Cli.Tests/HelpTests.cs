@@ -5,14 +5,14 @@ using Vectron.PlacementDriver.Cli.Commands;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary>Help is for whoever cannot reach the driver yet: no command contacts it to print its own.</summary>
+/// <summary>Help must work without a reachable driver, so no command contacts one to print it.</summary>
 public sealed class HelpTests
 {
     public static TheoryData<string> Commands => [.. Paths(CommandTree.Build(), "")];
 
     [Theory]
     [MemberData(nameof(Commands))]
-    public async Task Help_OfEveryCommand_ContactsNobody(string path)
+    public async Task Help_OfEveryCommand_DoesNotContactTheDriver(string path)
     {
         using var driver = new TcpListener(IPAddress.Loopback, 0);
         driver.Start();
@@ -25,7 +25,7 @@ public sealed class HelpTests
         code.Should().Be(0);
         errors.ToString().Should().BeEmpty();
         output.ToString().Should().Contain("Usage:");
-        driver.Pending().Should().BeFalse("the driver was contacted");
+        driver.Pending().Should().BeFalse("help must not contact the driver");
     }
 
     private static IEnumerable<string> Paths(Command command, string path) =>

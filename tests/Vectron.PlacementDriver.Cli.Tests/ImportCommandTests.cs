@@ -6,14 +6,15 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary>Takes over from the recorded driver, with real processes.</summary>
+/// <summary>Imports from a driver that replays recorded traffic into a cluster of real processes.</summary>
 [Collection(ClusterScene.Name)]
 public sealed class ImportCommandTests(ClusterFixture scene)
 {
-    // Three workers with all shards of 'products' led; 'articles' is deleted.
+    // At this time in the recording there are three workers, every shard of 'products' has a leader, and 'articles' is
+    // deleted.
     private const long Steady = 80_000;
 
-    // Worker 1 is dead, and a fourth replica was added to its shards.
+    // At this time in the recording worker 1 is dead, and its shards have a fourth replica.
     private const long AfterADeath = 162_000;
 
     [Fact]
@@ -29,23 +30,23 @@ public sealed class ImportCommandTests(ClusterFixture scene)
         var again = await RunAsync(node, "import", old.Address);
         var resumed = await RunAsync(node, "scheduling", "resume", "all");
 
-        GoldenOutput.ShouldEqual("import-dry-run", Nameless(trial, old), scene);
-        GoldenOutput.ShouldEqual("import-json", Nameless(script, old), scene);
-        GoldenOutput.ShouldEqual("import", Nameless(run, old), scene);
-        GoldenOutput.ShouldEqual("import-again", Nameless(again, old), scene);
+        GoldenOutput.ShouldEqual("import-dry-run", MaskAddress(trial, old), scene);
+        GoldenOutput.ShouldEqual("import-json", MaskAddress(script, old), scene);
+        GoldenOutput.ShouldEqual("import", MaskAddress(run, old), scene);
+        GoldenOutput.ShouldEqual("import-again", MaskAddress(again, old), scene);
         GoldenOutput.ShouldEqual("scheduling-resume-all", resumed, scene);
         await ShouldServeAsync(node);
     }
 
     [Fact]
-    public async Task Import_OfAClusterThatIsNotAtRest_NamesEachReason()
+    public async Task Import_OfAnUnstableCluster_NamesEachReason()
     {
         await using var old = await RecordedDriver.StartAsync(AfterADeath);
         await using var cluster = await ProcessCluster.StartAsync(1);
 
         var run = await RunAsync(cluster.Nodes[0], "import", old.Address);
 
-        GoldenOutput.ShouldEqual("import-refused", Nameless(run, old), scene);
+        GoldenOutput.ShouldEqual("import-refused", MaskAddress(run, old), scene);
         (await cluster.Nodes[0].Client.ListWorkersAsync(new ListWorkersRequest())).Workers.Should().BeEmpty();
     }
 
@@ -64,7 +65,7 @@ public sealed class ImportCommandTests(ClusterFixture scene)
     [InlineData("is led by worker 9, which is none of its replicas", 11)]
     [InlineData("worker 2 is listed with [articles, products]", 12)]
     [InlineData("dimension 0 must be from 1 to 65536", 13)]
-    public async Task Import_OfWhatIsUnsafe_IsRefusedByName(string expected, int alteration)
+    public async Task Import_OfAnUnsafeState_IsRefusedWithTheReason(string expected, int alteration)
     {
         await using var old = await RecordedDriver.StartAsync(Steady);
         old.Alter = message => Alter(message, alteration);
@@ -78,7 +79,7 @@ public sealed class ImportCommandTests(ClusterFixture scene)
     }
 
     [Fact]
-    public async Task Import_OfNodesThatTellDifferentThings_IsRefused()
+    public async Task Import_FromNodesThatDisagree_IsRefused()
     {
         await using var leader = await RecordedDriver.StartAsync(Steady);
         await using var follower = await RecordedDriver.StartAsync(Steady);
@@ -92,7 +93,7 @@ public sealed class ImportCommandTests(ClusterFixture scene)
     }
 
     [Fact]
-    public async Task Import_OfACollectionWithoutALiveReplica_IsRefusedByName()
+    public async Task Import_OfACollectionWithoutALiveReplica_IsRefusedWithTheReason()
     {
         await using var old = await RecordedDriver.StartAsync(Steady);
         old.Unlisted = new Status(StatusCode.Unavailable, "no healthy replica");
@@ -116,7 +117,7 @@ public sealed class ImportCommandTests(ClusterFixture scene)
     }
 
     [Fact]
-    public async Task Import_FromWhereNobodyIs_SaysSo()
+    public async Task Import_FromAnUnreachableAddress_SaysSo()
     {
         var run = await scene.RunAsync("import", "127.0.0.1:1", "--timeout", "3s");
 
@@ -178,10 +179,10 @@ public sealed class ImportCommandTests(ClusterFixture scene)
     private static Task<CliRun> RunAsync(DriverProcess node, params string[] arguments) =>
         InProcess.RunAsync([.. arguments, "--address", node.Addresses.Grpc]);
 
-    private static CliRun Nameless(CliRun run, RecordedDriver old) =>
+    private static CliRun MaskAddress(CliRun run, RecordedDriver old) =>
         run with { Output = run.Output.Replace(old.Address, "<old>", StringComparison.Ordinal) };
 
-    // The recorded workers beat as they did, and are told what they hold; gateways get what they got.
+    // Asserts that the recorded workers keep their ids and shards, and that gateways get routes.
     private static async Task ShouldServeAsync(DriverProcess node)
     {
         var status = await node.Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "products" });
@@ -197,7 +198,7 @@ public sealed class ImportCommandTests(ClusterFixture scene)
         again.WorkerId.Should().Be("1", "its disk is bound to the id that the old driver gave it");
         var beat = new HeartbeatRequest { WorkerId = "1", RunningShards = { Enumerable.Range(1, 16).Select(id => (ulong)id) } };
         var list = JsonDocument.Parse((await node.Client.HeartbeatAsync(beat)).Message).RootElement;
-        list.GetArrayLength().Should().Be(16, "what a list lacks is deleted");
+        list.GetArrayLength().Should().Be(16, "a worker deletes any shard that is missing from its list");
         list.EnumerateArray().Should().OnlyContain(item => !item.GetProperty("bootstrap").GetBoolean());
         var route = await node.Client.GetWorkerAsync(new GetWorkerRequest { Collection = "products", VectorId = "a" });
         route.GrpcAddress.Should().NotBeEmpty();

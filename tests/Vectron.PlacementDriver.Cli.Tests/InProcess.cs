@@ -4,17 +4,17 @@ using Vectron.PlacementDriver.Cli.Commands;
 namespace Vectron.PlacementDriver.Cli.Tests;
 
 /// <summary>
-/// Runs the command line within the process of the tests: another one takes half a second to start, and the tests run hundreds
-/// of commands. Standard input and binary output need <see cref="CliProcess"/>.
+/// Runs the command line inside the test process. Starting a process takes half a second, and the tests run hundreds of
+/// commands. Use <see cref="CliProcess"/> for standard input and binary output.
 /// </summary>
 internal static class InProcess
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan RunTimeout = TimeSpan.FromMinutes(1);
 
-    // Of the run that writes: several may go on at once.
+    // Each run has its own writers, because several may run at once.
     private static readonly AsyncLocal<(StringWriter Output, StringWriter Errors)?> Writers = new();
 
-    // The command line asks for the console's writers once.
+    // The command line reads the console's writers only once, so they are replaced before the first run.
     static InProcess()
     {
         Console.SetOut(new Switch(Console.Out, static () => Writers.Value?.Output));
@@ -30,11 +30,11 @@ internal static class InProcess
             Writers.Value = (output, errors);
             return CommandTree.RunAsync(arguments);
         });
-        var code = await running.WaitAsync(Patience);
+        var code = await running.WaitAsync(RunTimeout);
         return new CliRun((int)code, output.ToString(), errors.ToString());
     }
 
-    /// <summary>Writes to the run that is under way, or to the console.</summary>
+    /// <summary>Writes to the current run's writer, or to the console outside a run.</summary>
     private sealed class Switch(TextWriter console, Func<TextWriter?> current) : TextWriter
     {
         public override Encoding Encoding => console.Encoding;

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 /// <summary>A node as a real process, and three simulated workers that serve the two shards of <c>docs</c> over gRPC.</summary>
 internal sealed class LiveScene : IAsyncDisposable
 {
-    /// <summary>So many writes that both shards compact their logs.</summary>
+    /// <summary>Enough writes to make both shards compact their logs.</summary>
     public const int Many = 1_000;
 
     private readonly ProcessCluster cluster;
@@ -76,8 +76,8 @@ internal sealed class LiveScene : IAsyncDisposable
     public async Task<CopyDescription[]> CopiesAsync() =>
         [.. (await Client.Admin.DescribeCopiesAsync(new DescribeCopiesRequest { Collection = "docs" })).Value.Shards.SelectMany(shard => shard.Copies)];
 
-    /// <summary>Stops a worker, does something, and starts it again.</summary>
-    public async Task WithoutAsync(LiveWorker worker, Action meanwhile)
+    /// <summary>Stops a worker, runs an action, and starts the worker again.</summary>
+    public async Task WhileStoppedAsync(LiveWorker worker, Action meanwhile)
     {
         await Workers.BeatAsync();
         await worker.StopAsync();

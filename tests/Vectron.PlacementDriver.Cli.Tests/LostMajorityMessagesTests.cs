@@ -2,7 +2,7 @@ using Vectron.PlacementDriver.Cluster.Tests;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary>What an operator is told while two of three nodes are down.</summary>
+/// <summary>The messages that an operator sees while two of three nodes are down.</summary>
 [Trait("Category", "Long")]
 public sealed class LostMajorityMessagesTests
 {
@@ -24,7 +24,7 @@ public sealed class LostMajorityMessagesTests
         foreach (var run in (CliRun[])[scheduling, created])
         {
             run.ExitCode.Should().Be((int)ExitCode.Unreachable);
-            run.Errors.Should().Contain("a majority of the nodes", "the node knows why, and says so before its caller goes");
+            run.Errors.Should().Contain("a majority of the nodes", "the node reports the cause before the client times out");
         }
     }
 }

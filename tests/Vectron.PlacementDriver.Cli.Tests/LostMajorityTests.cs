@@ -3,11 +3,14 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary>Two of three nodes are gone for good: the third is salvaged, restored, and grown to three again.</summary>
+/// <summary>
+/// Two of three nodes are lost for good. The third node's data is salvaged and restored into a new cluster, which grows
+/// to three nodes again.
+/// </summary>
 [Trait("Category", "Long")]
 public sealed class LostMajorityTests
 {
-    private static readonly string[] Calm = ["-unhealthy-after", "1h", "-cluster-id", "2"];
+    private static readonly string[] NewClusterFlags = ["-unhealthy-after", "1h", "-cluster-id", "2"];
 
     private readonly List<DriverProcess> grown = [];
 
@@ -31,11 +34,11 @@ public sealed class LostMajorityTests
         salvage.Code.Should().Be(0, salvage.Error);
         salvage.Error.Should().Contain("1 workers, 1 collections, 2 shards").And.Contain($"vectron-pd restore {saved}");
 
-        await using var one = await ProcessCluster.StartAsync(1, Calm);
+        await using var one = await ProcessCluster.StartAsync(1, NewClusterFlags);
         var address = one.Nodes[0].Addresses.Grpc;
         var restored = await InProcess.RunAsync("restore", saved, "--yes", "--address", address);
         restored.ExitCode.Should().Be(0, restored.ToString());
-        foreach (var newcomer in one.NewcomersToOne(Calm))
+        foreach (var newcomer in one.NewcomersToOne(NewClusterFlags))
         {
             newcomer.Start();
             var added = await Eventually.ResultAsync(
@@ -51,7 +54,7 @@ public sealed class LostMajorityTests
         var status = await Eventually.ResultAsync(
             () => InProcess.RunAsync("collections", "-o", "json", "--address", address), run => run.ExitCode == 0);
 
-        status.Output.Should().Contain("docs", "two of the three are a majority, and have everything");
+        status.Output.Should().Contain("docs", "the two new nodes form a majority and have all the data");
         var frozen = await InProcess.RunAsync("scheduling", "--address", address);
         frozen.Output.Should().StartWith("The cluster is frozen: it was restored from a backup.");
         foreach (var node in grown)

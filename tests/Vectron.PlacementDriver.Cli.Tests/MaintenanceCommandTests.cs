@@ -4,7 +4,7 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 public sealed class MaintenanceCommandTests
 {
     [Fact]
-    public async Task Wait_ForEachWorkerInTurn_EndsOnceItIsOutOfTheRoutesAndOnceItIsBack()
+    public async Task Wait_EndsWhenTheWorkerLeavesTheRoutesAndAgainWhenItIsBack()
     {
         await using var scene = await LiveScene.StartAsync();
         foreach (var worker in scene.Workers.All.Take(2))

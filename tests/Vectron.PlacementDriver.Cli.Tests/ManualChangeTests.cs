@@ -3,11 +3,11 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary>Collections with options of their own, delete protection, and moves by hand.</summary>
+/// <summary>Per-collection options, delete protection and manual moves.</summary>
 public sealed class ManualChangeTests
 {
     [Fact]
-    public async Task Collection_WithOptionsAndProtection_IsCreatedAsAskedAndKept()
+    public async Task Collection_WithOptionsAndProtection_UsesTheOptionsAndCannotBeDeleted()
     {
         await using var scene = await LiveScene.StartAsync();
         string[] create = ["collections", "create", "kept", "--dimension", "4"];
@@ -35,7 +35,7 @@ public sealed class ManualChangeTests
     }
 
     [Fact]
-    public async Task Move_ByHand_CanBeCancelledBeforeAndAfterTheTargetJoins()
+    public async Task ManualMove_CanBeCancelledBeforeAndAfterTheTargetJoins()
     {
         await using var scene = await LiveScene.StartAsync();
         await scene.RunAsync("scheduling", "pause", "rebalance");
@@ -60,7 +60,7 @@ public sealed class ManualChangeTests
     }
 
     [Fact]
-    public async Task Changes_AcceptYesAndDays()
+    public async Task WorkerCommands_AcceptTheYesFlagAndDurationsInDays()
     {
         await using var scene = await LiveScene.StartAsync();
         await scene.Workers.AddSearchOnlyAsync();

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 public sealed class MembersCommandTests(ClusterFixture cluster)
 {
     [Fact]
-    public async Task Transfer_OfTheLeadership_HasAnotherNodeLead()
+    public async Task Transfer_OfTheLeadership_MakesAnotherNodeTheLeader()
     {
         var before = await cluster.RunAsync("leader");
         var run = await cluster.RunAsync("leader", "transfer");
@@ -24,20 +24,21 @@ public sealed class MembersCommandTests(ClusterFixture cluster)
     [InlineData("members-replace-stranger", "replace", "9", "4", "127.0.0.1:1", "--yes")]
     [InlineData("members-replace-by-member", "replace", "3", "3", "127.0.0.1:1", "--yes")]
     [InlineData("members-add-wildcard", "add", "4", "0.0.0.0:7001")]
-    public async Task Change_ThatCannotBe_SaysWhy(string name, params string[] arguments) =>
+    public async Task InvalidChange_SaysWhy(string name, params string[] arguments) =>
         GoldenOutput.ShouldEqual(name, await cluster.RunAsync(["members", .. arguments]), cluster);
 
     [Fact]
     [Trait("Category", "Long")]
     public async Task Add_OfANodeThatDoesNotRun_SaysThatNothingAnswersThere()
     {
-        // Together, for the driver goes on asking a new node for five seconds: it may be starting.
+        // Run both at once, because the driver retries an unreachable new node for five seconds in case it is still
+        // starting.
         var runs = await Task.WhenAll(
             cluster.RunAsync("members", "add", "4", "127.0.0.1:1"), cluster.RunAsync("members", "add", "4", "127.0.0.1:1", "--dry-run"));
 
         foreach (var run in runs)
         {
-            run.ExitCode.Should().Be((int)ExitCode.Refused, "the driver answered; who does not is the new node");
+            run.ExitCode.Should().Be((int)ExitCode.Refused, "the driver answered, and only the new node is unreachable");
             run.Errors.Should().Contain("nothing answers at 127.0.0.1:1");
         }
 
@@ -46,7 +47,7 @@ public sealed class MembersCommandTests(ClusterFixture cluster)
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Add_ToASingleNodeThatHasWrittenNothingSinceItsRestart_IsDone()
+    public async Task Add_ToASingleNodeThatHasWrittenNothingSinceItsRestart_Succeeds()
     {
         await using var own = await ProcessCluster.StartAsync(1);
         await own.Nodes[0].KillAsync();
@@ -55,7 +56,7 @@ public sealed class MembersCommandTests(ClusterFixture cluster)
         await using var second = own.NewcomersToOne()[0];
         await second.StartAndAnswerAsync();
 
-        var run = await DoneAsync("members", "add", "2", second.Addresses.Raft, "--address", own.Nodes[0].Addresses.Grpc);
+        var run = await RunUntilSuccessAsync("members", "add", "2", second.Addresses.Raft, "--address", own.Nodes[0].Addresses.Grpc);
 
         run.ExitCode.Should().Be(0, run.ToString());
         run.Output.Should().Contain("is a member");
@@ -71,8 +72,8 @@ public sealed class MembersCommandTests(ClusterFixture cluster)
         await second.StartAndAnswerAsync();
         string[] replace = ["members", "replace", "1", "2", second.Addresses.Raft, "--address", own.Nodes[0].Addresses.Grpc];
 
-        var tried = await DoneAsync([.. replace, "--dry-run"]);
-        var replaced = await DoneAsync([.. replace, "--yes"]);
+        var tried = await RunUntilSuccessAsync([.. replace, "--dry-run"]);
+        var replaced = await RunUntilSuccessAsync([.. replace, "--yes"]);
         var left = await InProcess.RunAsync("members", "--address", second.Addresses.Grpc, "--output", "json");
 
         tried.ExitCode.Should().Be(0, tried.ToString());
@@ -85,16 +86,16 @@ public sealed class MembersCommandTests(ClusterFixture cluster)
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Replace_ThatWasCutShortAfterTheNewOneWasAdded_GoesOn()
+    public async Task Replace_InterruptedAfterTheNewNodeWasAdded_CanBeRunAgain()
     {
         await using var own = await ProcessCluster.StartAsync(1);
         await using var second = own.NewcomersToOne()[0];
         await second.StartAndAnswerAsync();
         var address = own.Nodes[0].Addresses.Grpc;
-        _ = await DoneAsync("members", "add", "2", second.Addresses.Raft, "--address", address);
+        _ = await RunUntilSuccessAsync("members", "add", "2", second.Addresses.Raft, "--address", address);
 
         var elsewhere = await InProcess.RunAsync("members", "replace", "1", "2", "127.0.0.1:1", "--yes", "--address", address);
-        var replaced = await DoneAsync("members", "replace", "1", "2", second.Addresses.Raft, "--yes", "--address", address);
+        var replaced = await RunUntilSuccessAsync("members", "replace", "1", "2", second.Addresses.Raft, "--yes", "--address", address);
 
         elsewhere.ExitCode.Should().Be((int)ExitCode.WrongUsage, "node 2 is a member under another address");
         replaced.Output.Should().Contain("node 1").And.Contain("no longer a member");
@@ -113,7 +114,7 @@ public sealed class MembersCommandTests(ClusterFixture cluster)
         await using var fresh = own.Newcomer(4, [.. own.Nodes.Where(node => node != dead)]);
         fresh.Start();
 
-        var replaced = await DoneAsync("members", "replace", $"{dead.NodeId}", "4", fresh.Addresses.Raft, "--yes", "--address", addresses);
+        var replaced = await RunUntilSuccessAsync("members", "replace", $"{dead.NodeId}", "4", fresh.Addresses.Raft, "--yes", "--address", addresses);
         await fresh.WaitUntilReadyAsync();
 
         replaced.Output.Should().Contain("node 4").And.Contain("is a member").And.Contain($"node {dead.NodeId}").And.Contain("no longer a member");
@@ -128,7 +129,7 @@ public sealed class MembersCommandTests(ClusterFixture cluster)
             () => $"the new node and one more are a majority; it printed:\n{fresh.Output}");
     }
 
-    // Again, while a new node is too busy to answer in time.
-    private static Task<CliRun> DoneAsync(params string[] arguments) =>
+    // Retries, because a new node may be too busy to answer in time.
+    private static Task<CliRun> RunUntilSuccessAsync(params string[] arguments) =>
         Eventually.ResultAsync(() => InProcess.RunAsync(arguments), run => run.ExitCode == 0);
 }

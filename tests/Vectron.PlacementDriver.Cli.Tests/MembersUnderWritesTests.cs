@@ -3,14 +3,14 @@ using Vectron.PlacementDriver.Cluster.Tests;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary>What an operator does to the driver's nodes while clients go on writing.</summary>
+/// <summary>An operator changes and restarts the driver's nodes while clients keep writing.</summary>
 [Trait("Category", "Long")]
 public sealed class MembersUnderWritesTests
 {
     private const int WritesBetweenSteps = 30;
 
     [Fact]
-    public async Task Members_AddedRemovedReplacedAndRestarted_CostNoWrite()
+    public async Task Members_AddedRemovedReplacedAndRestarted_NoWriteFailsOrIsLost()
     {
         await using var cluster = await ProcessCluster.StartAsync(3, "-shards-per-collection", "1", "-unhealthy-after", "1h");
         await cluster.EnrollWorkerAsync();
@@ -19,7 +19,7 @@ public sealed class MembersUnderWritesTests
         await using var fourth = cluster.Newcomer(4, followers);
         await using var fifth = cluster.Newcomer(5, [followers[1], fourth]);
 
-        // The node that will be removed comes first: clients keep asking it for as long as they can.
+        // The node that will be removed is listed first, so that clients keep calling it for as long as they can.
         DriverProcess[] nodes = [leader, .. followers, fourth, fifth];
         var addresses = nodes.Select(node => node.Addresses.Grpc).ToArray();
         await using var writers = new PacedWriters("writer", addresses);
@@ -27,7 +27,7 @@ public sealed class MembersUnderWritesTests
 
         await fourth.StartAndAnswerAsync();
 
-        // It goes on running after it has handed over, and may not answer from what it knew.
+        // The replaced leader keeps running, and must not answer from its stale state.
         await DoAsync("members", "replace", $"{leader.NodeId}", "4", fourth.Addresses.Raft, "--yes");
         await fourth.WaitUntilReadyAsync();
 
@@ -63,7 +63,7 @@ public sealed class MembersUnderWritesTests
 
         async Task DoAsync(params string[] change)
         {
-            // Again, while a new node is too busy to answer in time.
+            // Retry, because a new node may be too busy to answer in time.
             _ = await Eventually.ResultAsync(
                 () => InProcess.RunAsync([.. change, "--address", string.Join(',', addresses)]), run => run.ExitCode == 0);
             await writers.WaitForMoreAsync(WritesBetweenSteps);

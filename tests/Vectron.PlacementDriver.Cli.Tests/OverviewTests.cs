@@ -9,7 +9,7 @@ public sealed class OverviewTests(ClusterFixture cluster)
     public async Task Status_OfAHealthyCluster_SaysSo() => await GoldenAsync("status", numbers: false, "status");
 
     [Fact]
-    public async Task Status_AsJson_IsForScripts() => await GoldenAsync("status-json", numbers: false, "status", "--output", "json");
+    public async Task Status_AsJson_MatchesItsGoldenFile() => await GoldenAsync("status-json", numbers: false, "status", "--output", "json");
 
     [Fact]
     public async Task Members_OfACluster_ShowRoleAndLag()
@@ -30,13 +30,13 @@ public sealed class OverviewTests(ClusterFixture cluster)
     {
         var run = await cluster.RunAsync("members");
 
-        // Which node leads is the election's choice.
+        // Any node may win the election.
         run = run with { Output = run.Output.Replace("follower", "leader  ", StringComparison.Ordinal) };
         GoldenOutput.ShouldEqual("members", run, cluster, numbers: true);
     }
 
     [Fact]
-    public async Task Verify_OfAHealthyCluster_FindsItSoundOnEveryNode()
+    public async Task Verify_OfAHealthyCluster_FindsNoProblemOnAnyNode()
     {
         var run = await cluster.RunAsync("verify", "-o", "json");
 
@@ -69,7 +69,7 @@ public sealed class OverviewTests(ClusterFixture cluster)
         await GoldenAsync("shards-problems", numbers: false, "shards", "--problems");
 
     [Fact]
-    public async Task Shards_OfNoCollection_AreNotFound() => await GoldenAsync("shards-unknown", numbers: false, "shards", "nothing");
+    public async Task Shards_OfAnUnknownCollection_AreNotFound() => await GoldenAsync("shards-unknown", numbers: false, "shards", "nothing");
 
     [Fact]
     public async Task Route_OfAVector_NamesShardAndWorker() => await GoldenAsync("route", numbers: false, "route", "docs", "hello");

@@ -6,14 +6,14 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Cli.Tests;
 
 /// <summary>
-/// Clients that create collections through the client library, one after the other each, until they are stopped. A write
-/// that the library gives up, at its deadline or because it was refused, is kept as a failure.
+/// Clients that each create one collection after another through the client library, until they are stopped. A write
+/// that times out or is refused is recorded as a failure.
 /// </summary>
 internal sealed class PacedWriters : IAsyncDisposable
 {
     private const int Writers = 3;
 
-    // Bounds the writes: at most 20 per second and writer.
+    // Limits each writer to 20 writes per second.
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(50);
 
     private readonly ConcurrentQueue<string> acknowledged = [];
@@ -21,15 +21,15 @@ internal sealed class PacedWriters : IAsyncDisposable
     private readonly CancellationTokenSource stop = new();
     private readonly Task all;
 
-    /// <param name="name">Their collections are named after it.</param>
-    /// <param name="addresses">Where each client looks for the driver, the first one first.</param>
+    /// <param name="name">The prefix of the collection names.</param>
+    /// <param name="addresses">The driver's addresses, in the order that the clients try them.</param>
     public PacedWriters(string name, params string[] addresses) =>
         all = Task.WhenAll(Enumerable.Range(1, Writers).Select(writer => WriteAsync($"{name}-{writer}", [.. addresses])));
 
     /// <summary>The collections whose creation was acknowledged, in any order.</summary>
     public IReadOnlyCollection<string> Acknowledged => acknowledged;
 
-    /// <summary>What became of the writes that failed.</summary>
+    /// <summary>The error of each failed write.</summary>
     public IReadOnlyCollection<string> Failures => failures;
 
     /// <summary>Waits until this many more writes are acknowledged.</summary>
@@ -38,10 +38,10 @@ internal sealed class PacedWriters : IAsyncDisposable
         var target = acknowledged.Count + writes;
         return Eventually.TrueAsync(
             () => Task.FromResult(acknowledged.Count >= target),
-            () => $"clients should get on with writing; failed so far: {string.Join("; ", failures)}");
+            () => $"clients should keep writing; failed so far: {string.Join("; ", failures)}");
     }
 
-    /// <summary>Lets each client finish the write that it is about.</summary>
+    /// <summary>Stops the clients after their current writes.</summary>
     public async Task StopAsync()
     {
         await stop.CancelAsync();

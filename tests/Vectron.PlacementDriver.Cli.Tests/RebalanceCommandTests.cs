@@ -4,26 +4,26 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary>When <c>rebalance --wait</c> goes on though no move is on its way.</summary>
+/// <summary><c>rebalance --wait</c> keeps waiting while moves are planned, even if none is running.</summary>
 public sealed class RebalanceCommandTests
 {
     [Fact]
-    public void IsPlanned_WhileBalancingMovesAreStillToBegin_IsTrue()
+    public void IsPlanned_WithPendingBalancingMoves_IsTrue()
     {
         RebalanceCommand.IsPlanned(Plan(1, "rebalance")).Should().BeTrue();
         RebalanceCommand.IsPlanned(Plan(2, "drain", "rebalance")).Should().BeTrue();
-        RebalanceCommand.IsPlanned(Plan(1_001, "drain")).Should().BeTrue("the answer holds the most urgent only");
+        RebalanceCommand.IsPlanned(Plan(1_001, "drain")).Should().BeTrue("the response lists only the most urgent moves");
     }
 
     [Fact]
-    public void IsPlanned_OfNothingOrOtherMoves_IsFalse()
+    public void IsPlanned_WithoutBalancingMoves_IsFalse()
     {
         RebalanceCommand.IsPlanned(Plan(0)).Should().BeFalse();
         RebalanceCommand.IsPlanned(Plan(1, "drain")).Should().BeFalse();
     }
 
     [Fact]
-    public void DescribeRound_ThatTheDriverStartedByItself_IsToBeWaitedFor()
+    public void DescribeRound_AlsoReportsARoundThatTheDriverStartedItself()
     {
         var moving = ClusterPicture.Empty.With(new StateView
         {
@@ -36,7 +36,7 @@ public sealed class RebalanceCommandTests
     }
 
     [Fact]
-    public void Explain_WhenNothingWasStarted_GivesTheReasonOfTheDriver()
+    public void Explain_WhenNothingWasStarted_GivesTheDriversReason()
     {
         RebalanceCommand.Explain(new() { Message = "the replicas are balanced" }).Should().Be("nothing was moved: the replicas are balanced");
         RebalanceCommand.Explain(new()).Should().Contain("this version of the driver does not say why");

@@ -13,8 +13,8 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Cli.Tests;
 
 /// <summary>
-/// Stands in for the existing driver as it was at one moment of the recorded traffic: answers each call as that one answered
-/// the same call last. Calls that nobody recorded are UNIMPLEMENTED, as of an older driver.
+/// Stands in for the Go driver at one moment of the recorded traffic. Each call gets the last recorded response to the
+/// same call. Methods that it does not replay return UNIMPLEMENTED, as an older driver would.
 /// </summary>
 internal sealed class RecordedDriver : PlacementService.PlacementServiceBase, IAsyncDisposable
 {
@@ -24,16 +24,16 @@ internal sealed class RecordedDriver : PlacementService.PlacementServiceBase, IA
     private readonly Dictionary<string, long> deleted = [];
     private WebApplication? app;
 
-    /// <summary>host:port where it answers.</summary>
+    /// <summary>The host:port that it listens on.</summary>
     public string Address { get; private set; } = "";
 
-    /// <summary>Changes an answer before it is given.</summary>
+    /// <summary>Modifies each response before it is sent.</summary>
     public Action<IMessage> Alter { get; set; } = _ => { };
 
-    /// <summary>Why it refuses ListWorkersForCollection; it does not serve it unless told.</summary>
+    /// <summary>The error that ListWorkersForCollection returns. The default is UNIMPLEMENTED.</summary>
     public Status Unlisted { get; set; } = new(StatusCode.Unimplemented, "");
 
-    /// <summary>Starts one that knows what was recorded up to a moment, in milliseconds from the beginning.</summary>
+    /// <summary>Starts a driver that replays the recording up to the given time, in milliseconds from its start.</summary>
     public static async Task<RecordedDriver> StartAsync(long untilMs)
     {
         var driver = new RecordedDriver();
@@ -109,7 +109,7 @@ internal sealed class RecordedDriver : PlacementService.PlacementServiceBase, IA
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
-        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0, door => door.Protocols = HttpProtocols.Http2));
+        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0, listener => listener.Protocols = HttpProtocols.Http2));
         builder.Services.AddGrpc();
         builder.Services.AddSingleton(this);
         app = builder.Build();

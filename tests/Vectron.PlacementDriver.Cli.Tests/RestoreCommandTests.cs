@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary>A backup of one cluster becomes the state of another, with real processes.</summary>
+/// <summary>Restores a backup of one cluster into another, with real processes.</summary>
 [Collection(ClusterScene.Name)]
 public sealed class RestoreCommandTests(ClusterFixture cluster) : IAsyncLifetime
 {
@@ -23,12 +23,12 @@ public sealed class RestoreCommandTests(ClusterFixture cluster) : IAsyncLifetime
     [Fact]
     public async Task Restore_IntoAClusterThatIsNotNew_IsRefused()
     {
-        GoldenOutput.ShouldEqual("restore-used", Nameless(await cluster.RunAsync("restore", Backup, "--yes")), cluster);
+        GoldenOutput.ShouldEqual("restore-used", MaskDirectory(await cluster.RunAsync("restore", Backup, "--yes")), cluster);
         (await cluster.RunAsync("scheduling")).Output.Trim().Should().Be("Nothing is paused and the cluster is not frozen.");
     }
 
     [Fact]
-    public async Task Restore_OfNoBackup_SaysSo()
+    public async Task Restore_OfAMissingOrTruncatedFile_Fails()
     {
         var none = Path.Combine(directory, "none.jsonl");
         var cut = Path.Combine(directory, "cut.jsonl");
@@ -53,27 +53,27 @@ public sealed class RestoreCommandTests(ClusterFixture cluster) : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Restore_IntoANewCluster_KeepsItFrozenUntilItIsLeft()
+    public async Task Restore_IntoANewCluster_StaysFrozenUntilFreezeLeave()
     {
         await using var fresh = await ProcessCluster.StartAsync(3, "-cluster-id", "9");
         var address = string.Join(',', fresh.Nodes.Select(node => node.Addresses.Grpc));
         var bytes = await File.ReadAllBytesAsync(Backup);
 
-        GoldenOutput.ShouldEqual("restore-dry-run", Nameless(await RunAsync(address, "restore", Backup, "--dry-run")), cluster);
-        GoldenOutput.ShouldEqual("restore-json", Nameless(await RunAsync(address, "restore", Backup, "--dry-run", "-o", "json")), cluster);
-        GoldenOutput.ShouldEqual("restore-unconfirmed", Nameless(await RunAsync(address, "restore", Backup)), cluster);
+        GoldenOutput.ShouldEqual("restore-dry-run", MaskDirectory(await RunAsync(address, "restore", Backup, "--dry-run")), cluster);
+        GoldenOutput.ShouldEqual("restore-json", MaskDirectory(await RunAsync(address, "restore", Backup, "--dry-run", "-o", "json")), cluster);
+        GoldenOutput.ShouldEqual("restore-unconfirmed", MaskDirectory(await RunAsync(address, "restore", Backup)), cluster);
         (await CliProcess.RunAsync(bytes.AsMemory()[..^300], ["restore", "-", "--yes", "--address", address])).ToString()
             .Should().Contain("exit code 7").And.Contain("standard input");
         (await CliProcess.RunAsync(bytes, ["restore", "-", "--address", address])).ExitCode.Should().Be((int)ExitCode.NotConfirmed);
         GoldenOutput.ShouldEqual(
             "restore", await CliProcess.RunAsync(bytes, ["restore", "-", "--yes", "--reason", "tape 7", "--address", address]), cluster);
 
-        (await fresh.StateHashesAsync()).Distinct().Should().ContainSingle("every node put the same together");
+        (await fresh.StateHashesAsync()).Distinct().Should().ContainSingle("every node restored the same state");
         (await fresh.Nodes[0].StateAsync()).GetProperty("clusterNumber").GetUInt64().Should().Be(9);
         (await BeatAsync(fresh, "1")).Message.Should().Be("[]");
         var waiting = await RunAsync(address, "freeze", "leave", "--yes");
         GoldenOutput.ShouldEqual("freeze-leave-early", waiting, cluster);
-        await ReportAsync(fresh);
+        await ReportMembersAsync(fresh);
         GoldenOutput.ShouldEqual("freeze-leave-unconfirmed", await RunAsync(address, "freeze", "leave"), cluster);
         GoldenOutput.ShouldEqual("freeze-leave", await RunAsync(address, "freeze", "leave", "--yes"), cluster);
         (await BeatAsync(fresh, "1")).Message.Should().StartWith("[{").And.Contain("\"collection\":\"docs\"");
@@ -82,7 +82,7 @@ public sealed class RestoreCommandTests(ClusterFixture cluster) : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Restore_LeaderKilledInTheMiddle_GoesOnAndIsTheSameEverywhere()
+    public async Task Restore_LeaderKilledMidway_CompletesWithTheSameStateOnAllNodes()
     {
         await using var fresh = await ProcessCluster.StartAsync(3, "-cluster-id", "9");
         var address = string.Join(',', fresh.Nodes.Select(node => node.Addresses.Grpc));
@@ -92,7 +92,7 @@ public sealed class RestoreCommandTests(ClusterFixture cluster) : IAsyncLifetime
         var output = restoring.StandardOutput.ReadToEndAsync();
         var errors = restoring.StandardError.ReadToEndAsync();
 
-        // Whatever it is at: checking, sending, finishing.
+        // The kill may hit any phase of the restore: checking, sending or finishing.
         await Eventually.TrueAsync(
             async () => (await fresh.Nodes[0].StateAsync()).GetProperty("revision").GetInt64() > 4 || restoring.HasExited,
             () => "the restore should begin");
@@ -108,28 +108,28 @@ public sealed class RestoreCommandTests(ClusterFixture cluster) : IAsyncLifetime
         await fresh.Nodes[0].KillAsync();
         fresh.Nodes[0].Start();
         await fresh.WaitUntilReadyAsync();
-        (await fresh.StateHashesAsync()).Distinct().Should().ContainSingle("a restarted node comes to the same");
+        (await fresh.StateHashesAsync()).Distinct().Should().ContainSingle("a restarted node reaches the same state");
     }
 
     private static Task<CliRun> RunAsync(string address, params string[] arguments) =>
         InProcess.RunAsync([.. arguments, "--address", address]);
 
-    private static async Task<HeartbeatResponse> BeatAsync(ProcessCluster of, string worker) =>
-        await of.Nodes[0].Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = worker });
+    private static async Task<HeartbeatResponse> BeatAsync(ProcessCluster target, string worker) =>
+        await target.Nodes[0].Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = worker });
 
-    // The leaders of all shards say who their members are.
-    private static async Task ReportAsync(ProcessCluster of)
+    // Sends a membership report from the leader of each shard.
+    private static async Task ReportMembersAsync(ProcessCluster target)
     {
-        var status = await of.Nodes[0].Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "docs" });
+        var status = await target.Nodes[0].Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "docs" });
         foreach (var shard in status.Shards)
         {
             var beat = new HeartbeatRequest { WorkerId = $"{shard.Replicas[0]}" };
             beat.ShardMembership.Add(new ShardMembershipInfo { ShardId = shard.ShardId, NodeIds = { shard.Replicas } });
-            await of.Nodes[0].Client.HeartbeatAsync(beat);
+            await target.Nodes[0].Client.HeartbeatAsync(beat);
         }
     }
 
-    private CliRun Nameless(CliRun run) => run with
+    private CliRun MaskDirectory(CliRun run) => run with
     {
         Output = run.Output.Replace(directory, "<directory>", StringComparison.Ordinal),
         Errors = run.Errors.Replace(directory, "<directory>", StringComparison.Ordinal),

@@ -4,13 +4,13 @@ using Vectron.PlacementDriver.Cluster.Tests;
 namespace Vectron.PlacementDriver.Cli.Tests;
 
 /// <summary>
-/// A driver is destroyed while workers run, and restored into a new one. The simulated workers are as stubborn as real
-/// ones: their program fails when one of them deletes data that is still needed.
+/// A driver is destroyed while workers run, and its backup is restored into a new one. The simulated workers follow
+/// their lists as strictly as real ones, and the simulator fails if one deletes data that is still needed.
 /// </summary>
 [Trait("Category", "Long")]
 public sealed class RestoreWithWorkersTests : IDisposable
 {
-    private const string Story = """
+    private const string Scenario = """
         {
           "about": "The driver is destroyed and restored while workers run.",
           "seed": 31, "workers": 4, "collections": 1,
@@ -31,26 +31,26 @@ public sealed class RestoreWithWorkersTests : IDisposable
     private string Backup => Path.Combine(directory.FullName, "backup.jsonl");
 
     [Fact]
-    public async Task Restore_WhileWorkersRun_LosesNothingAndGoesOn()
+    public async Task Restore_WhileWorkersRun_LosesNoData()
     {
         await using var old = await ProcessCluster.StartAsync(3, "-shards-per-collection", "4");
         await using var fresh = ProcessCluster.Plan(3, "-cluster-id", "2");
-        var story = Path.Combine(directory.FullName, "story.json");
-        await File.WriteAllTextAsync(story, Story);
-        using var workers = Start(story, $"{AddressOf(old)},{AddressOf(fresh)}");
+        var scenarioFile = Path.Combine(directory.FullName, "story.json");
+        await File.WriteAllTextAsync(scenarioFile, Scenario);
+        using var workers = Start(scenarioFile, $"{AddressOf(old)},{AddressOf(fresh)}");
         var output = workers.StandardOutput.ReadToEndAsync();
-        var told = new List<string>();
+        var errorLines = new List<string>();
 
         while (await workers.StandardError.ReadLineAsync() is { } line)
         {
-            told.Add(line);
+            errorLines.Add(line);
             if (line.StartsWith("now take a backup", StringComparison.Ordinal))
             {
                 (await InProcess.RunAsync("backup", Backup, "--address", AddressOf(old))).ExitCode.Should().Be(0);
             }
             else if (line.StartsWith("now destroy the driver", StringComparison.Ordinal))
             {
-                // Nobody points workers at the new driver before it has its state.
+                // Suspend the workers, because an operator would not point them at the new driver before the restore.
                 Signals.Send(workers.Id, Signals.Stop);
                 await ReplaceAsync(old, fresh);
                 Signals.Send(workers.Id, Signals.Continue);
@@ -63,7 +63,7 @@ public sealed class RestoreWithWorkersTests : IDisposable
         }
 
         await workers.WaitForExitAsync();
-        workers.ExitCode.Should().Be(0, "{0}\n{1}", await output, string.Join('\n', told));
+        workers.ExitCode.Should().Be(0, "{0}\n{1}", await output, string.Join('\n', errorLines));
         (await fresh.StateHashesAsync()).Distinct().Should().ContainSingle();
     }
 
@@ -82,11 +82,11 @@ public sealed class RestoreWithWorkersTests : IDisposable
         restored.ExitCode.Should().Be(0, restored.ToString());
     }
 
-    private static Process Start(string story, string addresses)
+    private static Process Start(string scenarioFile, string addresses)
     {
         var start = new ProcessStartInfo(
             Environment.ProcessPath is { } host && Path.GetFileName(host) == "dotnet" ? host : "dotnet",
-            [Simulator, "simulate", "--scenario", story, "--address", addresses])
+            [Simulator, "simulate", "--scenario", scenarioFile, "--address", addresses])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,

@@ -28,7 +28,8 @@ public sealed class RolledBackNodeTests
         Directory.Delete(directory, recursive: true);
         Directory.Move(older, directory);
 
-        // The two must get beyond the term of the lost write. Until they write something, their log would only look like an older one.
+        // The two nodes must reach a term above that of the lost write. Until they write something, their log merely
+        // looks outdated.
         while (!reset.IsRunning || await TermOfAsync(reset) <= lostTerm)
         {
             await (reset.IsRunning ? Task.WhenAll(reset.KillAsync(), absent.KillAsync()) : Task.CompletedTask);

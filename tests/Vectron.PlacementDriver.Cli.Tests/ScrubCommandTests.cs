@@ -13,10 +13,11 @@ public sealed class ScrubCommandTests
         var (donor, stale) = (scene.Workers[0], scene.Workers[2]);
         var early = scene.Docs.Write(LiveScene.Many);
 
-        // The worker misses deletes too. What it still holds must not be counted against the others.
+        // The worker also misses deletes. The deleted vectors that it still holds must not count as missing from the
+        // others.
         await using (scene.Docs.StartLoad())
         {
-            await scene.WithoutAsync(stale, () =>
+            await scene.WhileStoppedAsync(stale, () =>
             {
                 scene.Docs.Write(LiveScene.Many);
                 scene.Docs.Delete(early.Take(LiveScene.Many / 4));
@@ -55,7 +56,7 @@ public sealed class ScrubCommandTests
     }
 
     [Fact]
-    public async Task Scrub_UnderWritesAndDeletes_BlamesNobody()
+    public async Task Scrub_UnderWritesAndDeletes_FindsNoProblem()
     {
         await using var scene = await LiveScene.StartAsync();
         scene.Docs.Write(50);
@@ -70,7 +71,7 @@ public sealed class ScrubCommandTests
     }
 
     [Fact]
-    public async Task Scrub_UnderTrust_StillTakesTheCopyOutOfEveryRoute()
+    public async Task Scrub_WithTrustedReplicas_StillTakesTheCopyOutOfEveryRoute()
     {
         await using var scene = await LiveScene.StartAsync();
         await using var cache = new RouteCache(scene.Client);
@@ -130,7 +131,7 @@ public sealed class ScrubCommandTests
         scene.Workers[2].Lose(lost);
         (await scene.ScrubAsync()).Should().Be((7, "3:lacking"));
 
-        // A new sample has about one vector in thirty.
+        // After these writes, a new sample covers only about one vector in thirty.
         scene.Docs.Write(20 * LiveScene.Many);
         var run = await scene.RunAsync("worker", "confirm", "3", "--yes", "--searches", "1", "--rate", "100000");
 
@@ -182,7 +183,7 @@ public sealed class ScrubCommandTests
     }
 
     [Fact]
-    public async Task ScrubAndConfirm_PrintWhatTheyPrinted()
+    public async Task ScrubAndConfirm_MatchTheirGoldenFiles()
     {
         await using var scene = await LiveScene.StartAsync();
         var ids = scene.Docs.Write(20);

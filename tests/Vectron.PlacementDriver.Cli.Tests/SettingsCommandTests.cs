@@ -4,7 +4,7 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 public sealed class SettingsCommandTests(ClusterFixture cluster)
 {
     [Fact]
-    public async Task Settings_ReadAndChanged_AreRememberedWithTheirAuthor()
+    public async Task Settings_Changed_AreRecordedWithTheirAuthor()
     {
         GoldenOutput.ShouldEqual("settings-get", await cluster.RunAsync("settings", "get"), cluster);
         GoldenOutput.ShouldEqual(
@@ -29,6 +29,6 @@ public sealed class SettingsCommandTests(ClusterFixture cluster)
         $"settings-{name}", await cluster.RunAsync(["settings", "set", .. values]), cluster);
 
     [Fact]
-    public async Task Get_OfNoSetting_NamesThoseThereAre() => GoldenOutput.ShouldEqual(
+    public async Task Get_UnknownSetting_ListsTheValidNames() => GoldenOutput.ShouldEqual(
         "settings-unknown", await cluster.RunAsync("settings", "get", "nothing"), cluster);
 }

@@ -18,6 +18,6 @@ public sealed class SheetTests
 
         output.ToString().Split('\n').Should().ContainSingle(line => line.Contains("12   worker-12.rack-3.example:9190", StringComparison.Ordinal))
             .Which.Should().Contain("worker-12.rack-3.example:9191").And.Contain("draining");
-        console.Profile.Width.Should().Be(40, "sentences after it are still broken where the terminal ends");
+        console.Profile.Width.Should().Be(40, "later text still wraps at the terminal's width");
     }
 }

@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary>What <c>verify</c> finds in states that must never be.</summary>
+/// <summary>The violations that <c>verify</c> finds in invalid states.</summary>
 public sealed class SoundnessCheckTests
 {
     [Fact]
@@ -18,7 +18,7 @@ public sealed class SoundnessCheckTests
     [InlineData("replica-twice", "has no replicas, or two on one worker")]
     [InlineData("worker-unknown", "which does not exist")]
     [InlineData("leader-elsewhere", "which is none of its replicas")]
-    public void Run_OfADamagedState_NamesTheDamage(string damage, string said) => SoundnessChecks.Run(Picture(1, state =>
+    public void Run_OfADamagedState_NamesTheDamage(string damage, string expected) => SoundnessChecks.Run(Picture(1, state =>
     {
         var last = state.Shards[1];
         switch (damage)
@@ -31,10 +31,10 @@ public sealed class SoundnessCheckTests
             case "worker-unknown": last.Replicas.Add(9); break;
             default: last.LeaderId = 3; break;
         }
-    })).Should().ContainSingle().Which.What.Should().Contain(said);
+    })).Should().ContainSingle().Which.What.Should().Contain(expected);
 
     [Fact]
-    public void Compare_OfStatesThatMovedOn_FindsNothing() =>
+    public void Compare_ValidChangesAtALaterRevision_FindsNothing() =>
         SoundnessChecks.Compare("a", Picture(1), "b", Picture(2, state =>
         {
             state.Shards[1].Epoch++;

@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary>What an operator gets wrong, named in words of the command line; no driver is needed to tell.</summary>
+/// <summary>Usage errors are reported in terms of the command line's own options, without a running driver.</summary>
 public sealed class UsageMistakeTests : IAsyncLifetime
 {
     private readonly TestAuthority authority = TestAuthority.Create();
@@ -18,7 +18,7 @@ public sealed class UsageMistakeTests : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Run_InPlainTextAgainstTls_PointsToTheAuthorities()
+    public async Task Run_InPlainTextAgainstTls_SuggestsTheCaOption()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
@@ -40,7 +40,7 @@ public sealed class UsageMistakeTests : IAsyncLifetime
     [InlineData("empty.pem holds no certificate in PEM form", "--ca", "empty.pem")]
     [InlineData("two.token must hold one token", "--ca", "ca.pem", "--token-file", "two.token")]
     [InlineData("bert.key does not hold the unencrypted private key of", "--ca", "ca.pem", "--cert", "anna.pem", "--key", "bert.key")]
-    public async Task Run_WithFilesOfNoUse_IsWrongUsageAtOnce(string expected, params string[] options)
+    public async Task Run_WithUnusableFiles_IsWrongUsageAtOnce(string expected, params string[] options)
     {
         authority.Issue("anna", "vectron://1/operator/anna");
         authority.Issue("bert", "vectron://1/operator/bert");
@@ -62,7 +62,7 @@ public sealed class UsageMistakeTests : IAsyncLifetime
     [InlineData("--limit is 0, must be at least 1", "history", "--limit", "0")]
     [InlineData("/nowhere/saved cannot be written: its folder does not exist", "backup", "/nowhere/saved")]
     [InlineData("'max_workers=5\\r' must be name=value", "settings", "set", "max_workers=5\r")]
-    public async Task Run_WithAValueThatIsNone_NamesItAsTheCommandLineDoes(string expected, params string[] arguments)
+    public async Task Run_WithAnInvalidValue_NamesTheArgumentAndNoDotNetType(string expected, params string[] arguments)
     {
         var run = await InProcess.RunAsync([.. arguments, "--address", "localhost:1"]);
 
@@ -82,7 +82,8 @@ public sealed class UsageMistakeTests : IAsyncLifetime
         run.Output.Split('\n', StringSplitOptions.TrimEntries).Should().Contain(expected);
     }
 
-    // As the driver's listener does: a handshake, and the end of the connection when the other side makes none.
+    // Acts like the driver's listener: starts a TLS handshake, and closes the connection if the client does not speak
+    // TLS.
     private static async Task ServeTlsAsync(TcpListener listener, X509Certificate2 certificate)
     {
         try

@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary>Names and files that somebody else wrote neither break the lines that show them nor control the terminal.</summary>
+/// <summary>Untrusted names and files cannot break output lines or control the terminal.</summary>
 public sealed class VisibleOutputTests : IDisposable
 {
     private const string Name = "two\u2028lines \u202eback\u001b[2J";
@@ -18,7 +18,7 @@ public sealed class VisibleOutputTests : IDisposable
     public void Dispose() => Directory.Delete(directory, recursive: true);
 
     [Fact]
-    public void History_OfACollectionWithADisruptiveName_IsOneLineEach()
+    public void History_CollectionNameWithControlCharacters_EscapesThem()
     {
         var text = Render(console => new HistoryReport(
             [new HistoryReport.HistoryRow(1, 1, "collection", 0, 0, Name, $"collection '{Name}' was created")], More: false).Render(console));
@@ -26,9 +26,9 @@ public sealed class VisibleOutputTests : IDisposable
         text.Should().Contain($"collection '{Shown}' was created").And.NotContainAny("\u2028", "\u202e", "\u001b");
     }
 
-    // As the lines of a watch are written, and every sentence beside tables.
+    // Watch lines and all sentences outside tables are written as markup.
     [Fact]
-    public void Markup_WithADisruptiveName_ShowsIt() =>
+    public void Markup_NameWithControlCharacters_EscapesThem() =>
         Render(console => console.MarkupLineInterpolated($"7 collection {Name} deleted")).TrimEnd().Should().Be($"7 collection {Shown} deleted");
 
     [Fact]
@@ -48,7 +48,7 @@ public sealed class VisibleOutputTests : IDisposable
     }
 
     [Fact]
-    public async Task BackupCheck_OfAStrangeLine_NamesItWithoutEscapeSequences()
+    public async Task BackupCheck_OfAnUnknownLine_NamesItWithoutEscapeSequences()
     {
         var file = Write("""{"format":"vectron placement driver snapshot","version":1}""", "{" + JsonSerializer.Serialize(Name) + ":{}}");
 

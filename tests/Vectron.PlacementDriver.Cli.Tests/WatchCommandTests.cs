@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 public sealed class WatchCommandTests(ClusterFixture scene)
 {
     [Fact]
-    public async Task Watch_WhileACollectionComesAndGoes_TellsEachChange()
+    public async Task Watch_WhileACollectionIsCreatedAndDeleted_PrintsEachChange()
     {
         await using var cluster = await ProcessCluster.StartAsync(1, "-shards-per-collection", "2");
         await cluster.EnrollWorkerAsync();
@@ -31,7 +31,7 @@ public sealed class WatchCommandTests(ClusterFixture scene)
     }
 
     [Fact]
-    public async Task Watch_AsJson_PrintsOneObjectALine()
+    public async Task Watch_AsJson_PrintsOneObjectPerLine()
     {
         using var watch = Watch(scene.Nodes[0], "--progress", "-o", "json");
 
@@ -43,7 +43,7 @@ public sealed class WatchCommandTests(ClusterFixture scene)
     }
 
     [Fact]
-    public async Task Watch_ForAWhile_EndsByItself()
+    public async Task Watch_WithADuration_EndsByItself()
     {
         var run = await scene.RunAsync("watch", "--for", "1s");
 
