@@ -79,7 +79,7 @@ public sealed class BackupScheduleTests : IDisposable
     [Fact]
     public async Task Run_InASharedFolder_DeletesOnlyItsOwnBackups()
     {
-        // The other cluster has the same number, like one that was restored from this one's backup.
+        // The other cluster has the same cluster number, as if it had been restored from this cluster's backup.
         var other = NewCluster('b');
         AddWorker(other);
         await RunAsync(other, times: 1);
@@ -143,7 +143,7 @@ public sealed class BackupScheduleTests : IDisposable
     }
 
     [Fact]
-    public async Task Run_WithoutALeader_SavesNothingAndGrowsOld()
+    public async Task Run_WithoutALeader_SavesNothingAndTheAgeGrows()
     {
         using var schedule = Schedule(replica);
         replica.FailWith(new ReplicaException(ReplicaFailure.Unavailable, "no leader"));
@@ -156,7 +156,7 @@ public sealed class BackupScheduleTests : IDisposable
     }
 
     [Fact]
-    public async Task Run_OfAnEmptyCluster_SavesNothingAndDoesNotGrowOld()
+    public async Task Run_OfAnEmptyCluster_SavesNothingAndTheAgeStaysZero()
     {
         using var schedule = Schedule(NewCluster('c'));
         time.Advance(Hour);

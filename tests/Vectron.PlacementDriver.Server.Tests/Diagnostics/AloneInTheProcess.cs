@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Server.Tests.Diagnostics;
 
 /// <summary>
-/// Tests of metrics, because exporters hear the meters of every server in the process, and those that take all of the
-/// processor, because others would wait in vain beside them.
+/// Tests that must not run in parallel with others. Metrics exporters see the meters of every server in the process,
+/// and tests that use the whole processor would make others time out.
 /// </summary>
 [CollectionDefinition(Name, DisableParallelization = true)]
 public sealed class AloneInTheProcess

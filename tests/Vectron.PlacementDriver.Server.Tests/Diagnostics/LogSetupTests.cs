@@ -11,7 +11,7 @@ public sealed class LogSetupTests : ILogEventSink
     private readonly List<string> written = [];
 
     [Fact]
-    public void Configure_LeavesOutCallsThatTheirClientsGaveUp()
+    public void Configure_DropsErrorsOfCallsThatTheClientAbandoned()
     {
         var setup = new LoggerConfiguration();
         LogSetup.Configure(setup, SettingsReading.Read().Options);

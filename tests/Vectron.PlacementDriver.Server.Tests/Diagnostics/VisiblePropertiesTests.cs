@@ -13,7 +13,7 @@ public sealed class VisiblePropertiesTests
     [InlineData("two\u2028lines", "two\\u2028lines")]
     [InlineData("a\u202eb", "a\\u202eb")]
     [InlineData("a\nb\u001b[2J", "a\\u000ab\\u001b[2J")]
-    public void Log_OfANameThatACallerChose_IsOneHarmlessLine(string name, string shown)
+    public void Log_UntrustedName_IsEscapedIntoOneLine(string name, string shown)
     {
         var lines = new Lines();
         using var logger = new LoggerConfiguration().Enrich.With<VisibleProperties>().WriteTo.Sink(lines).CreateLogger();

@@ -9,13 +9,13 @@ using Xunit.Abstractions;
 namespace Vectron.PlacementDriver.Server.Tests.Fuzz;
 
 /// <summary>
-/// Whatever bytes a client sends to whichever call, it gets an answer or a refusal that is its own fault or the cluster's,
-/// never one that says that the server broke; and the state machine takes what it lets through.
+/// Sends mutated requests to every unary call. Each must be answered or refused cleanly, never with an internal error,
+/// and the state machine must be able to apply whatever is accepted.
 /// </summary>
 public sealed class ClientFuzzTests(ITestOutputHelper output) : ServiceFixture
 {
-    // Bytes that are no message end as INTERNAL in the library, before any code of this project; those are told apart by parsing.
-    private static readonly StatusCode[] Broken = [StatusCode.Unknown, StatusCode.Internal, StatusCode.DataLoss];
+    // The gRPC library answers unparsable bytes with INTERNAL before our code runs, so the test skips such inputs.
+    private static readonly StatusCode[] ServerErrors = [StatusCode.Unknown, StatusCode.Internal, StatusCode.DataLoss];
 
     private static readonly IMessage[] Corpus =
     [
@@ -35,7 +35,7 @@ public sealed class ClientFuzzTests(ITestOutputHelper output) : ServiceFixture
     ];
 
     [Fact]
-    public async Task Calls_OfChangedBytes_NeverBreakTheServer()
+    public async Task Calls_WithMutatedBytes_NeverCauseAnInternalError()
     {
         await AddWorkersAsync(2);
         using var channel = GrpcChannel.ForAddress(Server.Grpc);
@@ -43,7 +43,7 @@ public sealed class ClientFuzzTests(ITestOutputHelper output) : ServiceFixture
         var methods = PlacementService.Descriptor.Methods.Where(method => !method.IsClientStreaming && !method.IsServerStreaming).ToArray();
         var next = 0;
 
-        var (tried, taken) = new Mutator([.. Corpus.Select(message => message.ToByteArray())], seed: 1).Run<RpcException>(bytes =>
+        var (tried, passed) = new Mutator([.. Corpus.Select(message => message.ToByteArray())], seed: 1).Run<RpcException>(bytes =>
         {
             var method = methods[next++ % methods.Length];
             if (!IsMessage(method.InputType.Parser, bytes))
@@ -56,14 +56,14 @@ public sealed class ClientFuzzTests(ITestOutputHelper output) : ServiceFixture
             {
                 _ = invoker.BlockingUnaryCall(call, null, default, bytes);
             }
-            catch (RpcException refused) when (Broken.Contains(refused.StatusCode))
+            catch (RpcException refused) when (ServerErrors.Contains(refused.StatusCode))
             {
                 throw new InvalidOperationException($"{method.Name} broke: {refused.Status}", refused);
             }
         });
 
-        output.WriteLine($"{tried} inputs, {taken} answered or no message");
-        (await Client.ListWorkersAsync(new ListWorkersRequest())).Workers.Should().NotBeEmpty("the server goes on");
+        output.WriteLine($"{tried} inputs, {passed} answered or skipped");
+        (await Client.ListWorkersAsync(new ListWorkersRequest())).Workers.Should().NotBeEmpty("the server still serves");
     }
 
     private static readonly Marshaller<byte[]> Raw = Marshallers.Create(static bytes => bytes, static bytes => bytes);

@@ -5,8 +5,8 @@ using Xunit.Abstractions;
 namespace Vectron.PlacementDriver.Server.Tests.Fuzz;
 
 /// <summary>
-/// Every fuzz target with its sound inputs, with the corpus that coverage-guided runs left (<c>fuzz.sh</c>), and for a moment
-/// with changes of both.
+/// Runs every fuzz target on its seed inputs, on the corpus from coverage-guided runs (<c>fuzz.sh</c>), and briefly on
+/// mutations of both.
 /// </summary>
 public sealed class FuzzTargetTests(ITestOutputHelper output)
 {
@@ -16,7 +16,7 @@ public sealed class FuzzTargetTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void Target_OfKnownAndChangedInputs_TakesOrRefusesThem(string name)
+    public void Target_KnownAndMutatedInputs_AreAcceptedOrRejectedCleanly(string name)
     {
         var target = FuzzTargets.All.Single(each => each.Name == name);
         var folder = Path.Combine(Corpus, name);

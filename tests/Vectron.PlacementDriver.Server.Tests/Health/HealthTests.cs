@@ -19,7 +19,7 @@ public sealed class HealthTests : ServiceFixture, IDisposable
     public void Dispose() => http.Dispose();
 
     [Fact]
-    public async Task ReadyNode_SaysSoEverywhere()
+    public async Task ReadyNode_IsReadyOverHttpAndGrpc()
     {
         (await ReadyAsync()).Should().Be((HttpStatusCode.OK, "ready\n"));
         (await GrpcHealthAsync("")).Should().Be(ServingStatus.Serving);
@@ -40,7 +40,7 @@ public sealed class HealthTests : ServiceFixture, IDisposable
     }
 
     [Fact]
-    public async Task NodeThatWaits_SaysForWhat()
+    public async Task WaitingNode_IsNotReadyAndGivesTheReason()
     {
         Replica.Become(status => status with { WaitingFor = "waits for nodes 2 and 3" });
 
@@ -67,7 +67,7 @@ public sealed class HealthTests : ServiceFixture, IDisposable
     }
 
     [Fact]
-    public async Task DebugState_TellsWhereTheNodeIs()
+    public async Task DebugState_ShowsTheNodesRoleAndProgress()
     {
         var state = await http.GetFromJsonAsync<JsonElement>(new Uri(Server.Http, "/debug/state"));
 

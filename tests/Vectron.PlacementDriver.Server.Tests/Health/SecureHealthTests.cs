@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Server.Tests.Security;
 
 namespace Vectron.PlacementDriver.Server.Tests.Health;
 
-/// <summary>Health checks of a node with TLS: open to everybody, but they say no more than everybody may know.</summary>
+/// <summary>With TLS, health checks need no credentials, but anonymous callers get no details.</summary>
 public sealed class SecureHealthTests : IAsyncLifetime
 {
     private const string Waiting = "waits for node 2 at pd2.test:7001";
@@ -17,7 +17,7 @@ public sealed class SecureHealthTests : IAsyncLifetime
     public Task DisposeAsync() => server.DisposeAsync();
 
     [Fact]
-    public async Task Readyz_OfAStranger_NamesNoOtherNode()
+    public async Task Readyz_AnonymousCaller_LearnsNothingAboutOtherNodes()
     {
         server.Replica.Become(status => status with { WaitingFor = Waiting });
 
@@ -26,13 +26,13 @@ public sealed class SecureHealthTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task HealthCheckCommand_WithTheAuthorityAlone_Asks()
+    public async Task HealthCheckCommand_WithOnlyTheCaFile_Works()
     {
         (await CheckAsync("-tls-ca", server.Authority.File)).Should().Be((ServerExitCode.Ok, "ready\n"));
     }
 
     [Fact]
-    public async Task HealthCheckCommand_WithTheNodesCertificate_TellsTheReason()
+    public async Task HealthCheckCommand_WithTheNodesCertificate_PrintsTheReason()
     {
         server.Replica.Become(status => status with { WaitingFor = Waiting });
         var folder = server.Authority.Directory;
@@ -45,7 +45,7 @@ public sealed class SecureHealthTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task HealthCheckCommand_WithoutTheAuthority_NamesTheFlag()
+    public async Task HealthCheckCommand_WithoutTheCaFile_NamesTheFlag()
     {
         var (code, text) = await CheckAsync("-tls-cert", "node.pem");
 

@@ -9,7 +9,7 @@ public sealed class CallGateTests : IDisposable
     public void Dispose() => gate.Dispose();
 
     [Fact]
-    public void Close_WhenIdle_EndsAtOnce()
+    public void Close_WhenIdle_CompletesAtOnce()
     {
         gate.TryEnter().Should().BeTrue();
         gate.Leave();
@@ -19,7 +19,7 @@ public sealed class CallGateTests : IDisposable
     }
 
     [Fact]
-    public async Task Close_WithCallsInFlight_EndsWithTheLast()
+    public async Task Close_WithCallsInFlight_CompletesAfterTheLastCall()
     {
         gate.TryEnter();
         gate.TryEnter();

@@ -5,7 +5,10 @@ using Vectron.PlacementDriver.Server.Security;
 
 namespace Vectron.PlacementDriver.Server.Tests.Hosting;
 
-/// <summary>Connections never take the files that the node itself needs, and clients never take the last connections.</summary>
+/// <summary>
+/// The connection limit reserves file descriptors for the node, and reserves some connections for peers and health
+/// checks.
+/// </summary>
 public sealed class ConnectionLimitTests
 {
     [Theory]
@@ -15,7 +18,7 @@ public sealed class ConnectionLimitTests
     [InlineData(20_000, 1_024L, 768)]
     [InlineData(100, 1_024L, 100)]
     [InlineData(20_000, 100L, 16)]
-    public void MaxOf_LeavesFilesToTheNode(int wanted, long? files, int most) =>
+    public void MaxOf_ReservesFileDescriptorsForTheNode(int wanted, long? files, int most) =>
         ConnectionLimit.MaxOf(wanted, files).Should().Be(most);
 
     [Fact]
@@ -34,7 +37,7 @@ public sealed class ConnectionLimitTests
     }
 
     [Fact]
-    public async Task ServeAsync_WhenClientsHaveAllTheyMay_StillServesPeersAndHealthChecks()
+    public async Task ServeAsync_WhenClientsReachTheirLimit_StillServesPeersAndHealthChecks()
     {
         var limit = new ConnectionLimit(new RefusalLog(TimeProvider.System, NullLogger<RefusalLog>.Instance));
         var end = new TaskCompletionSource();
@@ -46,14 +49,14 @@ public sealed class ConnectionLimitTests
 
         end.SetResult();
         await Task.WhenAll(open);
-        (await IsServedAsync(ListenerKind.Clients)).Should().BeTrue("the others are gone");
+        (await IsServedAsync(ListenerKind.Clients)).Should().BeTrue("the other connections are closed");
 
-        Task ServeAsync(ListenerKind door) => limit.ServeAsync(new DefaultConnectionContext(), door, most: 10, _ => end.Task);
+        Task ServeAsync(ListenerKind listener) => limit.ServeAsync(new DefaultConnectionContext(), listener, most: 10, _ => end.Task);
 
-        async Task<bool> IsServedAsync(ListenerKind door)
+        async Task<bool> IsServedAsync(ListenerKind listener)
         {
             var served = false;
-            await limit.ServeAsync(new DefaultConnectionContext(), door, most: 10, _ =>
+            await limit.ServeAsync(new DefaultConnectionContext(), listener, most: 10, _ =>
             {
                 served = true;
                 return Task.CompletedTask;

@@ -36,7 +36,7 @@ public sealed class EntryPointTests
     }
 
     [Fact]
-    public async Task MisspeltFlag_NamesTheRightOne() =>
+    public async Task MisspeltFlag_SuggestsTheRightOne() =>
         (await RunAsync("-datadir", "d")).Error.Should().Contain("unknown flag -datadir (did you mean -data-dir?)");
 
     [Fact]
@@ -60,7 +60,7 @@ public sealed class EntryPointTests
     }
 
     [Fact]
-    public async Task WrongSettings_StopTheStartWithAllOfThem()
+    public async Task InvalidSettings_StopTheStartAndAreAllListed()
     {
         var (code, _, error) = await RunAsync("-node-id=0", "-max-queue=0");
 
@@ -69,7 +69,7 @@ public sealed class EntryPointTests
     }
 
     [Fact]
-    public async Task HealthCheck_WhereNobodyListens_Fails()
+    public async Task HealthCheck_WithNoServerListening_Fails()
     {
         using var taken = new TcpListener(IPAddress.Loopback, 0);
         taken.Start();

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Protocol.Peer.V1;
 
 namespace Vectron.PlacementDriver.Server.Tests.Hosting;
 
-/// <summary>Stands in for what other nodes call.</summary>
+/// <summary>A stub of the service that other nodes call.</summary>
 public sealed class FakePeerService : PeerService.PeerServiceBase
 {
     public override Task<HelloResponse> Hello(HelloRequest request, ServerCallContext context) =>

@@ -14,7 +14,7 @@ public sealed class GoDriverDataTests : IDisposable
     [InlineData("node-1/nodehost-1/dragonboat.ds")]
     [InlineData("node-2/nodehost-2/dragonboat.ds")]
     [InlineData("node-1/nodehost-1/dragonboat.ds", "node-2/identity.json")]
-    public void Refuse_OfNode1BesideTheGoDriversData_NamesThatData(params string[] files) =>
+    public void Refuse_DirectoryWithTheGoDriversData_ThrowsAndNamesIt(params string[] files) =>
         Start(files).Should().Throw<DataDirectoryException>().WithMessage($"*{Path.GetDirectoryName(files[0])}*vectron-pd import*");
 
     [Theory]
@@ -22,7 +22,7 @@ public sealed class GoDriverDataTests : IDisposable
     [InlineData("node-1/lock", "node-notes/readme")]
     [InlineData("node-1/nodehost-1/dragonboat.ds", "node-1/identity.json")]
     [InlineData("node-2/nodehost-2/dragonboat.ds", "node-2/identity.json")]
-    public void Refuse_OfNode1InAnEmptyDirectoryOrOurs_LetsItStart(params string[] files) => Start(files).Should().NotThrow();
+    public void Refuse_EmptyOrOwnDirectory_DoesNotThrow(params string[] files) => Start(files).Should().NotThrow();
 
     private Action Start(string[] files)
     {

@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Testing.Abuse;
 
 namespace Vectron.PlacementDriver.Server.Tests.Hosting;
 
-/// <summary>What a connection may send beside calls, counted as the server reads it.</summary>
+/// <summary>The limit on HTTP/2 frames that carry no call data. Frames are counted as the server reads them.</summary>
 public sealed class Http2FrameLimiterTests
 {
     private readonly FakeTimeProvider time = new();
@@ -33,7 +33,7 @@ public sealed class Http2FrameLimiterTests
 
     [Theory]
     [MemberData(nameof(Costs))]
-    public async Task Read_OfFramesBesideCalls_PausesOnceTheyAreMoreThanABurst(FrameType type, int cost)
+    public async Task Read_ControlFrames_PausesBeyondTheBurstLimit(FrameType type, int cost)
     {
         await SendAsync([.. Preface(), .. Frames(type, FrameBudget.Burst / cost, payload: 4)]);
         pauses.Should().BeEmpty();
@@ -56,7 +56,7 @@ public sealed class Http2FrameLimiterTests
     }
 
     [Fact]
-    public async Task Read_OfEmptyData_Pauses()
+    public async Task Read_EmptyDataFrames_Pauses()
     {
         await SendAsync([.. Preface(), .. Frames(FrameType.Data, FrameBudget.Burst + 1, payload: 0)]);
 
@@ -64,7 +64,7 @@ public sealed class Http2FrameLimiterTests
     }
 
     [Fact]
-    public async Task Read_OfWhatAnsweredCallsCallFor_NeverPauses()
+    public async Task Read_ControlFramesThatFollowAnsweredCalls_NeverPauses()
     {
         await SendAsync(Preface());
         for (var i = 0; i < 5_000; i++)
@@ -78,7 +78,7 @@ public sealed class Http2FrameLimiterTests
     }
 
     [Fact]
-    public async Task Read_OfResetsAfterAStall_OfAClientWhoseCallsWereAnswered_NeverPauses()
+    public async Task Read_ResetsAfterAServerStall_AreAllowedUpToTheNumberOfAnsweredCalls()
     {
         await SendAsync(Preface());
         for (var i = 0; i < 1_000; i++)
@@ -86,16 +86,16 @@ public sealed class Http2FrameLimiterTests
             budget.Earn();
         }
 
-        // Everything that the client sent while this node stood still comes at once.
+        // Everything that the client sent while this node was stalled arrives at once.
         await SendAsync(ExpiredCalls(first: 1, count: 1_000));
         pauses.Should().BeEmpty();
 
         await SendAsync(ExpiredCalls(first: 2_001, count: 1_000));
-        pauses.Should().ContainSingle("no more are excused than were answered").Which.Should().BeGreaterThan(TimeSpan.FromSeconds(1));
+        pauses.Should().ContainSingle("each answered call allows only one free reset").Which.Should().BeGreaterThan(TimeSpan.FromSeconds(1));
     }
 
     [Fact]
-    public async Task Read_OfResetsOfCallsThatStoodForAWhile_NeverPauses()
+    public async Task Read_ResetsOfCallsThatWereOpenForAWhile_NeverPauses()
     {
         await SendAsync(Preface());
         for (var i = 0; i < 20; i++)
@@ -112,7 +112,7 @@ public sealed class Http2FrameLimiterTests
     }
 
     [Fact]
-    public async Task Read_OfWhatLargeAnswersCallFor_NeverPauses()
+    public async Task Read_WindowUpdatesForLargeResponses_NeverPauses()
     {
         var answers = new SentMeter(PipeWriter.Create(Stream.Null), budget);
         await SendAsync(Preface());
@@ -129,7 +129,7 @@ public sealed class Http2FrameLimiterTests
     }
 
     [Fact]
-    public async Task Read_AfterTimeHasPassed_MayGoOn()
+    public async Task Read_AfterTheBudgetRefills_DoesNotPause()
     {
         await SendAsync([.. Preface(), .. Frames(FrameType.Ping, FrameBudget.Burst, payload: 8)]);
         time.Advance(TimeSpan.FromSeconds(1));
@@ -147,7 +147,7 @@ public sealed class Http2FrameLimiterTests
         {
             await pipe.Writer.WriteAsync(new[] { one });
             var result = await meter.ReadAsync();
-            // Nothing is taken for now: the same bytes come again with the next.
+            // Consume nothing, so that the next read returns the same bytes again.
             meter.AdvanceTo(result.Buffer.Start, result.Buffer.End);
         }
 
@@ -160,7 +160,7 @@ public sealed class Http2FrameLimiterTests
 
     private static byte[] Preface() => "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8.ToArray();
 
-    // On the streams first, first + 2, and so on, as a client numbers its calls.
+    // Builds frames on the streams first, first + 2 and so on, because clients use odd stream ids.
     private static byte[] Frames(FrameType type, int count, int payload, int first = 1) =>
         [.. Enumerable.Range(0, count).SelectMany(i =>
         {

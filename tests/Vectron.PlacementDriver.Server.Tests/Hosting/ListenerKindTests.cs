@@ -9,7 +9,7 @@ using HealthService = Grpc.Health.V1.Health;
 
 namespace Vectron.PlacementDriver.Server.Tests.Hosting;
 
-/// <summary>Each listener serves its own callers and nobody else's.</summary>
+/// <summary>Each listener serves only its own endpoints.</summary>
 public sealed class ListenerKindTests : IAsyncLifetime
 {
     private readonly InMemoryReplica replica = new(TimeProvider.System);
@@ -21,7 +21,7 @@ public sealed class ListenerKindTests : IAsyncLifetime
     public async Task DisposeAsync() => await server.DisposeAsync();
 
     [Fact]
-    public async Task ClientDoor_ServesPlacementAndHealth()
+    public async Task ClientListener_ServesPlacementAndHealth()
     {
         using var channel = GrpcChannel.ForAddress(server.Grpc);
 
@@ -33,7 +33,7 @@ public sealed class ListenerKindTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task ClientDoor_ServesNeitherPeersNorHttp()
+    public async Task ClientListener_ServesNeitherPeersNorHttp()
     {
         using var channel = GrpcChannel.ForAddress(server.Grpc);
 
@@ -43,7 +43,7 @@ public sealed class ListenerKindTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task PeerDoor_ServesPeersAlone()
+    public async Task PeerListener_ServesOnlyPeers()
     {
         using var channel = GrpcChannel.ForAddress(server.Raft);
 
@@ -65,7 +65,7 @@ public sealed class ListenerKindTests : IAsyncLifetime
     [InlineData("/vectron.placementdriver.v1.PlacementService/ListWorkers", 404)]
     [InlineData("/", 200)]
     [InlineData("/nothing", 404)]
-    public async Task HttpDoor_ServesItsPathsAlone(string path, int expected)
+    public async Task HttpListener_ServesOnlyItsOwnPaths(string path, int expected)
     {
         await Eventually.TrueAsync(() => replica.Current.Identity is not null);
 

@@ -17,7 +17,7 @@ public sealed class ListenersTests
     [InlineData("localhost", "grpc")]
     [InlineData("127.0.0.1", "raft")]
     [InlineData("localhost", "http")]
-    public async Task Start_OnATakenAddress_NamesAddressAndFlag(string host, string listener)
+    public async Task Start_OnAnAddressInUse_NamesAddressAndFlag(string host, string listener)
     {
         using var taken = new TcpListener(IPAddress.Loopback, 0);
         taken.Start();
@@ -37,7 +37,7 @@ public sealed class ListenersTests
     {
         var free = new HostPort("127.0.0.1", 0);
 
-        // TEST-NET-1, RFC 5737: nobody's.
+        // No machine has this address: it is reserved for documentation (TEST-NET-1, RFC 5737).
         await using var app = Build(new HostPort("192.0.2.1", 6001), free, free);
         var failure = await FluentActions.Awaiting(() => app.StartAsync()).Should().ThrowAsync<AddressUnavailableException>();
 
@@ -88,7 +88,7 @@ public sealed class ListenersTests
         app.Urls.Should().HaveCount(2).And.Contain($"http://{address}");
     }
 
-    // Below the range that the system hands out to other tests.
+    // Picks a port below the ephemeral range, which other tests use.
     private static int FindFreePort() => Enumerable.Range(12_000 + (Environment.ProcessId % 4_000), 1_000).First(port =>
     {
         using var probe = new TcpListener(IPAddress.Loopback, port);

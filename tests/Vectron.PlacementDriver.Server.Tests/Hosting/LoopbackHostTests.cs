@@ -3,7 +3,10 @@ using Vectron.PlacementDriver.Server.Tests.Rpc;
 
 namespace Vectron.PlacementDriver.Server.Tests.Hosting;
 
-/// <summary>A web page whose name leads to this machine cannot read the node through the browser.</summary>
+/// <summary>
+/// Protection against DNS rebinding: a web page whose name resolves to this machine cannot read the node through the
+/// browser.
+/// </summary>
 public sealed class LoopbackHostTests : ServiceFixture
 {
     [Theory]
@@ -15,7 +18,7 @@ public sealed class LoopbackHostTests : ServiceFixture
     [InlineData("pages.example:8001", HttpStatusCode.MisdirectedRequest)]
     [InlineData("localhost.pages.example", HttpStatusCode.MisdirectedRequest)]
     [InlineData("127.0.0.1.pages.example", HttpStatusCode.MisdirectedRequest)]
-    public async Task Request_OnLoopbackWithoutTls_MustNameThisMachine(string host, HttpStatusCode expected)
+    public async Task Request_OnLoopbackWithoutTls_NeedsLocalhostOrAnIpAddressAsHost(string host, HttpStatusCode expected)
     {
         using var client = new HttpClient();
         foreach (var path in new[] { "/debug/state", "/ui/api/progress", "/metrics", "/" })

@@ -9,10 +9,10 @@ using Vectron.PlacementDriver.Testing.Abuse;
 
 namespace Vectron.PlacementDriver.Server.Tests.Hosting;
 
-/// <summary>Listeners in plain text, met by what has to do with TLS: a proxy that took it off, and a client that still speaks it.</summary>
+/// <summary>Plain-text listeners that are called by a TLS-terminating proxy, or by a client that tries TLS.</summary>
 public sealed class PlainTextListenerTests : IAsyncLifetime
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WaitLimit = TimeSpan.FromSeconds(30);
 
     private readonly RecordedLog<RefusalLog> log = new();
     private RunningServer server = null!;
@@ -29,10 +29,10 @@ public sealed class PlainTextListenerTests : IAsyncLifetime
     [InlineData("http", "outbound|6001||pd.default.svc.cluster.local")]
     [InlineData("http", "run/pd.sock")]
     [InlineData("http", "[::1]:6001")]
-    public async Task Call_ThroughAProxy_IsAnsweredWhateverItMakesOfSchemeAndAuthority(string scheme, string authority)
+    public async Task Call_ThroughAProxy_IsAnsweredForAnySchemeAndAuthority(string scheme, string authority)
     {
-        using var patience = new CancellationTokenSource(Patience);
-        await using var proxy = await RawHttp2.ConnectAsync(server.Grpc, patience.Token);
+        using var timeout = new CancellationTokenSource(WaitLimit);
+        await using var proxy = await RawHttp2.ConnectAsync(server.Grpc, timeout.Token);
         byte[] headers =
         [
             .. RawHttp2.Field(":method", "POST"), .. RawHttp2.Field(":scheme", scheme),
@@ -43,23 +43,23 @@ public sealed class PlainTextListenerTests : IAsyncLifetime
         const byte endStream = 1;
         proxy.Frame(FrameType.Headers, endHeaders, 1, headers);
         proxy.Frame(FrameType.Data, endStream, 1, new byte[5]);
-        await proxy.FlushAsync(patience.Token);
+        await proxy.FlushAsync(timeout.Token);
 
-        (await proxy.ReadFrameAsync(stream: 1, patience.Token)).Should().Be(FrameType.Headers);
+        (await proxy.ReadFrameAsync(stream: 1, timeout.Token)).Should().Be(FrameType.Headers);
     }
 
     [Theory]
     [InlineData("grpc-addr")]
     [InlineData("raft-addr")]
     [InlineData("http-addr")]
-    public async Task Handshake_IsTold(string flag)
+    public async Task TlsHandshake_FailsAndIsLogged(string flag)
     {
         var target = flag switch { "grpc-addr" => server.Grpc, "raft-addr" => server.Raft, _ => server.Http };
         using var client = new TcpClient();
         await client.ConnectAsync(target.Host, target.Port);
         await using var tls = new SslStream(client.GetStream());
 
-        await FluentActions.Awaiting(() => tls.AuthenticateAsClientAsync("pd1").WaitAsync(Patience))
+        await FluentActions.Awaiting(() => tls.AuthenticateAsClientAsync("pd1").WaitAsync(WaitLimit))
             .Should().ThrowAsync<Exception>("there is no TLS");
 
         await Eventually.TrueAsync(() => log.Lines.Count > 0);

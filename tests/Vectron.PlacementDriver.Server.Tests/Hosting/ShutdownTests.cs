@@ -9,7 +9,8 @@ namespace Vectron.PlacementDriver.Server.Tests.Hosting;
 
 public sealed class ShutdownTests : ServiceFixture
 {
-    // What waits at the replica may as well be a command of the leader's duties.
+    // The tests count calls at the gate, because a command that waits at the replica may also come from a background
+    // task.
     private CallGate Gate => Server.Services.GetRequiredService<CallGate>();
 
     [Fact]
@@ -34,7 +35,7 @@ public sealed class ShutdownTests : ServiceFixture
     }
 
     [Fact]
-    public async Task Stop_WithACallThatDoesNotEnd_GivesUpAfterHalfOfItsTime()
+    public async Task Stop_WithAHangingCall_GivesUpAfterHalfOfTheShutdownTimeout()
     {
         Replica.Pause();
         var inFlight = Client.ListWorkersAsync(new ListWorkersRequest());
@@ -65,7 +66,7 @@ public sealed class ShutdownTests : ServiceFixture
             }
             catch (RpcException waiting) when (waiting.StatusCode == StatusCode.DeadlineExceeded)
             {
-                // Still let in, and held back by the replica.
+                // The gate was still open, and the paused replica held the call.
             }
         }
     }

@@ -13,7 +13,7 @@ public sealed class JournalTests : ServiceFixture
     private readonly Journal journal = new();
 
     [Fact]
-    public async Task Note_OfStatesThatFollowEachOther_TellsWhatHappened()
+    public async Task Note_SuccessiveStates_RecordsWhatChanged()
     {
         var start = Replica.Current;
         await AddWorkersAsync(3);
@@ -30,21 +30,21 @@ public sealed class JournalTests : ServiceFixture
         journal.Note(led, silent);
         journal.Note(silent, led);
 
-        var told = journal.After(0);
-        told.Select(entry => entry.Text).Should().ContainInOrder(
+        var entries = journal.After(0);
+        entries.Select(entry => entry.Text).Should().ContainInOrder(
             "registered at worker-1:9090",
             "created with 16 shards of 3 replicas",
             "worker 1 leads it (docs)",
             "unhealthy",
             "healthy again");
-        told.Single(entry => entry.Text == "unhealthy").Reason.Should().StartWith("silent for");
-        told.First(entry => entry.Kind == "collection").Reason.Should().Be(created.Shards[1].PlacementReason);
-        told.Select(entry => entry.Sequence).Should().Equal(Enumerable.Range(1, told.Count).Select(i => (long)i));
-        journal.After(told[^1].Sequence).Should().BeEmpty();
+        entries.Single(entry => entry.Text == "unhealthy").Reason.Should().StartWith("silent for");
+        entries.First(entry => entry.Kind == "collection").Reason.Should().Be(created.Shards[1].PlacementReason);
+        entries.Select(entry => entry.Sequence).Should().Equal(Enumerable.Range(1, entries.Count).Select(i => (long)i));
+        journal.After(entries[^1].Sequence).Should().BeEmpty();
     }
 
     [Fact]
-    public async Task Begin_OfAStateWithAPast_TellsWhatWasDecidedAndEachDecisionOnce()
+    public async Task Begin_StateWithHistory_RecordsEachDecisionOnce()
     {
         await AddWorkersAsync(3);
         var operations = new OperationsService.OperationsServiceClient(Server.Channel);
@@ -60,19 +60,19 @@ public sealed class JournalTests : ServiceFixture
     }
 
     [Fact]
-    public void Note_OfAnotherLeader_TellsWhoLeads()
+    public void Note_LeaderChange_RecordsTheNewLeader()
     {
         var before = new ReplicaStatus(1, ReplicaRole.Leader, 1, 1, 0, 0, 0, "");
 
         journal.Note(before, before with { LastIndex = 9 }, 0);
-        journal.After(0).Should().BeEmpty("the log growing is no event");
+        journal.After(0).Should().BeEmpty("log growth is not an event");
         journal.Note(before, before with { Role = ReplicaRole.Follower, Term = 2, LeaderNodeId = 3 }, 0);
 
         journal.After(0).Should().ContainSingle().Which.Text.Should().Be("node 3 leads in term 2; node 1 is follower");
     }
 
     [Fact]
-    public async Task Keeper_BeforeTheClusterHasAClock_TellsItsOwnTime()
+    public async Task Keeper_BeforeTheClusterHasAClock_UsesTheLocalTime()
     {
         var time = new FakeTimeProvider(new DateTimeOffset(2026, 1, 2, 3, 4, 5, TimeSpan.Zero));
         var began = time.GetUtcNow().ToUnixTimeMilliseconds();
@@ -89,11 +89,11 @@ public sealed class JournalTests : ServiceFixture
         });
 
         await keeper.StopAsync(CancellationToken.None);
-        journal.After(0).Should().OnlyContain(entry => entry.At > began, "1970 is no time to show");
+        journal.After(0).Should().OnlyContain(entry => entry.At > began, "entries must not be dated 1970");
     }
 
     [Fact]
-    public void Note_OfMoreThanIsKept_ForgetsTheOldest()
+    public void Note_BeyondTheLimit_DropsTheOldestEntries()
     {
         var status = new ReplicaStatus(1, ReplicaRole.Follower, 0, 2, 0, 0, 0, "");
         for (var term = 1; term <= Journal.Kept + 10; term++)

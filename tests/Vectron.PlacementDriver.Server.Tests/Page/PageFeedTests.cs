@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Server.Tests.Page;
 
 public sealed class PageFeedTests : ServiceFixture, IDisposable
 {
-    private static readonly string[] News = ["workers", "shards", "collections", "collectionsGone"];
+    private static readonly string[] ChangeLists = ["workers", "shards", "collections", "collectionsGone"];
 
     private readonly HttpClient http = new(new SocketsHttpHandler { AllowAutoRedirect = false });
 
@@ -19,7 +19,7 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Feed_TellsEverythingAndThenOnlyWhatChanged(bool compressed)
+    public async Task Feed_SendsTheFullStateAndThenOnlyChanges(bool compressed)
     {
         await AddWorkersAsync(3);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
@@ -42,7 +42,7 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
     }
 
     [Fact]
-    public async Task Feed_OfADeletedCollection_TellsThatItIsGone()
+    public async Task Feed_OfADeletedCollection_ReportsItAsGone()
     {
         await AddWorkersAsync(3);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
@@ -66,15 +66,15 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
 
         var stopping = Server.StopAsync();
 
-        // The state may have changed once more before.
-        (await reader.ReadToEndAsync()).Should().Match(rest => rest.Length == 0 || rest.EndsWith("\n\n"), "the last message is whole");
+        // One more change may arrive before the stream ends.
+        (await reader.ReadToEndAsync()).Should().Match(rest => rest.Length == 0 || rest.EndsWith("\n\n"), "the last message is complete");
         await stopping;
     }
 
     [Theory]
     [InlineData("/", "/ui/")]
     [InlineData("/ui", "/ui/")]
-    public async Task Page_WithoutItsSlash_IsFoundAllTheSame(string path, string location)
+    public async Task Page_WithoutItsTrailingSlash_Redirects(string path, string location)
     {
         using var answer = await http.GetAsync(new Uri(Server.Http, path));
 
@@ -83,7 +83,7 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
     }
 
     [Fact]
-    public async Task Page_EveryFile_IsServedWithAPolicyAndATag()
+    public async Task Page_EveryFile_IsServedWithAContentSecurityPolicyAndAnETag()
     {
         var names = new PageAssets().Names;
         names.Should().Contain(["index.html", "app.js", "vendor.js", "vendor.licenses.txt"]);
@@ -107,7 +107,7 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
     [InlineData("/ui/api/shards/x", 400)]
     [InlineData("/ui/api/shards/-1", 400)]
     [InlineData("/ui/api/progress/1", 404)]
-    public async Task Page_OfWhatIsNotThere_SaysSo(string path, int status)
+    public async Task Page_UnknownOrInvalidPath_ReturnsAClientError(string path, int status)
     {
         using var answer = await http.GetAsync(new Uri(Server.Http, path));
 
@@ -116,10 +116,10 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
 
     private async Task<StreamReader> OpenAsync(bool compressed)
     {
-        // The feed rests twenty times as long as a look took, by a clock that goes on while it looks: on a busy machine an
-        // hour of it passes. Nobody falls silent by that.
-        var patient = Replica.Current.Settings with { UnhealthyAfterMs = (long)TimeSpan.FromDays(30).TotalMilliseconds };
-        Replica.Restore(Replica.Current with { Settings = patient });
+        // After each poll the feed sleeps twenty times as long as the poll took, and the test advances the clock during
+        // polls. On a busy machine an hour of fake time can pass, which must not make workers unhealthy.
+        var lenient = Replica.Current.Settings with { UnhealthyAfterMs = (long)TimeSpan.FromDays(30).TotalMilliseconds };
+        Replica.Restore(Replica.Current with { Settings = lenient });
         using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(Server.Http, "/ui/api/feed"));
         if (compressed)
         {
@@ -132,7 +132,7 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
         return new StreamReader(compressed ? new GZipStream(stream, CompressionMode.Decompress) : stream);
     }
 
-    // The feed rests between two looks by the clock of the test, which is moved until it tells something new.
+    // The feed sleeps on the fake clock between polls, so this advances the clock until a message with changes arrives.
     private async Task<JsonElement> NextAsync(StreamReader reader)
     {
         while (true)
@@ -151,10 +151,10 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
             (await reader.ReadLineAsync()).Should().BeEmpty();
             data.Should().StartWith("data: ");
             using var document = JsonDocument.Parse(data![6..]);
-            var told = document.RootElement;
-            if (News.Any(name => told.TryGetProperty(name, out var list) && list.GetArrayLength() > 0))
+            var message = document.RootElement;
+            if (ChangeLists.Any(name => message.TryGetProperty(name, out var list) && list.GetArrayLength() > 0))
             {
-                return told.Clone();
+                return message.Clone();
             }
         }
     }

@@ -10,7 +10,7 @@ public sealed class SnapshotChangesTests
         Gen.Dictionary(Gen.Int[0, 20], Gen.String[0, 2])[0, 15].Select(state => state.ToImmutableSortedDictionary());
 
     [Fact]
-    public void Between_AnyTwoStates_LeadsFromOneToTheOther() =>
+    public void Between_AnyTwoStates_ListsChangedAndRemovedEntries() =>
         Gen.Select(States, States).Sample((before, after) =>
         {
             var (changed, removed) = SnapshotChanges.Between(before, after);
@@ -21,7 +21,7 @@ public sealed class SnapshotChangesTests
         });
 
     [Fact]
-    public void Between_TheSameState_IsNothing()
+    public void Between_EqualStates_IsEmpty()
     {
         var state = ImmutableSortedDictionary.Create<int, string>().Add(1, "a");
 

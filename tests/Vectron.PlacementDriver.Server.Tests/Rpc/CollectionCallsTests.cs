@@ -32,7 +32,7 @@ public sealed class CollectionCallsTests : ServiceFixture
     [InlineData("manhattan", null)]
     [InlineData("0", null)]
     [InlineData(" dot", null)]
-    public async Task CreateCollection_ADistance_IsReadInAnyCaseOrRefused(string distance, string? expected)
+    public async Task CreateCollection_Distance_IsParsedInAnyCaseOrRefused(string distance, string? expected)
     {
         await AddWorkersAsync(1);
         var request = Creation();
@@ -59,13 +59,13 @@ public sealed class CollectionCallsTests : ServiceFixture
     [InlineData(65_536, true)]
     [InlineData(65_537, false)]
     [InlineData(int.MaxValue, false)]
-    public async Task CreateCollection_ADimension_IsTakenWithinItsBounds(int dimension, bool taken)
+    public async Task CreateCollection_Dimension_IsAcceptedOnlyWithinItsBounds(int dimension, bool accepted)
     {
         await AddWorkersAsync(1);
         var request = Creation();
         request.Dimension = dimension;
 
-        await ExpectAsync(Client.CreateCollectionAsync(request), taken, "dimension");
+        await ExpectAsync(Client.CreateCollectionAsync(request), accepted, "dimension");
     }
 
     [Theory]
@@ -73,7 +73,7 @@ public sealed class CollectionCallsTests : ServiceFixture
     [InlineData("a\u0000b", "control character")]
     [InlineData("a\nb", "control character")]
     [InlineData("a\u0085b", "control character")]
-    public async Task EveryCallWithAName_AWrongName_IsRefused(string name, string expected)
+    public async Task EveryCallWithAName_InvalidName_IsRefused(string name, string expected)
     {
         var calls = new[]
         {
@@ -93,18 +93,18 @@ public sealed class CollectionCallsTests : ServiceFixture
     [InlineData('é', 127, true)]
     [InlineData('é', 128, false)]
     [InlineData('x', 1_048_576, false)]
-    public async Task CreateCollection_AName_IsTakenUpToItsBytes(char letter, int count, bool taken)
+    public async Task CreateCollection_Name_IsAcceptedUpToItsByteLimit(char letter, int count, bool accepted)
     {
         await AddWorkersAsync(1);
         var request = Creation();
         request.Name = new string(letter, count);
 
-        await ExpectAsync(Client.CreateCollectionAsync(request), taken, "collection name");
-        Replica.Current.Collections.Should().HaveCount(taken ? 1 : 0);
+        await ExpectAsync(Client.CreateCollectionAsync(request), accepted, "collection name");
+        Replica.Current.Collections.Should().HaveCount(accepted ? 1 : 0);
     }
 
     [Fact]
-    public async Task CreateCollection_SeveralWrongFields_AreNamedTogether()
+    public async Task CreateCollection_SeveralInvalidFields_AreNamedTogether()
     {
         var status = await FailureOf(Client.CreateCollectionAsync(
             new CreateCollectionRequest { Name = "docs", Dimension = 0, Distance = "x" }));
@@ -127,7 +127,7 @@ public sealed class CollectionCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task ListCollections_AfterCreatingAndDeleting_NamesWhatIsThere()
+    public async Task ListCollections_AfterCreatingAndDeleting_ListsTheRemainingOnes()
     {
         await AddWorkersAsync(1);
         foreach (var name in new[] { "b", "a", "c" })
@@ -143,7 +143,7 @@ public sealed class CollectionCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task GetCollectionStatus_OfALedCollection_ShowsEveryShardWhole()
+    public async Task GetCollectionStatus_WithLeaders_ShowsAllDetailsOfEveryShard()
     {
         await AddWorkersAsync(3);
         await Client.CreateCollectionAsync(Creation());
@@ -177,9 +177,9 @@ public sealed class CollectionCallsTests : ServiceFixture
 
     private static CreateCollectionRequest Creation() => new() { Name = "docs", Dimension = 4 };
 
-    private static async Task ExpectAsync<T>(AsyncUnaryCall<T> call, bool taken, string field)
+    private static async Task ExpectAsync<T>(AsyncUnaryCall<T> call, bool accepted, string field)
     {
-        if (taken)
+        if (accepted)
         {
             await call;
             return;

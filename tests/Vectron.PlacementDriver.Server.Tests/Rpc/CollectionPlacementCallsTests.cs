@@ -7,11 +7,11 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 
-/// <summary>Rules of collections and rebalancing, over the wire.</summary>
+/// <summary>Placement rules and rebalancing, over gRPC.</summary>
 public sealed class CollectionPlacementCallsTests : ServiceFixture
 {
     [Fact]
-    public async Task SetPlacement_IsWhatGetPlacementShows()
+    public async Task SetPlacement_IsReturnedByGetPlacement()
     {
         await AddWorkersAsync(3);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
@@ -25,7 +25,7 @@ public sealed class CollectionPlacementCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task SetPlacement_ThatIsWrong_SaysWhy()
+    public async Task SetPlacement_InvalidRequest_SaysWhy()
     {
         await AddWorkersAsync(3);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
@@ -41,7 +41,7 @@ public sealed class CollectionPlacementCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task Rebalance_OfAnEvenCluster_StartsNothing() =>
+    public async Task Rebalance_OfABalancedCluster_StartsNothing() =>
         (await Client.RebalanceAsync(new RebalanceRequest())).Started.Should().BeFalse();
 
     [Fact]
@@ -60,7 +60,7 @@ public sealed class CollectionPlacementCallsTests : ServiceFixture
             await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = $"{number}" });
         }
 
-        Replica.Current.MovingShards.Should().BeEmpty("no time has passed in which the leader's duties could have begun any");
+        Replica.Current.MovingShards.Should().BeEmpty("the clock has not advanced, so the scheduler has started no move");
 
         (await Client.RebalanceAsync(new RebalanceRequest())).Started.Should().BeTrue();
 
@@ -69,7 +69,7 @@ public sealed class CollectionPlacementCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task Rebalance_OfAFrozenOrPausedCluster_SaysWhichOfBoth()
+    public async Task Rebalance_OfAFrozenOrPausedCluster_GivesTheReason()
     {
         Replica.Carry(new PauseScheduling(SchedulingKind.Rebalance, ""));
         (await FailureOf(Client.RebalanceAsync(new RebalanceRequest()))).Detail.Should().Be("rebalancing is paused: resume it first");

@@ -4,7 +4,10 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 
-/// <summary>Names that break the lines in which they are shown: no new ones, and nothing is taken from those that are there.</summary>
+/// <summary>
+/// Names with line separators or direction marks garble output. New ones are refused, and existing collections keep
+/// working.
+/// </summary>
 public sealed class DisruptiveNameTests : ServiceFixture
 {
     [Theory]
@@ -28,7 +31,7 @@ public sealed class DisruptiveNameTests : ServiceFixture
     [Theory]
     [InlineData("نمی\u200cخواهم")]
     [InlineData("日本語 🧑\u200d🚀")]
-    public async Task CreateCollection_InAnyLanguage_IsTaken(string name)
+    public async Task CreateCollection_InAnyLanguage_IsAccepted(string name)
     {
         await AddWorkersAsync(1);
 
@@ -36,7 +39,7 @@ public sealed class DisruptiveNameTests : ServiceFixture
     }
 
     [Fact]
-    public async Task CollectionWithADisruptiveName_ThatIsThere_StaysUsableAndDeletable()
+    public async Task ExistingCollectionWithADisruptiveName_StaysUsableAndDeletable()
     {
         const string name = "two\u2028lines\u202e";
         await AddWorkersAsync(1);

@@ -4,14 +4,17 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 
-/// <summary>Changes that are only tried: they say what they would do, are refused as if done, and leave the state alone.</summary>
+/// <summary>
+/// A dry run describes what a change would do, is refused whenever the real change would be, and leaves the state
+/// unchanged.
+/// </summary>
 public sealed class DryRunCallsTests : ServiceFixture
 {
     public static TheoryData<string> Changes =>
         [.. Enum.GetNames<DryRunRequest.ChangeOneofCase>().Except([nameof(DryRunRequest.ChangeOneofCase.None)])];
 
     [Fact]
-    public async Task DryRun_OfADrain_TellsItAndWhatWouldMove_AndTheWorkerServesOn()
+    public async Task DryRun_OfADrain_DescribesItAndItsMovesWithoutChangingTheState()
     {
         await PrepareAsync(4);
         var before = Replica.Current;
@@ -47,11 +50,11 @@ public sealed class DryRunCallsTests : ServiceFixture
         paused.Detail.Should().Be("rebalancing is paused: resume it first");
         outdated.StatusCode.Should().Be(StatusCode.Aborted);
         Replica.Current.Should().BeSameAs(before);
-        (await Operations().ApplyPlanAsync(new ApplyPlanRequest { Hash = plan.Hash })).Begun.Should().Be(plan.Total, "nothing has begun before");
+        (await Operations().ApplyPlanAsync(new ApplyPlanRequest { Hash = plan.Hash })).Begun.Should().Be(plan.Total, "the dry run started no move");
     }
 
     [Fact]
-    public async Task DryRun_OfWhatChangesNothing_TellsNothing()
+    public async Task DryRun_OfANoOp_ReportsNoChanges()
     {
         await PrepareAsync(3);
 
@@ -75,10 +78,10 @@ public sealed class DryRunCallsTests : ServiceFixture
         Replica.Current.Collections.Should().ContainKey("new");
     }
 
-    // Members are of a real cluster: their tests run against one.
+    // Membership changes need a real cluster, and are tested against one elsewhere.
     [Theory]
     [MemberData(nameof(Changes))]
-    public async Task DryRun_OfEachChange_IsTriedAndWritesNothing(string change)
+    public async Task DryRun_OfEachChange_IsSupportedAndWritesNothing(string change)
     {
         await PrepareAsync(3);
         var before = Replica.Current;
@@ -95,7 +98,7 @@ public sealed class DryRunCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task DryRun_OfNothing_IsInvalid()
+    public async Task DryRun_WithoutAChange_IsInvalid()
     {
         var status = await FailureOf(DryRuns().DryRunAsync(new DryRunRequest()));
 

@@ -4,11 +4,11 @@ using Vectron.PlacementDriver.Server.Watching;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 
-/// <summary>What workers are told by a cluster that is older than what they run.</summary>
+/// <summary>Heartbeat responses of a cluster whose state is older than what the workers run.</summary>
 public sealed class FreezeCallsTests : ServiceFixture
 {
     [Fact]
-    public async Task Heartbeat_WithAShardThatThisClusterNeverGave_FreezesItAndIsAnsweredWithAnEmptyList()
+    public async Task Heartbeat_WithAShardIdThatWasNeverIssued_FreezesTheClusterAndGetsAnEmptyList()
     {
         await AddWorkersAsync(1);
 
@@ -18,14 +18,14 @@ public sealed class FreezeCallsTests : ServiceFixture
         (answer.Ok, answer.Message).Should().Be((true, "[]"), "workers ignore an empty list: nothing is deleted");
     }
     [Fact]
-    public async Task Heartbeat_WithSuchAShardFromOneOfSeveralWorkers_IsAnsweredWithAnEmptyListAndNoBlame()
+    public async Task Heartbeat_WithSuchAShardFromOneOfSeveralWorkers_GetsAnEmptyListWithoutAFreeze()
     {
         await AddWorkersAsync(2);
 
         var answer = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1", RunningShards = { 77 } });
 
         Replica.Current.Freeze.Should().BeNull();
-        (answer.Ok, answer.Message).Should().Be((true, "[]"), "this state may be an old copy, and the shard the worker's own");
+        (answer.Ok, answer.Message).Should().Be((true, "[]"), "the driver's state may be outdated, and the worker may rightly hold the shard");
         StateMessages.Of(Replica.Current.Workers[1]).ShowsLaterState.Should().BeTrue();
         StateSummary.Of(Replica.Current).ImpairedWorkers.Should().Be(1);
     }

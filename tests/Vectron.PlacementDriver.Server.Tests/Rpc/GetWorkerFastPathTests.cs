@@ -18,8 +18,8 @@ using Vectron.PlacementDriver.Testing;
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 
 /// <summary>
-/// GetWorker is answered in the gRPC library's place when the content type is exactly <c>application/grpc</c>, and by the
-/// library for <c>application/grpc+proto</c>, which means the same: nobody can tell the difference.
+/// The fast path answers GetWorker when the content type is exactly <c>application/grpc</c>. The gRPC library answers
+/// the equivalent <c>application/grpc+proto</c>. These tests check that both give identical responses.
 /// </summary>
 public sealed class GetWorkerFastPathTests : ServiceFixture
 {
@@ -34,26 +34,26 @@ public sealed class GetWorkerFastPathTests : ServiceFixture
     {
         ["good"] = (Frame(Good), []),
         ["without a vector"] = (Frame(new GetWorkerRequest { Collection = "docs" }), []),
-        ["in time"] = (Frame(Good), [("grpc-timeout", "20S")]),
-        ["identity named"] = (Frame(Good), [("grpc-encoding", "identity"), ("grpc-accept-encoding", "identity,gzip")]),
+        ["with a timeout"] = (Frame(Good), [("grpc-timeout", "20S")]),
+        ["identity encoding"] = (Frame(Good), [("grpc-encoding", "identity"), ("grpc-accept-encoding", "identity,gzip")]),
         ["a long id"] = (Frame(new GetWorkerRequest { Collection = "docs", VectorId = new string('v', 5_000) }), []),
         ["local"] = (Frame(Good), [("consistency", "local")]),
-        ["a timeout that is none"] = (Frame(Good), [("grpc-timeout", "soon")]),
+        ["an invalid timeout"] = (Frame(Good), [("grpc-timeout", "soon")]),
         ["a timeout of a day"] = (Frame(Good), [("grpc-timeout", "24H")]),
         ["compressed"] = (Compressed(Good), [("grpc-encoding", "gzip")]),
-        ["a consistency that is none"] = (Frame(Good), [("consistency", "some")]),
-        ["compressed, not said how"] = (Compressed(Good), []),
+        ["an invalid consistency"] = (Frame(Good), [("consistency", "some")]),
+        ["compressed without an encoding header"] = (Compressed(Good), []),
         ["no collection"] = (Frame(new GetWorkerRequest { VectorId = "v" }), []),
         ["an unknown collection"] = (Frame(new GetWorkerRequest { Collection = "naïve\n'x'" }), []),
         ["a collection that is not there"] = (Frame(new GetWorkerRequest { Collection = "päper %" }), [("grpc-timeout", "20S")]),
-        ["no protobuf"] = (Frame([0x0A, 0xFF, 0x01]), []),
-        ["no text"] = (Frame([0x0A, 0x01, 0xFF]), []),
+        ["invalid protobuf"] = (Frame([0x0A, 0xFF, 0x01]), []),
+        ["invalid UTF-8"] = (Frame([0x0A, 0x01, 0xFF]), []),
         ["an unknown flag"] = ([7, .. Frame(Good)[1..]], []),
         ["cut off"] = (Frame(Good)[..^2], []),
         ["cut off in the frame"] = (Frame(Good)[..3], []),
         ["two messages"] = ([.. Frame(Good), .. Frame(Good)], []),
         ["empty"] = ([], []),
-        ["longer than allowed, it says"] = ([0, 0x7F, 0, 0, 0, 1], []),
+        ["declared longer than allowed"] = ([0, 0x7F, 0, 0, 0, 1], []),
         ["longer than allowed"] = (Frame(new GetWorkerRequest { Collection = new string('c', 5 * 1024 * 1024) }), []),
     };
 
@@ -61,7 +61,7 @@ public sealed class GetWorkerFastPathTests : ServiceFixture
 
     [Theory]
     [MemberData(nameof(Names))]
-    public async Task AnyRequest_IsAnsweredAsByTheLibrary(string name)
+    public async Task AnyRequest_GetsTheSameResponseAsFromTheLibrary(string name)
     {
         await ServeDocsAsync();
         var (body, headers) = Requests[name];
@@ -74,7 +74,7 @@ public sealed class GetWorkerFastPathTests : ServiceFixture
 
     [Theory]
     [MemberData(nameof(Names))]
-    public async Task ARequestThatIsNotAnswered_ReachesTheLibraryWhole(string name)
+    public async Task RequestThatTheFastPathSkips_ReachesTheLibraryIntact(string name)
     {
         await ServeDocsAsync();
         var (body, headers) = Requests[name];
@@ -88,9 +88,9 @@ public sealed class GetWorkerFastPathTests : ServiceFixture
             seen = rest.ToArray();
         });
 
-        if (name is "good" or "without a vector" or "in time" or "identity named")
+        if (name is "good" or "without a vector" or "with a timeout" or "identity encoding")
         {
-            seen.Should().BeNull("this is what is answered here");
+            seen.Should().BeNull("the fast path answers this request");
         }
         else
         {
@@ -99,7 +99,7 @@ public sealed class GetWorkerFastPathTests : ServiceFixture
     }
 
     [Fact]
-    public async Task Failures_AreThoseOfTheLibrary()
+    public async Task Failures_MatchThoseOfTheLibrary()
     {
         await ServeDocsAsync();
         foreach (var kind in Enum.GetValues<ReplicaFailure>())
@@ -116,8 +116,8 @@ public sealed class GetWorkerFastPathTests : ServiceFixture
         Time.Advance(TimeSpan.FromSeconds(31));
         Replica.Carry(new MarkWorkersUnhealthy([new SilentWorker(1, Replica.Current.Workers[1].LastHeartbeatUnixMs)]))
             .IsAccepted.Should().BeTrue();
-        var homeless = await SendAsync(Plain, Frame(Good), []);
-        homeless.Should().Be(await SendAsync(WithFormat, Frame(Good), [])).And.Contain("no healthy replica");
+        var noReplica = await SendAsync(Plain, Frame(Good), []);
+        noReplica.Should().Be(await SendAsync(WithFormat, Frame(Good), [])).And.Contain("no healthy replica");
 
         await Server.Services.GetRequiredService<CallGate>().CloseAsync();
         var late = await SendAsync(Plain, Frame(Good), []);
@@ -125,14 +125,14 @@ public sealed class GetWorkerFastPathTests : ServiceFixture
     }
 
     [Fact]
-    public async Task AFailedRead_IsNotMadeTwice()
+    public async Task AFailedRead_IsNotRepeatedByTheLibrary()
     {
         await ServeDocsAsync();
         Replica.Pause();
         var call = SendAsync(Plain, Frame(Good), []);
         await Eventually.TrueAsync(() => Replica.WaitingReads == 1);
 
-        // The server's own deadline, once: a second read would have one of its own.
+        // Advance by the server's default deadline only once. A second read would start a new deadline and hang.
         Time.Advance(TimeSpan.FromSeconds(30));
 
         (await call).Should().Contain("grpc-status=4").And.Contain("within 30 s");
@@ -153,7 +153,7 @@ public sealed class GetWorkerFastPathTests : ServiceFixture
     }
 
     [Fact]
-    public async Task ACallThatWaits_IsWaitedForAndCounted()
+    public async Task AWaitingCall_CountsAsInFlightAndDelaysShutdown()
     {
         await ServeDocsAsync();
         Replica.Pause();
@@ -169,7 +169,7 @@ public sealed class GetWorkerFastPathTests : ServiceFixture
     }
 
     [Fact]
-    public async Task ACallThatIsTraced_IsTheLibrarys()
+    public async Task ATracedCall_IsLeftToTheLibrary()
     {
         await ServeDocsAsync();
         var passed = 0;
@@ -200,7 +200,7 @@ public sealed class GetWorkerFastPathTests : ServiceFixture
         await LeadAsync(1);
     }
 
-    // Everything that a client can see of an answer, but for the date.
+    // Returns everything that a client can see of the response, except the Date header.
     private async Task<string> SendAsync(string contentType, byte[] body, (string Name, string Value)[] headers)
     {
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });

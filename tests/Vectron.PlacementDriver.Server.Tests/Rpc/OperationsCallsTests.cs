@@ -7,11 +7,11 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 
-/// <summary>Answers for operators, over the wire.</summary>
+/// <summary>The calls of the operations service, over gRPC.</summary>
 public sealed class OperationsCallsTests : ServiceFixture
 {
     [Fact]
-    public async Task ExplainShard_NamesMembersAndSaysWhyNotThere()
+    public async Task ExplainShard_NamesMembersAndWhyAWorkerIsNotEligible()
     {
         await PrepareAsync(4);
         var outsider = new ulong[] { 1, 2, 3, 4 }.First(id => !Replica.Current.Shards[1].Replicas.Contains(id));
@@ -42,7 +42,7 @@ public sealed class OperationsCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task ExplainShard_ARevisionOfThePast_TellsHowItWasThen()
+    public async Task ExplainShard_APastRevision_DescribesThatState()
     {
         await Operations().PauseSchedulingAsync(new PauseSchedulingRequest { Kind = "drain" });
         await PrepareAsync(4);
@@ -70,7 +70,7 @@ public sealed class OperationsCallsTests : ServiceFixture
     [InlineData(1UL, "9", 0, StatusCode.NotFound, "worker '9' not found")]
     [InlineData(1UL, "x", 0, StatusCode.InvalidArgument, "worker_id 'x' must be")]
     [InlineData(1UL, "", -1, StatusCode.InvalidArgument, "revision -1 must not be negative")]
-    public async Task ExplainShard_OfWhatIsNot_SaysSo(ulong shard, string worker, long revision, StatusCode code, string expected)
+    public async Task ExplainShard_UnknownOrInvalidArguments_SaysSo(ulong shard, string worker, long revision, StatusCode code, string expected)
     {
         await PrepareAsync(3);
 
@@ -82,7 +82,7 @@ public sealed class OperationsCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task PlanMoves_OfADrain_IsAppliedByItsHashOnlyWhileTheStateAsksForIt()
+    public async Task PlanMoves_OfADrain_CanBeAppliedByItsHashOnlyWhileItIsCurrent()
     {
         await PrepareAsync(4);
         await Operations().PauseSchedulingAsync(new PauseSchedulingRequest { Kind = "drain", Reason = "by hand" });
@@ -103,7 +103,7 @@ public sealed class OperationsCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task PlanMoves_Supposing_ShowsTheWholeAndCannotBeApplied()
+    public async Task PlanMoves_WithASimulatedFailure_ShowsAllMovesAndCannotBeApplied()
     {
         await PrepareAsync(4);
 
@@ -120,7 +120,7 @@ public sealed class OperationsCallsTests : ServiceFixture
     [InlineData("")]
     [InlineData("abc")]
     [InlineData("00000000000000000000000000000000000000000000000000000000000000zz")]
-    public async Task ApplyPlan_OfWhatIsNoHash_SaysSo(string hash)
+    public async Task ApplyPlan_InvalidHash_SaysSo(string hash)
     {
         var failure = await FailureOf(Operations().ApplyPlanAsync(new ApplyPlanRequest { Hash = hash }));
 
@@ -191,7 +191,7 @@ public sealed class OperationsCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task Freeze_BySightOfALaterState_ShowsAndIsLeft()
+    public async Task Freeze_CausedByANewerState_IsShownAndCanBeLeft()
     {
         await PrepareAsync(3);
 

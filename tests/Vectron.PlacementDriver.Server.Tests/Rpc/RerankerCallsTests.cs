@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 public sealed class RerankerCallsTests : ServiceFixture
 {
     [Fact]
-    public async Task GetReranker_OfSeveral_TakesTurnsAmongTheHealthy()
+    public async Task GetReranker_RotatesAmongTheHealthyOnes()
     {
         await RegisterAsync("a:1", "b:1", "c:1");
         Time.Advance(TimeSpan.FromSeconds(60));
@@ -27,7 +27,7 @@ public sealed class RerankerCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task GetReranker_WithoutAHealthyOne_IsUnavailableSayingWhy()
+    public async Task GetReranker_WithoutAHealthyOne_IsUnavailableAndSaysWhy()
     {
         var none = await FailureOf(Client.GetRerankerAsync(new GetRerankerRequest()));
         await RegisterAsync("a:1");
@@ -40,7 +40,7 @@ public sealed class RerankerCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task ListRerankers_ShowsWhatEachSaidOfItself()
+    public async Task ListRerankers_ShowsTheRegisteredDetails()
     {
         await Client.RegisterRerankerAsync(new RegisterRerankerRequest
         {
@@ -68,7 +68,7 @@ public sealed class RerankerCallsTests : ServiceFixture
     [InlineData("9", StatusCode.NotFound, "reranker '9' not found")]
     [InlineData("", StatusCode.InvalidArgument, "reranker_id is required")]
     [InlineData("x", StatusCode.InvalidArgument, "reranker_id 'x' must be a decimal number")]
-    public async Task RerankerHeartbeat_OfNobodyKnown_SaysSo(string id, StatusCode code, string expected)
+    public async Task RerankerHeartbeat_UnknownOrInvalidId_SaysSo(string id, StatusCode code, string expected)
     {
         var status = await FailureOf(Client.RerankerHeartbeatAsync(new RerankerHeartbeatRequest { RerankerId = id }));
 
@@ -79,7 +79,7 @@ public sealed class RerankerCallsTests : ServiceFixture
     [Theory]
     [InlineData("0.0.0.0:1", "reranker grpc_address '0.0.0.0:1' is a wildcard")]
     [InlineData("", "reranker grpc_address is required")]
-    public async Task RegisterReranker_AnAddressNobodyCanDial_IsRefused(string address, string expected)
+    public async Task RegisterReranker_UndialableAddress_IsRefused(string address, string expected)
     {
         var status = await FailureOf(Client.RegisterRerankerAsync(new RegisterRerankerRequest { GrpcAddress = address }));
 

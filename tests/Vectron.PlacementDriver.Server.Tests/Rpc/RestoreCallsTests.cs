@@ -12,27 +12,27 @@ using RestoreWatch = Vectron.PlacementDriver.Server.Backups.RestoreWatch;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 
-/// <summary>A backup out of one server and into another, over the wire.</summary>
+/// <summary>Takes a backup from one server and restores it into another, over gRPC.</summary>
 public sealed class RestoreCallsTests : ServiceFixture
 {
     [Fact]
-    public async Task RestoreBackup_OfAnotherCluster_BringsItsStateFrozen()
+    public async Task RestoreBackup_OfAnotherCluster_RestoresItsStateAndFreezes()
     {
         var file = await BackupOfAnotherAsync();
         await using var client = NewClient();
-        var told = new List<long>();
+        var progress = new List<long>();
 
         var target = (await client.Admin.CanRestoreAsync()).Value;
-        var restored = await client.Admin.RestoreBackupAsync(new MemoryStream(file), "tape 7", new Told(told));
+        var restored = await client.Admin.RestoreBackupAsync(new MemoryStream(file), "tape 7", new Told(progress));
 
         target.RestoreId.Should().Be(0);
         target.ClusterUid.Should().Be(Replica.Current.Identity!.Uid);
         (restored.Workers, restored.Collections, restored.Shards).Should().Be((3, 1, 16));
         restored.NextShardId.Should().Be(17 + (1 << 20));
-        told.Should().NotBeEmpty();
-        told[^1].Should().Be(file.Length);
+        progress.Should().NotBeEmpty();
+        progress[^1].Should().Be(file.Length);
         Replica.Current.Freeze!.Reason.ToString().Should().Be("it was restored from a backup: tape 7");
-        Replica.Current.Peers.Should().ContainSingle("this cluster's nodes stay");
+        Replica.Current.Peers.Should().ContainSingle("the restore keeps this cluster's nodes");
         var beat = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "2" });
         (beat.Ok, beat.Message).Should().Be((true, "[]"));
         (await Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "docs" })).Shards.Should().HaveCount(16);
@@ -40,7 +40,7 @@ public sealed class RestoreCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task RestoreBackup_OfADamagedFile_IsRefusedAndForgotten()
+    public async Task RestoreBackup_OfADamagedFile_IsRefusedAndDiscarded()
     {
         var file = await BackupOfAnotherAsync();
         file[file.Length / 2] ^= 1;
@@ -52,11 +52,11 @@ public sealed class RestoreCallsTests : ServiceFixture
         failure.Which.StatusCode.Should().Be(StatusCode.FailedPrecondition);
         failure.Which.Detail.Should().StartWith("the backup cannot be restored: snapshot: ");
         Replica.Current.Incoming.Should().BeNull();
-        Replica.Current.Freeze.Should().BeNull("the cluster is as new as before");
+        Replica.Current.Freeze.Should().BeNull("the cluster is empty again");
     }
 
     [Fact]
-    public async Task RestoreBackup_WhoseFileCannotBeRead_IsForgotten()
+    public async Task RestoreBackup_WhoseFileCannotBeRead_IsAbandoned()
     {
         await using var client = NewClient();
 
@@ -102,7 +102,7 @@ public sealed class RestoreCallsTests : ServiceFixture
     [Theory]
     [InlineData(0, StatusCode.InvalidArgument, "data of 0 bytes must be 1 to 262144 bytes")]
     [InlineData(5, StatusCode.FailedPrecondition, "restore 77 is not under way")]
-    public async Task AddRestorePart_ThatCannotBe_SaysWhy(int bytes, StatusCode code, string expected)
+    public async Task AddRestorePart_InvalidRequest_SaysWhy(int bytes, StatusCode code, string expected)
     {
         var status = await FailureOf(Backups().AddRestorePartAsync(
             new AddRestorePartRequest { RestoreId = 77, Data = ByteString.CopyFrom(new byte[bytes]) }));
@@ -117,7 +117,7 @@ public sealed class RestoreCallsTests : ServiceFixture
             .Should().Be("sha256 '' must be 64 lower-case hex digits");
 
     [Fact]
-    public async Task RestoreWatch_PartsStayAway_GivesItUp()
+    public async Task RestoreWatch_NoPartArrivesInTime_AbandonsTheRestore()
     {
         var begun = await Backups().BeginRestoreAsync(new BeginRestoreRequest());
         await Backups().AddRestorePartAsync(new AddRestorePartRequest { RestoreId = begun.RestoreId, Data = ByteString.CopyFrom(1) });
@@ -128,12 +128,12 @@ public sealed class RestoreCallsTests : ServiceFixture
         watch.Next().Should().BeNull();
         await Backups().AddRestorePartAsync(
             new AddRestorePartRequest { RestoreId = begun.RestoreId, Number = 1, Data = ByteString.CopyFrom(2) });
-        watch.Next().Should().BeNull("it goes on");
+        watch.Next().Should().BeNull("a new part has arrived");
         var stale = new AbandonRestore(begun.RestoreId, 1, "");
         Replica.Carry(stale).IsAccepted.Should().BeFalse();
         Time.Advance(RestoreRule.Patience);
 
-        // The server's own watch may be first.
+        // The server's own watch may abandon the restore first.
         var command = watch.Next();
         command.Should().BeOneOf(null, new AbandonRestore(begun.RestoreId, 2, "no part came for 10 minutes"));
         if (command is not null)

@@ -51,7 +51,7 @@ public sealed class RoutingCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task GetWorker_WhoseLeaderIsSilent_GoesToAHealthyReplicaThenNowhere()
+    public async Task GetWorker_WhoseLeaderIsSilent_UsesAHealthyReplicaAndFailsWithoutOne()
     {
         await AddWorkersAsync(3);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });

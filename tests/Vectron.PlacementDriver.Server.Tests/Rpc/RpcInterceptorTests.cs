@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 public sealed class RpcInterceptorTests : ServiceFixture
 {
     [Fact]
-    public async Task Trailers_OfAnAnswer_TellIndexAndRole()
+    public async Task Trailers_OfAResponse_CarryIndexAndRole()
     {
         var write = Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "a:1", RaftAddress = "a:2" });
         await write;
@@ -27,7 +27,7 @@ public sealed class RpcInterceptorTests : ServiceFixture
     }
 
     [Fact]
-    public async Task Trailers_OfAnError_TellIndexAndRoleToo()
+    public async Task Trailers_OfAnError_CarryIndexAndRole()
     {
         var failure = await FluentActions
             .Awaiting(() => Client.DeleteCollectionAsync(new DeleteCollectionRequest { Name = "x" }).ResponseAsync)
@@ -42,7 +42,7 @@ public sealed class RpcInterceptorTests : ServiceFixture
     [InlineData(ReplicaFailure.Unavailable, StatusCode.Unavailable, null)]
     [InlineData(ReplicaFailure.OutcomeUnknown, StatusCode.Unavailable, "unknown")]
     [InlineData(ReplicaFailure.Overloaded, StatusCode.ResourceExhausted, null)]
-    public async Task AFailureOfTheReplica_BecomesItsStatus(ReplicaFailure kind, StatusCode expected, string? outcome)
+    public async Task AFailureOfTheReplica_IsMappedToItsStatusCode(ReplicaFailure kind, StatusCode expected, string? outcome)
     {
         Replica.FailWith(new ReplicaException(kind, "why it failed"));
 
@@ -56,7 +56,7 @@ public sealed class RpcInterceptorTests : ServiceFixture
     }
 
     [Fact]
-    public async Task AnUnexpectedErrorAfterAWrite_TellsThatItMayHaveHappened()
+    public async Task AnUnexpectedErrorAfterAWrite_ReportsAnUnknownOutcome()
     {
         Replica.Applied += (_, _) => throw new InvalidOperationException("broken on purpose");
 
@@ -98,7 +98,7 @@ public sealed class RpcInterceptorTests : ServiceFixture
     [InlineData("")]
     [InlineData("Local")]
     [InlineData("eventual")]
-    public async Task AConsistencyThatIsNone_IsInvalid(string value)
+    public async Task AnUnknownConsistency_IsInvalid(string value)
     {
         var headers = new Metadata { { "consistency", value } };
 
@@ -110,7 +110,7 @@ public sealed class RpcInterceptorTests : ServiceFixture
     }
 
     [Fact]
-    public async Task ARepeatUnderItsKey_GetsTheFirstOutcome()
+    public async Task ARetryWithTheSameKey_GetsTheFirstOutcome()
     {
         await AddWorkersAsync(1);
         var request = new CreateCollectionRequest { Name = "docs", Dimension = 4 };
@@ -124,7 +124,7 @@ public sealed class RpcInterceptorTests : ServiceFixture
     }
 
     [Fact]
-    public async Task AnotherRequestUnderAUsedKey_IsInvalid()
+    public async Task ADifferentRequestWithAUsedKey_IsInvalid()
     {
         await AddWorkersAsync(1);
         var headers = new Metadata { { "idempotency-key", "key-1" } };
@@ -144,14 +144,14 @@ public sealed class RpcInterceptorTests : ServiceFixture
     [InlineData(1, true)]
     [InlineData(128, true)]
     [InlineData(129, false)]
-    public async Task AnIdempotencyKey_IsTakenWithinItsBounds(int length, bool taken)
+    public async Task AnIdempotencyKey_IsAcceptedOnlyWithinItsLengthLimits(int length, bool accepted)
     {
         await AddWorkersAsync(1);
         var call = Client.CreateCollectionAsync(
             new CreateCollectionRequest { Name = "docs", Dimension = 4 },
             new Metadata { { "idempotency-key", new string('~', length) } });
 
-        if (taken)
+        if (accepted)
         {
             await call;
         }
@@ -164,7 +164,7 @@ public sealed class RpcInterceptorTests : ServiceFixture
     }
 
     [Fact]
-    public async Task ACallWithoutADeadline_EndsAfterTheServersOwn()
+    public async Task ACallWithoutADeadline_EndsAtTheServersDefaultDeadline()
     {
         Replica.Pause();
         var call = Client.ListCollectionsAsync(new ListCollectionsRequest());
@@ -178,7 +178,7 @@ public sealed class RpcInterceptorTests : ServiceFixture
     }
 
     [Fact]
-    public async Task ACallWithADeadline_EndsThen()
+    public async Task ACallWithADeadline_EndsAtThatDeadline()
     {
         Replica.Pause();
 
@@ -217,7 +217,7 @@ public sealed class RpcInterceptorTests : ServiceFixture
     }
 
     [Fact]
-    public async Task AMessageBeyondTheLimit_IsRefusedAndTheServerGoesOn()
+    public async Task AMessageBeyondTheLimit_IsRefusedAndTheServerKeepsServing()
     {
         var status = await FailureOf(Client.GetWorkerAsync(
             new GetWorkerRequest { Collection = "docs", VectorId = new string('v', 5 * 1024 * 1024) }));

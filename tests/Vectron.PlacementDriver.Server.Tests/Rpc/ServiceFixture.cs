@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 
-/// <summary>A server on a cluster of one that was born, with a clock that tests move.</summary>
+/// <summary>A server for an initialized single-node cluster, with a fake clock that tests advance.</summary>
 public abstract class ServiceFixture : IAsyncLifetime
 {
     private protected static readonly DateTimeOffset Start = new(2026, 1, 2, 3, 4, 5, TimeSpan.Zero);
@@ -24,7 +24,7 @@ public abstract class ServiceFixture : IAsyncLifetime
     {
         Replica = new InMemoryReplica(Time);
         Server = await RunningServer.StartAsync(
-            Replica, Time, mapPeers: null, options => options, services => services.PostConfigure<HealthCheckPublisherOptions>(NeverAsks));
+            Replica, Time, mapPeers: null, options => options, services => services.PostConfigure<HealthCheckPublisherOptions>(DisablePeriodicChecks));
         await Eventually.TrueAsync(() => Replica.Current.Peers.Count == 1);
     }
 
@@ -34,14 +34,14 @@ public abstract class ServiceFixture : IAsyncLifetime
         await Server.DisposeAsync();
     }
 
-    /// <summary>The status that a call ends with.</summary>
+    /// <summary>Asserts that a call fails, and returns its status.</summary>
     private protected static async Task<Status> FailureOf<T>(AsyncUnaryCall<T> call)
     {
         var failure = await FluentActions.Awaiting(() => call.ResponseAsync).Should().ThrowAsync<RpcException>();
         return failure.Which.Status;
     }
 
-    /// <summary>Registers workers 1 to <paramref name="count"/> and lets each beat once.</summary>
+    /// <summary>Registers workers 1 to <paramref name="count"/> and sends one heartbeat from each.</summary>
     private protected async Task AddWorkersAsync(int count)
     {
         for (var i = 1; i <= count; i++)
@@ -55,7 +55,7 @@ public abstract class ServiceFixture : IAsyncLifetime
         }
     }
 
-    /// <summary>Worker 1 says that it leads every one of its shards.</summary>
+    /// <summary>Sends a heartbeat in which the worker reports that it leads all its shards.</summary>
     private protected async Task LeadAsync(ulong workerId)
     {
         var beat = new HeartbeatRequest { WorkerId = $"{workerId}" };
@@ -68,7 +68,7 @@ public abstract class ServiceFixture : IAsyncLifetime
         (await Client.HeartbeatAsync(beat)).Ok.Should().BeTrue();
     }
 
-    // Or a read of the health check would be among those that tests wait for.
-    private static void NeverAsks(HealthCheckPublisherOptions health) =>
+    // Tests count waiting reads, so the periodic health check must not add its own.
+    private static void DisablePeriodicChecks(HealthCheckPublisherOptions health) =>
         (health.Delay, health.Period) = (TimeSpan.FromDays(1), TimeSpan.FromDays(1));
 }

@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Server.Diagnostics;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 
-/// <summary>The raft address says which worker it is: in any letter case, and for one worker alone.</summary>
+/// <summary>The Raft address identifies a worker. It is case-insensitive and must be unique.</summary>
 public sealed class WorkerAddressTests : ServiceFixture
 {
     [Fact]
@@ -18,7 +18,7 @@ public sealed class WorkerAddressTests : ServiceFixture
     }
 
     [Fact]
-    public async Task RegisterWorker_ByTwoWithTheSameRaftAddress_IsNoticed()
+    public async Task RegisterWorker_TwoWorkersWithTheSameRaftAddress_RaisesANotice()
     {
         var notices = Server.Services.GetRequiredService<OperatorNotices>();
         await RegisterAsync("10.0.0.1:9000", "localhost:9100");

@@ -39,7 +39,7 @@ public sealed class WorkerCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task Heartbeat_MetricsOfReplicas_AreKeptWithinBoundsAndNeverCostTheBeat()
+    public async Task Heartbeat_InvalidShardMetrics_AreClampedOrDroppedWithoutFailingTheCall()
     {
         await AddWorkersAsync(1);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
@@ -72,7 +72,7 @@ public sealed class WorkerCallsTests : ServiceFixture
     [InlineData("a:1", "0.0.0.0:7", "worker raft_address '0.0.0.0:7' is a wildcard")]
     [InlineData("[::]:1", "a:2", "worker grpc_address '[::]:1' is a wildcard")]
     [InlineData("a\n:1", "a:2", "control character")]
-    public async Task RegisterWorker_AWrongAddress_IsRefusedAndChangesNothing(string grpc, string raft, string expected)
+    public async Task RegisterWorker_InvalidAddress_IsRefusedAndChangesNothing(string grpc, string raft, string expected)
     {
         var revision = Replica.Current.Revision;
 
@@ -93,7 +93,7 @@ public sealed class WorkerCallsTests : ServiceFixture
     [InlineData("capability", 256, false)]
     [InlineData("capability", 0, false)]
     [InlineData("grpc_address", 1_048_576, false)]
-    public async Task RegisterWorker_AText_IsTakenUpToItsBound(string field, int length, bool taken)
+    public async Task RegisterWorker_TextField_IsAcceptedUpToItsLimit(string field, int length, bool accepted)
     {
         var text = new string('x', length);
         var request = Registration();
@@ -107,18 +107,18 @@ public sealed class WorkerCallsTests : ServiceFixture
             default: request.GrpcAddress = text + ":1"; break;
         }
 
-        await ExpectAsync(Client.RegisterWorkerAsync(request), taken, field);
+        await ExpectAsync(Client.RegisterWorkerAsync(request), accepted, field);
     }
 
     [Theory]
     [InlineData(64, true)]
     [InlineData(65, false)]
-    public async Task RegisterWorker_Capabilities_AreTakenUpToTheirBound(int count, bool taken)
+    public async Task RegisterWorker_Capabilities_AreAcceptedUpToTheirLimit(int count, bool accepted)
     {
         var request = Registration();
         request.Capabilities.AddRange(Enumerable.Range(0, count).Select(i => $"c{i}"));
 
-        await ExpectAsync(Client.RegisterWorkerAsync(request), taken, "capabilities");
+        await ExpectAsync(Client.RegisterWorkerAsync(request), accepted, "capabilities");
     }
 
     [Theory]
@@ -132,7 +132,7 @@ public sealed class WorkerCallsTests : ServiceFixture
         request.MemoryBytes = field == "memory_bytes" ? value : 0;
         request.DiskBytes = field == "disk_bytes" ? value : 0;
 
-        await ExpectAsync(Client.RegisterWorkerAsync(request), taken: false, field);
+        await ExpectAsync(Client.RegisterWorkerAsync(request), accepted: false, field);
     }
 
     [Theory]
@@ -189,7 +189,7 @@ public sealed class WorkerCallsTests : ServiceFixture
             default: beat.DiskUsagePercent = percent; break;
         }
 
-        // With a key it is written at once.
+        // An idempotency key makes the server write the heartbeat to the log at once.
         await ExpectAsync(Client.HeartbeatAsync(beat, new Metadata { { "idempotency-key", "1" } }), expected is not null, field);
 
         var load = Replica.Current.Workers[1].Load;
@@ -202,12 +202,12 @@ public sealed class WorkerCallsTests : ServiceFixture
     [InlineData(1e13f, false)]
     [InlineData(-1f, false)]
     [InlineData(float.NaN, false)]
-    public async Task Heartbeat_ARate_IsTakenWithinItsBounds(float rate, bool taken)
+    public async Task Heartbeat_QueryRate_IsAcceptedOnlyWithinItsBounds(float rate, bool accepted)
     {
         await AddWorkersAsync(1);
 
         await ExpectAsync(
-            Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1", QueriesPerSecond = rate }), taken, "queries_per_second");
+            Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1", QueriesPerSecond = rate }), accepted, "queries_per_second");
     }
 
     [Theory]
@@ -222,7 +222,7 @@ public sealed class WorkerCallsTests : ServiceFixture
         beat.MemoryBytes = field == "memory_bytes" ? -1 : long.MaxValue;
         beat.ActiveShards = field == "active_shards" ? -1 : long.MaxValue;
 
-        await ExpectAsync(Client.HeartbeatAsync(beat), taken: false, field);
+        await ExpectAsync(Client.HeartbeatAsync(beat), accepted: false, field);
     }
 
     [Fact]
@@ -275,9 +275,9 @@ public sealed class WorkerCallsTests : ServiceFixture
     private static RegisterWorkerRequest Registration(string grpc = "a:1", string raft = "a:2") =>
         new() { GrpcAddress = grpc, RaftAddress = raft };
 
-    private static async Task ExpectAsync<T>(AsyncUnaryCall<T> call, bool taken, string field)
+    private static async Task ExpectAsync<T>(AsyncUnaryCall<T> call, bool accepted, string field)
     {
-        if (taken)
+        if (accepted)
         {
             await call;
             return;

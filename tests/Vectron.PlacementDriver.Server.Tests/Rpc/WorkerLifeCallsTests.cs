@@ -7,7 +7,7 @@ using WorkerState = Vectron.PlacementDriver.Protocol.V1.WorkerState;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 
-/// <summary>What operators do with workers, over the wire.</summary>
+/// <summary>The operator's calls for workers, over gRPC.</summary>
 public sealed class WorkerLifeCallsTests : ServiceFixture
 {
     [Fact]
@@ -35,7 +35,7 @@ public sealed class WorkerLifeCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task RemoveWorker_WithReplicas_IsAFailedPreconditionAndWithoutItIsGone()
+    public async Task RemoveWorker_IsRefusedWithReplicasAndSucceedsWithout()
     {
         await AddWorkersAsync(3);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
@@ -55,7 +55,7 @@ public sealed class WorkerLifeCallsTests : ServiceFixture
     [InlineData("", StatusCode.InvalidArgument)]
     [InlineData("x", StatusCode.InvalidArgument)]
     [InlineData("9", StatusCode.NotFound)]
-    public async Task EveryCall_AboutAWorkerThatIsNone_SaysSo(string id, StatusCode expected)
+    public async Task EveryCall_UnknownOrInvalidWorkerId_SaysSo(string id, StatusCode expected)
     {
         var statuses = new[]
         {
@@ -100,7 +100,7 @@ public sealed class WorkerLifeCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task DescribeWorkers_GoesPageByPageAndShowsTheAbsentOnRequest()
+    public async Task DescribeWorkers_IsPagedAndListsAbsentWorkersOnRequest()
     {
         await AddWorkersAsync(3);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
@@ -136,7 +136,7 @@ public sealed class WorkerLifeCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task ListWorkersForCollection_NamesWhoeverServesAndSearchOnlyWorkersThatRunAShard()
+    public async Task ListWorkersForCollection_ListsServingWorkersAndSearchOnlyWorkersThatRunAShard()
     {
         await AddWorkersAsync(4);
         await Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "s:1", RaftAddress = "s:2", Capabilities = { "search_only" } });
@@ -156,7 +156,7 @@ public sealed class WorkerLifeCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task ListWorkersForCollection_UnknownOrWithoutAnybody_SaysSo()
+    public async Task ListWorkersForCollection_UnknownCollectionOrNoHealthyReplica_SaysSo()
     {
         await AddWorkersAsync(1);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });

@@ -24,16 +24,16 @@ public sealed class DutyTests
     [Fact]
     public void ClusterInitialization_OnTheLeaderOfANewCluster_SeedsIt()
     {
-        var birth = new ClusterInitialization(replica, SettingsReading.Read("-cluster-id 7 -max-workers 5").Options);
+        var initialization = new ClusterInitialization(replica, SettingsReading.Read("-cluster-id 7 -max-workers 5").Options);
 
-        var first = birth.Next().Should().BeOfType<InitializeCluster>().Which;
+        var first = initialization.Next().Should().BeOfType<InitializeCluster>().Which;
         replica.Carry(first);
 
         first.Identity.Number.Should().Be(7);
         first.Identity.Uid.Should().MatchRegex("^[0-9a-f]{32}$");
         first.Settings.MaxWorkers.Should().Be(5);
         replica.Current.Identity.Should().Be(first.Identity);
-        birth.Next().Should().BeNull("a cluster is born once");
+        initialization.Next().Should().BeNull("a cluster is initialized only once");
     }
 
     [Fact]
@@ -45,11 +45,11 @@ public sealed class DutyTests
     }
 
     [Fact]
-    public void PeerAnnouncement_SpeaksUpUntilItsEntryIsRight()
+    public void PeerAnnouncement_RegistersTheNodeUntilItsEntryIsUpToDate()
     {
         var options = SettingsReading.Read().Options;
         var announcement = new PeerAnnouncement(replica, options, new NodeIncarnation(Incarnation));
-        announcement.Next().Should().BeNull("the cluster is not born yet");
+        announcement.Next().Should().BeNull("the cluster is not initialized yet");
         replica.Carry(new ClusterInitialization(replica, options).Next()!);
 
         var first = announcement.Next().Should().BeOfType<RegisterPeer>().Which;
@@ -89,91 +89,91 @@ public sealed class DutyTests
     }
 
     [Fact]
-    public void LivenessWatch_FindsAWorkerThatWasSilentWhileItListened()
+    public void LivenessWatch_FindsAWorkerThatWasSilentForTheTimeout()
     {
         var watch = WatchWithOneWorker();
 
-        Listen(watch, TimeSpan.FromSeconds(29)).Should().BeNull();
-        var command = Listen(watch, TimeSpan.FromSeconds(2));
+        AdvanceUntilCommand(watch, TimeSpan.FromSeconds(29)).Should().BeNull();
+        var command = AdvanceUntilCommand(watch, TimeSpan.FromSeconds(2));
 
         replica.Carry(command!).IsAccepted.Should().BeTrue();
         replica.Current.Workers[1].Healthy.Should().BeFalse();
-        Listen(watch, TimeSpan.FromSeconds(5)).Should().BeNull("it is known");
+        AdvanceUntilCommand(watch, TimeSpan.FromSeconds(5)).Should().BeNull("the worker is already marked unhealthy");
     }
 
     [Fact]
-    public void LivenessWatch_FindsAWorkerThatIsDownAfterTheWholeLimit()
+    public void LivenessWatch_MarksAWorkerDownOnlyAfterTheFullTimeout()
     {
         var watch = WatchWithOneWorker();
-        replica.Carry(Listen(watch, TimeSpan.FromSeconds(31))!);
+        replica.Carry(AdvanceUntilCommand(watch, TimeSpan.FromSeconds(31))!);
         replica.Become(status => status with { Term = 2 });
 
-        Listen(watch, TimeSpan.FromSeconds(599)).Should().BeNull("the silence of earlier terms proves nothing");
-        replica.Carry(Listen(watch, TimeSpan.FromSeconds(3))!);
+        AdvanceUntilCommand(watch, TimeSpan.FromSeconds(599)).Should().BeNull("silence during earlier terms does not count");
+        replica.Carry(AdvanceUntilCommand(watch, TimeSpan.FromSeconds(3))!);
 
         replica.Current.Workers[1].IsDown.Should().BeTrue();
-        var forgotten = Listen(watch, TimeSpan.FromHours(24));
+        var forgotten = AdvanceUntilCommand(watch, TimeSpan.FromHours(24));
         replica.Carry(forgotten!);
         replica.Current.AbsentWorkers.Should().ContainKey(1);
     }
 
     [Fact]
-    public void LivenessWatch_FindsRerankersBesideWorkersThatFlap()
+    public void LivenessWatch_SilentWorkersDoNotHideSilentRerankers()
     {
         var watch = WatchWithOneWorker();
         replica.Carry(new RegisterReranker("r:1", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", "")));
 
-        var found = new List<Command?> { Listen(watch, TimeSpan.FromSeconds(31)), Listen(watch, TimeSpan.FromSeconds(1)) };
+        var found = new List<Command?> { AdvanceUntilCommand(watch, TimeSpan.FromSeconds(31)), AdvanceUntilCommand(watch, TimeSpan.FromSeconds(1)) };
 
         found.Should().ContainSingle(command => command is MarkWorkersUnhealthy)
-            .And.ContainSingle(command => command is MarkRerankersSilent, "each kind has its turn");
+            .And.ContainSingle(command => command is MarkRerankersSilent, "workers and rerankers are checked in turn");
     }
 
     [Fact]
-    public void LivenessWatch_InANewTerm_ListensAfresh()
+    public void LivenessWatch_InANewTerm_RestartsTheTimeout()
     {
         var watch = WatchWithOneWorker();
-        Listen(watch, TimeSpan.FromSeconds(25));
+        AdvanceUntilCommand(watch, TimeSpan.FromSeconds(25));
 
         replica.Become(status => status with { Term = 2 });
 
-        Listen(watch, TimeSpan.FromSeconds(29)).Should().BeNull();
-        Listen(watch, TimeSpan.FromSeconds(2)).Should().BeOfType<MarkWorkersUnhealthy>();
+        AdvanceUntilCommand(watch, TimeSpan.FromSeconds(29)).Should().BeNull();
+        AdvanceUntilCommand(watch, TimeSpan.FromSeconds(2)).Should().BeOfType<MarkWorkersUnhealthy>();
     }
 
     [Fact]
-    public void LivenessWatch_AfterAPause_ListensAfresh()
+    public void LivenessWatch_AfterAProcessPause_RestartsTheTimeout()
     {
         var watch = WatchWithOneWorker();
-        Listen(watch, TimeSpan.FromSeconds(5));
+        AdvanceUntilCommand(watch, TimeSpan.FromSeconds(5));
 
         time.Advance(TimeSpan.FromMinutes(10));
 
-        watch.Next().Should().BeNull("nobody could be heard while the process stood still");
-        Listen(watch, TimeSpan.FromSeconds(31)).Should().BeOfType<MarkWorkersUnhealthy>();
+        watch.Next().Should().BeNull("no heartbeat could arrive while the process was paused");
+        AdvanceUntilCommand(watch, TimeSpan.FromSeconds(31)).Should().BeOfType<MarkWorkersUnhealthy>();
     }
 
     [Fact]
-    public void LivenessWatch_AfterTheWallClockWasSet_ListensAfresh()
+    public void LivenessWatch_AfterAWallClockJump_RestartsTheTimeout()
     {
         var watch = WatchWithOneWorker();
-        Listen(watch, TimeSpan.FromSeconds(5));
+        AdvanceUntilCommand(watch, TimeSpan.FromSeconds(5));
 
         time.SetWall(TimeSpan.FromHours(1));
 
-        Listen(watch, TimeSpan.FromSeconds(29)).Should().BeNull();
+        AdvanceUntilCommand(watch, TimeSpan.FromSeconds(29)).Should().BeNull();
     }
 
     [Fact]
-    public void LivenessWatch_AfterAWallClockThatWasAheadIsSetBack_StillFindsTheSilent()
+    public void LivenessWatch_AfterAWallClockThatWasAheadIsSetBack_StillFindsSilentWorkers()
     {
         time.SetWall(TimeSpan.FromHours(1));
         var watch = WatchWithOneWorker();
 
         time.SetWall(TimeSpan.FromHours(-1));
 
-        Listen(watch, TimeSpan.FromSeconds(29)).Should().BeNull();
-        var found = Listen(watch, TimeSpan.FromSeconds(6));
+        AdvanceUntilCommand(watch, TimeSpan.FromSeconds(29)).Should().BeNull();
+        var found = AdvanceUntilCommand(watch, TimeSpan.FromSeconds(6));
         found.Should().BeOfType<MarkWorkersUnhealthy>();
         replica.Carry(found!);
         replica.Current.Workers[1].Healthy.Should().BeFalse();
@@ -185,7 +185,7 @@ public sealed class DutyTests
         var watch = WatchWithOneWorker();
         replica.Become(status => status with { Role = ReplicaRole.Follower });
 
-        Listen(watch, TimeSpan.FromMinutes(2)).Should().BeNull();
+        AdvanceUntilCommand(watch, TimeSpan.FromMinutes(2)).Should().BeNull();
     }
 
     private LivenessWatch WatchWithOneWorker()
@@ -199,8 +199,8 @@ public sealed class DutyTests
         return watch;
     }
 
-    // Looks every second, as the loop does; the first finding ends it.
-    private Command? Listen(LivenessWatch watch, TimeSpan duration)
+    // Polls the watch once per simulated second, and returns its first command.
+    private Command? AdvanceUntilCommand(LivenessWatch watch, TimeSpan duration)
     {
         for (var second = 0; second < duration.TotalSeconds; second++)
         {

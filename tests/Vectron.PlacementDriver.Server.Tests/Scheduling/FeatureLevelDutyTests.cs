@@ -19,7 +19,7 @@ public sealed class FeatureLevelDutyTests
     }
 
     [Fact]
-    public void Next_WhenEveryMemberSupportsMore_RaisesTheLevelOnce()
+    public void Next_WhenEveryMemberSupportsAHigherLevel_RaisesItOnce()
     {
         var duty = Duty();
 
@@ -32,7 +32,7 @@ public sealed class FeatureLevelDutyTests
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
-    public void Next_WhileAMemberIsSilentOrSupportsNoMore_WaitsAndAsksAgain(int supported)
+    public void Next_WhileAMemberIsSilentOrSupportsNoHigherLevel_WaitsAndAsksAgain(int supported)
     {
         replica.MaxFeatureLevel = supported;
         var duty = Duty();

@@ -22,7 +22,7 @@ public sealed class FreezeWatchTests
     }
 
     [Fact]
-    public void Next_WhileTheClusterIsFrozen_SaysSoOnEveryNodeOnceAMinuteAndInTheEnd()
+    public void Next_WhileFrozen_LogsOnceAMinuteEvenOnFollowersAndLogsTheEnd()
     {
         replica.Become(status => status with { Role = ReplicaRole.Follower });
         var watch = new FreezeWatch(replica, time, log);
@@ -30,39 +30,39 @@ public sealed class FreezeWatchTests
         log.Lines.Should().BeEmpty();
 
         replica.Carry(new DeclareRestore("tape 7"));
-        LookFor(watch, TimeSpan.FromSeconds(150));
+        PollFor(watch, TimeSpan.FromSeconds(150));
 
-        log.Lines.Should().HaveCount(3, "at once and after each of two minutes")
+        log.Lines.Should().HaveCount(3, "it logs at once and then once a minute")
             .And.OnlyContain(line => line.Level == LogLevel.Error && line.Message.Contains("tape 7", StringComparison.Ordinal));
         log.Lines.Clear();
         replica.Carry(new LeaveFreeze(Force: false)).IsAccepted.Should().BeTrue();
-        LookFor(watch, TimeSpan.FromSeconds(150));
+        PollFor(watch, TimeSpan.FromSeconds(150));
 
         log.Lines.Should().Equal((LogLevel.Information, "The cluster is no longer frozen"));
     }
 
     [Fact]
-    public void Next_OfANodeThatHasNotAppliedItsLog_SaysNothingOfAFreezeThatMayBeOver()
+    public void Next_BeforeTheNodeHasAppliedItsLog_DoesNotLogAPossiblyOutdatedFreeze()
     {
         replica.Carry(new DeclareRestore("tape 7"));
         var watch = new FreezeWatch(replica, time, log);
 
         replica.Become(status => status with { WaitingFor = "a leader" });
-        LookFor(watch, TimeSpan.FromSeconds(3));
+        PollFor(watch, TimeSpan.FromSeconds(3));
         replica.Become(status => status with { WaitingFor = "", CommitIndex = status.AppliedIndex + 1 });
-        LookFor(watch, TimeSpan.FromSeconds(3));
+        PollFor(watch, TimeSpan.FromSeconds(3));
 
         log.Lines.Should().BeEmpty();
         replica.Become(status => status with { CommitIndex = status.AppliedIndex });
-        LookFor(watch, TimeSpan.FromSeconds(3));
+        PollFor(watch, TimeSpan.FromSeconds(3));
         log.Lines.Should().ContainSingle(line => line.Message.Contains("tape 7", StringComparison.Ordinal));
     }
 
-    private void LookFor(FreezeWatch watch, TimeSpan duration)
+    private void PollFor(FreezeWatch watch, TimeSpan duration)
     {
         for (var passed = TimeSpan.Zero; passed < duration; passed += TimeSpan.FromSeconds(1))
         {
-            watch.Next().Should().BeNull("it tells and does nothing");
+            watch.Next().Should().BeNull("the watch only logs and proposes no command");
             time.Advance(TimeSpan.FromSeconds(1));
         }
     }

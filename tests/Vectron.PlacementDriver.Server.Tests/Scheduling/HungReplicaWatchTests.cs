@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Server.Tests.Scheduling;
 
 public sealed class HungReplicaWatchTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(6);
+    private static readonly TimeSpan DetectionTime = TimeSpan.FromMinutes(6);
 
     private readonly SettableTimeProvider time = new(new DateTimeOffset(2026, 1, 2, 3, 4, 5, TimeSpan.Zero));
     private readonly InMemoryReplica replica;
@@ -30,28 +30,28 @@ public sealed class HungReplicaWatchTests
     }
 
     [Fact]
-    public void Next_LeaderReportsOneShardAndNotTheOther_FindsThatReplicaUntilItReports()
+    public void Next_LeaderStopsReportingOneShard_MarksThatReplicaHungUntilItReports()
     {
-        Pass(Patience, reported: [1]);
+        RunFor(DetectionTime, reported: [1]);
         var found = replica.Current.Workers[1].HungShards;
-        Pass(Patience, reported: [1, 2]);
+        RunFor(DetectionTime, reported: [1, 2]);
 
         found.Should().Equal(2UL);
         replica.Current.Workers[1].HungShards.Should().BeNull();
     }
 
     [Fact]
-    public void Next_NobodyEverReportsMembers_FindsNothing()
+    public void Next_WorkersNeverReportMembers_FindsNothing()
     {
-        Pass(Patience, reported: []);
+        RunFor(DetectionTime, reported: []);
 
-        replica.Current.Workers[1].HungShards.Should().BeNull("the program of these workers does not report members");
+        replica.Current.Workers[1].HungShards.Should().BeNull("these workers do not support membership reports");
     }
 
     [Fact]
-    public void Next_ReplicaStandsStillWhileOthersGoOn_FindsIt()
+    public void Next_ReplicaStallsWhileOthersAdvance_MarksItHung()
     {
-        Pass(Patience, reported: [1, 2], still: 3);
+        RunFor(DetectionTime, reported: [1, 2], stalled: 3);
 
         replica.Current.Workers[3].HungShards.Should().Equal(1UL);
         replica.Current.Workers[2].HungShards.Should().BeNull();
@@ -59,8 +59,8 @@ public sealed class HungReplicaWatchTests
 
     private static RecordHeartbeat Heartbeat(ulong worker) => new(worker, WorkerLoad.None, [], [], [], []);
 
-    // Worker 1 leads both shards.
-    private void Pass(TimeSpan duration, ulong[] reported, ulong still = 0)
+    // Advances the clock while all workers send heartbeats. Worker 1 leads both shards.
+    private void RunFor(TimeSpan duration, ulong[] reported, ulong stalled = 0)
     {
         for (var second = 0; second < duration.TotalSeconds; second++)
         {
@@ -76,7 +76,7 @@ public sealed class HungReplicaWatchTests
                         Memberships = id == 1 && second % 15 == 0
                             ? [.. reported.Select(shard => new ShardMembershipReport(shard, 3, [1, 2, 3]))]
                             : [],
-                        Progress = [new ShardProgressReport(1, id == still ? 500 : 1000 + (ulong)second, 1)],
+                        Progress = [new ShardProgressReport(1, id == stalled ? 500 : 1000 + (ulong)second, 1)],
                     });
                 }
             }

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Vectron.PlacementDriver.Server.Tests.Scheduling;
 
-/// <summary>Remembers what was logged.</summary>
+/// <summary>A logger that records its messages.</summary>
 internal sealed class RecordedLog<T> : ILogger<T>
 {
     public List<(LogLevel Level, string Message)> Lines { get; } = [];

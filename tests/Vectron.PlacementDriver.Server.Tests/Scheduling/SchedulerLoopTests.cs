@@ -29,17 +29,17 @@ public sealed class SchedulerLoopTests
         }
 
         replica.Current.Workers[1].Healthy.Should().BeFalse();
-        broken.Turns.Should().BeInRange(5, 15, "it is tried again, but less often");
+        broken.Calls.Should().BeInRange(5, 15, "a failing task is retried with backoff");
     }
 
     private sealed class BrokenDuty : IScheduledDuty
     {
-        public int Turns { get; private set; }
+        public int Calls { get; private set; }
 
         public Command? Next()
         {
-            Turns++;
-            throw new InvalidOperationException("it cannot");
+            Calls++;
+            throw new InvalidOperationException("broken on purpose");
         }
     }
 }

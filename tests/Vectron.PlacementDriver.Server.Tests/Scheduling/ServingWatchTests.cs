@@ -17,24 +17,24 @@ public sealed class ServingWatchTests
         var watch = new ServingWatch(replica, time, log);
 
         replica.Become(status => status with { WaitingFor = "no leader is known" });
-        Look(watch, TimeSpan.FromSeconds(9));
-        log.Lines.Should().BeEmpty("an election may take so long");
+        PollFor(watch, TimeSpan.FromSeconds(9));
+        log.Lines.Should().BeEmpty("an election may take this long");
 
-        Look(watch, TimeSpan.FromMinutes(25));
+        PollFor(watch, TimeSpan.FromMinutes(25));
         log.Lines.Should().HaveCount(3).And.OnlyContain(line => line.Level == LogLevel.Warning
             && line.Message.EndsWith("no leader is known", StringComparison.Ordinal));
 
         replica.Become(status => status with { WaitingFor = "" });
-        Look(watch, TimeSpan.FromMinutes(25));
+        PollFor(watch, TimeSpan.FromMinutes(25));
         log.Lines.Should().HaveCount(4);
         log.Lines[^1].Message.Should().StartWith("This node serves again");
     }
 
-    private void Look(ServingWatch watch, TimeSpan duration)
+    private void PollFor(ServingWatch watch, TimeSpan duration)
     {
         for (var passed = TimeSpan.Zero; passed < duration; passed += TimeSpan.FromSeconds(1))
         {
-            watch.Next().Should().BeNull("it tells and does nothing");
+            watch.Next().Should().BeNull("the watch only logs and proposes no command");
             time.Advance(TimeSpan.FromSeconds(1));
         }
     }

@@ -19,7 +19,7 @@ public sealed class StateArchiveTests
     }
 
     [Fact]
-    public void Find_ARevisionOfThePast_GivesTheStateAsItWas()
+    public void Find_APastRevision_GivesThatState()
     {
         var then = Pause("one");
         Pause("two");
@@ -55,7 +55,7 @@ public sealed class StateArchiveTests
     }
 
     [Fact]
-    public void Next_NothingChangedOrTooSoon_KeepsNoFurtherState()
+    public void Next_CalledTooSoon_ArchivesNoNewState()
     {
         var then = Pause("one");
         replica.Carry(new PauseScheduling(SchedulingKind.Drain, "two"));

@@ -7,13 +7,13 @@ using Vectron.PlacementDriver.Testing.Abuse;
 namespace Vectron.PlacementDriver.Server.Tests.Security;
 
 /// <summary>
-/// Clients that abuse HTTP: the server lives on and serves the others meanwhile. How much memory and time it costs,
-/// <c>security-figures.sh</c> measures.
+/// While some clients abuse HTTP, the server stays up and serves the others. <c>security-figures.sh</c> measures the
+/// cost in memory and time.
 /// </summary>
 [Collection(AloneInTheProcess.Name)]
 public sealed class AbuseTests : IAsyncLifetime
 {
-    // Ends an attack that the server does not answer by hanging up.
+    // Ends an attack if the server does not close the connection first.
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(1);
 
     private RunningServer server = null!;
@@ -36,36 +36,36 @@ public sealed class AbuseTests : IAsyncLifetime
         var attacks = Task.WhenAll(Enumerable.Range(0, 4).Select(_ => attack.TryAsync(target, Limit)));
         do
         {
-            await ServesAsync(http);
+            await ShouldServeAsync(http);
         }
         while (!attacks.IsCompleted);
 
         await attacks;
-        await ServesAsync(http);
+        await ShouldServeAsync(http);
     }
 
     [Fact]
-    public async Task Connection_ThatFloods_IsClosedAndTheNextOnesOfItsAddressWait()
+    public async Task Connection_ThatFloods_IsClosedAndNewConnectionsFromItsAddressAreDelayed()
     {
         var open = await RawHttp2.ConnectAsync(server.Grpc, CancellationToken.None);
         await open.FlushAsync(CancellationToken.None);
 
         for (var i = 0; i < 3; i++)
         {
-            await FluentActions.Awaiting(FloodAsync).Should().ThrowAsync<IOException>("it is closed");
+            await FluentActions.Awaiting(FloodAsync).Should().ThrowAsync<IOException>("the server closes the connection");
         }
 
         await using var next = await RawHttp2.ConnectAsync(server.Grpc, CancellationToken.None);
         await next.FlushAsync(CancellationToken.None);
-        (await next.IsAnsweredAsync(TimeSpan.FromMilliseconds(300))).Should().BeFalse("it has to wait");
-        (await open.IsAnsweredAsync(TimeSpan.FromSeconds(20))).Should().BeTrue("it was open before");
+        (await next.IsAnsweredAsync(TimeSpan.FromMilliseconds(300))).Should().BeFalse("a new connection is delayed");
+        (await open.IsAnsweredAsync(TimeSpan.FromSeconds(20))).Should().BeTrue("an existing connection is not delayed");
         (await next.IsAnsweredAsync(TimeSpan.FromSeconds(20))).Should().BeTrue();
         await open.DisposeAsync();
         await server.Placement.ListCollectionsAsync(new ListCollectionsRequest(), deadline: DateTime.UtcNow.AddSeconds(20));
     }
 
     [Fact]
-    public async Task Message_LargerThanAllowed_IsRefusedInWords()
+    public async Task Message_LargerThanAllowed_IsRefusedWithAStatus()
     {
         var request = new CreateCollectionRequest { Name = new string('x', 5 * 1024 * 1024), Dimension = 4 };
 
@@ -75,7 +75,7 @@ public sealed class AbuseTests : IAsyncLifetime
         failure.Which.StatusCode.Should().Be(StatusCode.ResourceExhausted);
     }
 
-    // More than all buffers on the way hold.
+    // Sends more pings than the socket buffers can hold.
     private async Task FloodAsync()
     {
         await using var connection = await RawHttp2.ConnectAsync(server.Grpc, CancellationToken.None);
@@ -86,12 +86,12 @@ public sealed class AbuseTests : IAsyncLifetime
         }
     }
 
-    // Machines stand still for longer than a call may take, now and then; a server that does not serve is late each time.
-    private async Task ServesAsync(HttpClient http)
+    // A stalled machine may miss one deadline, so the call is retried. A blocked server misses all of them.
+    private async Task ShouldServeAsync(HttpClient http)
     {
         for (var triesLeft = 2; !await IsServedAsync(); triesLeft--)
         {
-            triesLeft.Should().BePositive("the others are served");
+            triesLeft.Should().BePositive("other clients must be served");
         }
 
         (await http.GetStringAsync(new Uri("/healthz", UriKind.Relative))).Should().Be("ok\n");

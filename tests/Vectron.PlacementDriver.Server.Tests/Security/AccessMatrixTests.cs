@@ -6,14 +6,17 @@ using Vectron.PlacementDriver.Server.Security;
 
 namespace Vectron.PlacementDriver.Server.Tests.Security;
 
-/// <summary>Every call that any service has, by everybody: who gets in is written down here a second time.</summary>
+/// <summary>
+/// Tries every call of every service as every kind of caller. The table repeats the access policy on purpose, as an
+/// independent check.
+/// </summary>
 public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<SecureServer>
 {
     private const string Placement = "/vectron.placementdriver.v1.PlacementService/";
     private const string Peer = "/vectron.placementdriver.peer.v1.PeerService/";
     private const string Admin = "/vectron.placementdriver.admin.v1.";
 
-    // w: worker, g: gateway, o: operator, p: peer, *: whoever comes.
+    // w: worker, g: gateway, o: operator, p: peer, *: anyone, even without credentials.
     private static readonly Dictionary<string, string> Expected = new(StringComparer.Ordinal)
     {
         [Placement + "GetWorker"] = "wgo",
@@ -103,7 +106,7 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
             var cells = new TheoryData<string, string>();
             foreach (var call in Calls.Keys)
             {
-                foreach (var caller in SecureServer.Everybody)
+                foreach (var caller in SecureServer.AllCallers)
                 {
                     cells.Add(call, caller);
                 }
@@ -114,20 +117,20 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
     }
 
     [Fact]
-    public void Policy_OfEveryCall_IsWrittenDown()
+    public void Policy_CoversEveryCall()
     {
         Calls.Keys.Where(call => AccessPolicy.OfCall(call) is null).Should().BeEmpty(
-            "a call without a rule in AccessPolicy is refused to everybody once TLS is on: say who may make it, there and here");
-        Calls.Keys.Should().BeEquivalentTo(Expected.Keys, "the table of this test says a second time who may call what");
+            "with TLS, a call without a rule is refused for all callers: add it to AccessPolicy and to this table");
+        Calls.Keys.Should().BeEquivalentTo(Expected.Keys, "the table in this test must list every call");
     }
 
     [Theory]
     [MemberData(nameof(Cells))]
-    public async Task Call_ByEverybody_IsLetInAsTheTableSays(string call, string caller)
+    public async Task Call_ByEachCaller_IsAllowedAsTheTableSays(string call, string caller)
     {
         var role = caller.Split(' ')[0] is "worker" or "gateway" or "operator" or "peer" ? caller[..1] : "";
         var admitted = Expected[call] is var roles && (roles == "*" || (role.Length > 0 && roles.Contains(role, StringComparison.Ordinal)));
-        // A token is of no use on the raft address: there the certificate must say it in the handshake.
+        // The Raft listener does not accept tokens. Peers must authenticate with a certificate in the handshake.
         var isPeerCall = call.StartsWith(Peer, StringComparison.Ordinal);
 
         var status = await server.CallAsync(caller, call, Calls[call]);
@@ -135,7 +138,7 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
         if (admitted)
         {
             status.StatusCode.Should().NotBe(StatusCode.Unauthenticated).And.NotBe(StatusCode.PermissionDenied);
-            status.DebugException.Should().BeNull("the server itself answers");
+            status.DebugException.Should().BeNull("the status comes from the server, not from a transport error");
         }
         else if (isPeerCall)
         {
@@ -153,17 +156,17 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
     [InlineData("gateway")]
     [InlineData("operator")]
     [InlineData("peer")]
-    public async Task Call_UnderAnUnusualSpellingOfItsPath_IsLetInToNobody(string caller)
+    public async Task Call_WithAnUnusualSpellingOfItsPath_NeverReachesAHandler(string caller)
     {
         using var client = new HttpClient(server.HandlerOf(caller)) { Timeout = TimeSpan.FromSeconds(20) };
         var wrong = new List<string>();
         foreach (var (call, roles) in Expected.Where(entry => caller == "peer" || !entry.Key.StartsWith(Peer, StringComparison.Ordinal)))
         {
-            var door = call.StartsWith(Peer, StringComparison.Ordinal) ? server.Server.Raft : server.Server.Grpc;
+            var listener = call.StartsWith(Peer, StringComparison.Ordinal) ? server.Server.Raft : server.Server.Grpc;
             var admitted = roles == "*" || (caller != "none" && roles.Contains(caller[0], StringComparison.Ordinal));
             foreach (var (spelling, write) in SpeltCall.Unusual)
             {
-                var status = await SpeltCall.SendAsync(client, door, write(call));
+                var status = await SpeltCall.SendAsync(client, listener, write(call));
                 if (status != StatusCode.Unimplemented
                     && (admitted || status is not (StatusCode.Unauthenticated or StatusCode.PermissionDenied)))
                 {

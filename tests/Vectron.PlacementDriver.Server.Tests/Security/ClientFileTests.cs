@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Security;
 
-/// <summary>Files of the client library that cannot be used are named before the first call.</summary>
+/// <summary>The client library reports unusable TLS and token files before the first call.</summary>
 public sealed class ClientFileTests : IAsyncLifetime
 {
     private readonly TestAuthority authority = TestAuthority.Create();
@@ -15,7 +15,7 @@ public sealed class ClientFileTests : IAsyncLifetime
     [Theory]
     [InlineData("")]
     [InlineData("not a certificate\n")]
-    public void NewClient_WithAuthoritiesThatAreNone_NamesTheFile(string content) =>
+    public void NewClient_WithAnInvalidCaFile_NamesTheFile(string content) =>
         Connecting(new ClientSecurity { CaFile = authority.Write("empty.pem", content) })
             .Should().Throw<ArgumentException>().WithMessage("*empty.pem holds no certificate in PEM form");
 
@@ -25,7 +25,7 @@ public sealed class ClientFileTests : IAsyncLifetime
     [InlineData("first\nsecond\n")]
     [InlineData("two words")]
     [InlineData("tökén")]
-    public void NewClient_WithATokenFileThatIsNone_NamesTheFile(string content) =>
+    public void NewClient_WithAnInvalidTokenFile_NamesTheFile(string content) =>
         Connecting(new ClientSecurity { CaFile = authority.File, TokenFile = authority.Write("some.token", content) })
             .Should().Throw<ArgumentException>().WithMessage("*some.token must hold one token*");
 
@@ -44,7 +44,7 @@ public sealed class ClientFileTests : IAsyncLifetime
     [InlineData("certificate")]
     [InlineData("key")]
     [InlineData("token")]
-    public void NewClient_WithAFileThatIsMissing_NamesItAndNoType(string what)
+    public void NewClient_WithAMissingFile_NamesTheFileAndNoDotNetType(string what)
     {
         var (certificate, key) = authority.Issue("anna", "vectron://1/operator/anna");
         var gone = Path.Combine(authority.Directory, "gone");

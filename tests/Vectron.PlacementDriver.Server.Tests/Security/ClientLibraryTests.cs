@@ -49,7 +49,7 @@ public sealed class ClientLibraryTests(SecureServer server) : IClassFixture<Secu
     }
 
     [Fact]
-    public async Task Call_ToADriverOfAnotherAuthority_EndsAtOnceUnsent()
+    public async Task Call_ToADriverOfAnotherAuthority_FailsWithoutRetrying()
     {
         await using var stranger = TestAuthority.Create();
         await using var client = new PlacementDriverClient(new PlacementDriverClientOptions
@@ -68,7 +68,7 @@ public sealed class ClientLibraryTests(SecureServer server) : IClassFixture<Secu
     }
 
     [Fact]
-    public async Task Call_WithTlsToADriverInPlainText_EndsAtOnceAndSaysSo()
+    public async Task Call_WithTlsToAPlainTextDriver_FailsAtOnceAndSaysSo()
     {
         await using var plain = await RunningServer.StartAsync(new InMemoryReplica(TimeProvider.System), TimeProvider.System);
         await using var client = new PlacementDriverClient(new PlacementDriverClientOptions
@@ -87,7 +87,7 @@ public sealed class ClientLibraryTests(SecureServer server) : IClassFixture<Secu
     }
 
     [Fact]
-    public async Task Call_InPlainTextToADriverWithTls_EndsAtOnceAndSaysSo()
+    public async Task Call_InPlainTextToATlsDriver_FailsAtOnceAndSaysSo()
     {
         await using var client = new PlacementDriverClient(new PlacementDriverClientOptions
         {
@@ -104,7 +104,7 @@ public sealed class ClientLibraryTests(SecureServer server) : IClassFixture<Secu
     }
 
     [Fact]
-    public async Task Request_InPlainTextToTheHttpAddress_IsToldToUseHttps()
+    public async Task Request_InPlainTextToTheHttpAddress_GetsAHintToUseHttps()
     {
         using var browser = new HttpClient();
 
@@ -118,7 +118,7 @@ public sealed class ClientLibraryTests(SecureServer server) : IClassFixture<Secu
     [InlineData("ca", "missing.pem", "missing.pem")]
     [InlineData("token", "missing.token", "missing.token")]
     [InlineData("certificate", "missing.pem", "CertificateFile and KeyFile go together")]
-    public void Client_WithFilesOfNoUse_IsRefusedNamingThem(string what, string path, string expected)
+    public void Client_WithUnusableFiles_IsRefusedAndNamesThem(string what, string path, string expected)
     {
         var security = new ClientSecurity
         {

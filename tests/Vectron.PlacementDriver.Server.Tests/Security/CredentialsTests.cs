@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Security;
 
-/// <summary>Which files are taken, at the start and when they change.</summary>
+/// <summary>Which certificate, key and token files are accepted, at startup and on reload.</summary>
 public sealed class CredentialsTests : IAsyncLifetime
 {
     private static readonly string Hash = new('a', 64);
@@ -37,7 +37,7 @@ public sealed class CredentialsTests : IAsyncLifetime
     }
 
     [Fact]
-    public void Refresh_OfNewFiles_TakesAllOfThemOver()
+    public void Refresh_OfNewFiles_LoadsAllOfThem()
     {
         var credentials = Open();
         var before = credentials.Current;
@@ -46,14 +46,14 @@ public sealed class CredentialsTests : IAsyncLifetime
 
         credentials.Refresh().Should().BeTrue();
 
-        before.Superseded.IsCompleted.Should().BeTrue("connections that it let in are wound up");
+        before.Superseded.IsCompleted.Should().BeTrue("connections that use the old credentials are closed");
         credentials.Current.Superseded.IsCompleted.Should().BeFalse();
         credentials.Current.Tls.Certificate.SerialNumber.Should().NotBe(before.Tls.Certificate.SerialNumber);
         credentials.Current.Tokens.Count.Should().Be(1);
     }
 
     [Fact]
-    public void Refresh_OfACertificateForServersOnly_KeepsTheFormer()
+    public void Refresh_ServerOnlyCertificate_KeepsTheOldCredentials()
     {
         var credentials = Open();
         var before = credentials.Current;
@@ -65,7 +65,7 @@ public sealed class CredentialsTests : IAsyncLifetime
     }
 
     [Fact]
-    public void Open_OfACertificateForServersOnly_IsRefusedUnlessTheNodeIsAlone()
+    public void Open_ServerOnlyCertificate_IsRefusedExceptForASingleNode()
     {
         var alone = Options();
         var oneOfThree = alone with { InitialMembers = [.. Enumerable.Range(1, 3).Select(id => new Member((ulong)id, new HostPort("localhost", id)))] };
@@ -80,7 +80,7 @@ public sealed class CredentialsTests : IAsyncLifetime
     [Theory]
     [InlineData("elsewhere.test", "nistP256", "does not name the host localhost")]
     [InlineData("localhost", "secp256k1", "a TLS handshake with it fails")]
-    public void Refresh_OfACertificateThatConnectionsFailWith_KeepsTheFormer(string host, string curve, string reason)
+    public void Refresh_CertificateThatWouldBreakConnections_KeepsTheOldCredentials(string host, string curve, string reason)
     {
         var credentials = Open();
         var before = credentials.Current;
@@ -93,7 +93,7 @@ public sealed class CredentialsTests : IAsyncLifetime
     }
 
     [Fact]
-    public void Refresh_OfACertificateThatDoesNotFitItsKey_KeepsAllAndSaysSoOnce()
+    public void Refresh_CertificateThatDoesNotMatchItsKey_KeepsTheOldCredentialsAndThrowsOnce()
     {
         var credentials = Open();
         var before = credentials.Current;
@@ -112,7 +112,7 @@ public sealed class CredentialsTests : IAsyncLifetime
     }
 
     [Fact]
-    public void Refresh_OfAFileThatIsGone_KeepsAll()
+    public void Refresh_MissingFile_KeepsTheOldCredentials()
     {
         var credentials = Open();
         var before = credentials.Current;
@@ -128,7 +128,7 @@ public sealed class CredentialsTests : IAsyncLifetime
     [InlineData("vectron://1/operator/anna", "node.pem is for operator/anna, must be for vectron://1/peer/1")]
     [InlineData("vectron://9/peer/1", "node.pem cannot be used: the certificate 'CN=vectron test' * of cluster 9; this is cluster 1")]
     [InlineData(null, "node.pem cannot be used: * has 0 subject alternative names of the form *")]
-    public void Open_WithSomebodyElsesCertificate_IsRefused(string? uri, string expected)
+    public void Open_WithACertificateForAnotherIdentity_IsRefused(string? uri, string expected)
     {
         var options = Options();
         authority.Issue("node", uri);
@@ -146,13 +146,13 @@ public sealed class CredentialsTests : IAsyncLifetime
             .WithMessage("*node.pem cannot be used: * is valid from * to * only");
     }
 
-    // Without the authority nobody accepts the certificate, however long that itself is valid.
+    // A certificate is rejected once its authority expires, even if the certificate itself is still valid.
     [Theory]
     [InlineData(3, 10, null, 3)]
     [InlineData(30, 10, null, 10)]
     [InlineData(3, 10, 20, 10)]
     [InlineData(3, 10, 5, 5)]
-    public async Task CertificateEnd_IsTheFirstOfTheChain(int authorityDays, int certificateDays, int? renewedDays, int expectedDays)
+    public async Task CertificateEnd_IsTheEarliestExpiryInTheChain(int authorityDays, int certificateDays, int? renewedDays, int expectedDays)
     {
         await authority.DisposeAsync();
         var now = DateTimeOffset.UtcNow;
@@ -170,7 +170,7 @@ public sealed class CredentialsTests : IAsyncLifetime
     [InlineData("ca.pem", "", "ca.pem holds no certificate in PEM form")]
     [InlineData("node.key", "nothing", "node.key does not hold the unencrypted private key of *")]
     [InlineData("tokens", "operator anna", "tokens line 1 must be ROLE NAME SHA256 *")]
-    public void Open_WithAFileOfNoUse_NamesIt(string file, string content, string expected)
+    public void Open_WithAnUnusableFile_NamesIt(string file, string content, string expected)
     {
         var options = Options();
         authority.Write(file, content);
@@ -185,7 +185,7 @@ public sealed class CredentialsTests : IAsyncLifetime
     [InlineData("operator anna abc")]
     [InlineData("operator anna HASH more")]
     [InlineData("# comment\noperator anna zz")]
-    public void Tokens_ThatCannotBeRead_AreRefusedWithoutTheirContent(string text)
+    public void Tokens_MalformedLine_IsRefusedWithoutEchoingTheHash(string text)
     {
         var secret = new string('b', 64);
 
@@ -193,11 +193,11 @@ public sealed class CredentialsTests : IAsyncLifetime
             .Should().Throw<CredentialException>().Which.Message.Should().StartWith("tokens line").And.NotContain(secret);
     }
 
-    // What is left when the command that makes the token fails.
+    // An empty token file is left behind when the command that generates the token fails.
     [Theory]
     [InlineData("")]
     [InlineData("\n")]
-    public void Tokens_OfAnEmptyFile_AreRefused(string content)
+    public void Tokens_HashOfAnEmptyToken_IsRefused(string content)
     {
         var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(content)));
 
@@ -214,7 +214,7 @@ public sealed class CredentialsTests : IAsyncLifetime
     [InlineData("vectron://1/worker/w1.test:9191", 1, "worker/w1.test:9191")]
     [InlineData("vectron://18446744073709551615/gateway/edge", ulong.MaxValue, "gateway/edge")]
     [InlineData("vectron://1/worker/[::1]:9191", 1, "worker/[::1]:9191")]
-    public void Name_WellFormed_IsRead(string uri, ulong cluster, string expected)
+    public void Name_WellFormed_IsParsed(string uri, ulong cluster, string expected)
     {
         Identity.TryParse(uri, out var found, out var identity).Should().BeTrue();
 
@@ -232,7 +232,7 @@ public sealed class CredentialsTests : IAsyncLifetime
     [InlineData("vectron://1/anyone/a")]
     [InlineData("vectron://1/worker, gateway/a")]
     [InlineData("vectron://1/worker/a%2fb")]
-    public void Name_Malformed_IsNot(string uri) => Identity.TryParse(uri, out _, out _).Should().BeFalse();
+    public void Name_Malformed_IsNotParsed(string uri) => Identity.TryParse(uri, out _, out _).Should().BeFalse();
 
     private Credentials Open() => Credentials.Open(Options())!;
 

@@ -9,7 +9,7 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Security;
 
-/// <summary>Whoever asks for too much is held back, and nobody else.</summary>
+/// <summary>Rate and connection limits affect only the callers that exceed them.</summary>
 public sealed class LimitTests
 {
     [Fact]
@@ -30,7 +30,7 @@ public sealed class LimitTests
     }
 
     [Fact]
-    public async Task Calls_OfNobodyBeyondTheRate_AreRefusedToo()
+    public async Task Calls_OfAnonymousCallersBeyondTheRate_AreRefusedToo()
     {
         await using var authority = TestAuthority.Create();
         await using var server = await SecureServer.StartAsync(
@@ -67,7 +67,7 @@ public sealed class LimitTests
     }
 
     [Fact]
-    public async Task HealthCheck_AfterManyOtherCallsFromItsAddress_IsLetIn()
+    public async Task HealthCheck_AfterManyOtherCallsFromItsAddress_IsAllowed()
     {
         await using var authority = TestAuthority.Create();
         await using var server = await SecureServer.StartAsync(

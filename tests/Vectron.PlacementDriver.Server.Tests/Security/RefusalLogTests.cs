@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Server.Tests.Scheduling;
 
 namespace Vectron.PlacementDriver.Server.Tests.Security;
 
-/// <summary>Who is refused is told once a minute, and nobody can keep others out of the log.</summary>
+/// <summary>Each refusal is logged at most once a minute, and one caller cannot crowd the others out of the log.</summary>
 public sealed class RefusalLogTests : IDisposable
 {
     private readonly FakeTimeProvider time = new();
@@ -17,7 +17,7 @@ public sealed class RefusalLogTests : IDisposable
     public void Dispose() => refusals.Dispose();
 
     [Fact]
-    public void Call_AfterAStrangerInventedManyPaths_IsStillTold()
+    public void Call_AfterAnotherAddressTriedManyPaths_IsStillLogged()
     {
         for (var path = 0; path < 1_000; path++)
         {
@@ -38,22 +38,22 @@ public sealed class RefusalLogTests : IDisposable
     }
 
     [Fact]
-    public void Call_LeftOut_IsCountedAtTheEndOfTheMinute()
+    public void Call_SuppressedRefusals_AreCountedAtTheEndOfTheMinute()
     {
         for (var path = 0; path < 30; path++)
         {
             refusals.Call(From("192.0.2.1"), $"/invented/{path}", "nobody");
         }
 
-        var told = log.Lines.Count;
+        var logged = log.Lines.Count;
         time.Advance(TimeSpan.FromMinutes(1));
 
-        log.Lines.Skip(told).Should().ContainSingle().Which.Message.Should().Be(
-            $"{30 - told} more refusals of 192.0.2.1 within a minute were left out of this log");
+        log.Lines.Skip(logged).Should().ContainSingle().Which.Message.Should().Be(
+            $"{30 - logged} more refusals of 192.0.2.1 within a minute were left out of this log");
     }
 
     [Fact]
-    public void Call_FromMoreAddressesThanAreKept_FillsNoLog()
+    public void Call_FromVeryManyAddresses_DoesNotFloodTheLog()
     {
         for (var address = 0; address < 10_000; address++)
         {
@@ -67,7 +67,7 @@ public sealed class RefusalLogTests : IDisposable
     }
 
     [Fact]
-    public void Call_Repeated_IsToldOnceAMinute()
+    public void Call_Repeated_IsLoggedOnceAMinute()
     {
         refusals.Call(From("192.0.2.1"), "/a/B", "nobody");
         refusals.Call(From("192.0.2.1"), "/a/B", "nobody");

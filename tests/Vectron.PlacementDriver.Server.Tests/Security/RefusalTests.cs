@@ -8,7 +8,7 @@ using Vectron.PlacementDriver.Server.Security;
 
 namespace Vectron.PlacementDriver.Server.Tests.Security;
 
-/// <summary>What those are told who are not let in, and what is open to everybody.</summary>
+/// <summary>The errors that refused callers get, and the endpoints that need no credentials.</summary>
 public sealed class RefusalTests(SecureServer server) : IClassFixture<SecureServer>
 {
     private const string ListWorkers = "/vectron.placementdriver.v1.PlacementService/ListWorkers";
@@ -31,7 +31,7 @@ public sealed class RefusalTests(SecureServer server) : IClassFixture<SecureServ
     }
 
     [Fact]
-    public async Task PermissionDenied_SaysWhoAndWhichRole()
+    public async Task PermissionDenied_NamesTheCallerAndTheRequiredRole()
     {
         var status = await server.CallAsync("gateway", ListWorkers.Replace("ListWorkers", "DrainWorker", StringComparison.Ordinal), MethodType.Unary);
 
@@ -40,9 +40,9 @@ public sealed class RefusalTests(SecureServer server) : IClassFixture<SecureServ
             "gateway/edge may not call /vectron.placementdriver.v1.PlacementService/DrainWorker: that needs the role operator"));
     }
 
-    // Clients that do not decode the header, and people who look at it, can read it all the same.
+    // This keeps the raw header readable for people and for clients that do not decode it.
     [Fact]
-    public async Task Refusal_EncodesNoMoreThanTheProtocolAsks()
+    public async Task Refusal_PercentEncodesOnlyWhatTheProtocolRequires()
     {
         using var client = new HttpClient(server.HandlerOf("none"));
         using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(server.Server.Grpc, ListWorkers)) { Version = HttpVersion.Version20 };
@@ -54,7 +54,7 @@ public sealed class RefusalTests(SecureServer server) : IClassFixture<SecureServ
     }
 
     [Fact]
-    public async Task UnknownMethod_IsUnimplementedForThoseWhoAreKnown()
+    public async Task UnknownMethod_IsUnimplementedOnlyForAuthenticatedCallers()
     {
         (await server.CallAsync("gateway", "/vectron.placementdriver.v1.PlacementService/Nothing", MethodType.Unary))
             .StatusCode.Should().Be(StatusCode.Unimplemented);
@@ -99,13 +99,13 @@ public sealed class RefusalTests(SecureServer server) : IClassFixture<SecureServ
     }
 
     [Fact]
-    public void Endpoints_OfEveryDoor_HaveARule()
+    public void Endpoints_OfEveryListener_HaveAnAccessRule()
     {
         var endpoints = server.Server.Services.GetRequiredService<EndpointDataSource>().Endpoints;
 
         endpoints.Should().NotBeEmpty();
         endpoints.Where(endpoint => AccessPolicy.Of(endpoint) is null && !endpoint.DisplayName!.Contains("Unimplemented", StringComparison.Ordinal))
             .Select(endpoint => endpoint.DisplayName).Should().BeEmpty(
-                "what has no rule in AccessPolicy is refused to everybody once TLS is on");
+                "with TLS, an endpoint without a rule in AccessPolicy is refused for all callers");
     }
 }

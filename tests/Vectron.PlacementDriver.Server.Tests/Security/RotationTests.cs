@@ -41,7 +41,8 @@ public sealed class RotationTests : IAsyncLifetime
             var (path, _) = authority.Issue("node-1", "vectron://1/peer/1");
             var serial = X509CertificateLoader.LoadCertificateFromFile(path).SerialNumber;
 
-            // Connections that exist are wound up and made anew, so each caller comes to see it.
+            // The server closes existing connections gracefully, so each caller reconnects and sees the new
+            // certificate.
             await Eventually.TrueAsync(() => seen.Values.All(known => known == serial));
         }
 
@@ -51,13 +52,13 @@ public sealed class RotationTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Stream_ThatFormerCredentialsLetIn_EndsWithinAMinute()
+    public async Task Stream_OpenedUnderTheOldCredentials_EndsWithinAMinute()
     {
         var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
-        await using var clocked = await SecureServer.StartAsync(authority, new InMemoryReplica(time), options => options, time);
+        await using var serverWithFakeClock = await SecureServer.StartAsync(authority, new InMemoryReplica(time), options => options, time);
         using var certificate = authority.Sign("vectron://1/gateway/edge");
         using var channel = GrpcChannel.ForAddress(
-            clocked.Grpc, new GrpcChannelOptions { HttpHandler = authority.Handler(certificate), DisposeHttpClient = true });
+            serverWithFakeClock.Grpc, new GrpcChannelOptions { HttpHandler = authority.Handler(certificate), DisposeHttpClient = true });
         using var watch = new Grpc.Health.V1.Health.HealthClient(channel).Watch(new HealthCheckRequest());
         (await watch.ResponseStream.MoveNext(CancellationToken.None)).Should().BeTrue();
         authority.Issue("node-1", "vectron://1/peer/1");
@@ -74,16 +75,16 @@ public sealed class RotationTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task ClientsCertificate_ThatWasRenewed_TakesOverBeforeTheFormerOneEnds()
+    public async Task RenewedClientCertificate_IsUsedBeforeTheOldOneExpires()
     {
         var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
-        await using var clocked = await SecureServer.StartAsync(authority, new InMemoryReplica(time), options => options, time);
+        await using var serverWithFakeClock = await SecureServer.StartAsync(authority, new InMemoryReplica(time), options => options, time);
         using var former = authority.Sign("vectron://1/gateway/edge", time.GetUtcNow().AddMinutes(10));
         using var renewed = authority.Sign("vectron://1/gateway/edge");
         var (current, connections) = (former, 0);
         var handler = authority.Handler(own: null, _ => Interlocked.Increment(ref connections));
         handler.SslOptions.LocalCertificateSelectionCallback = (_, _, _, _, _) => Volatile.Read(ref current);
-        using var channel = GrpcChannel.ForAddress(clocked.Grpc, new GrpcChannelOptions { HttpHandler = handler, DisposeHttpClient = true });
+        using var channel = GrpcChannel.ForAddress(serverWithFakeClock.Grpc, new GrpcChannelOptions { HttpHandler = handler, DisposeHttpClient = true });
         var client = new PlacementService.PlacementServiceClient(channel);
         await client.ListCollectionsAsync(new ListCollectionsRequest());
         Volatile.Write(ref current, renewed);
@@ -101,13 +102,13 @@ public sealed class RotationTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Stream_OfAClientWhoseCertificateEnds_IsCutOff()
+    public async Task Stream_OfAClientWhoseCertificateExpires_IsCutOff()
     {
         var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
-        await using var clocked = await SecureServer.StartAsync(authority, new InMemoryReplica(time), options => options, time);
+        await using var serverWithFakeClock = await SecureServer.StartAsync(authority, new InMemoryReplica(time), options => options, time);
         using var certificate = authority.Sign("vectron://1/gateway/edge", time.GetUtcNow().AddMinutes(10));
         using var channel = GrpcChannel.ForAddress(
-            clocked.Grpc, new GrpcChannelOptions { HttpHandler = authority.Handler(certificate), DisposeHttpClient = true });
+            serverWithFakeClock.Grpc, new GrpcChannelOptions { HttpHandler = authority.Handler(certificate), DisposeHttpClient = true });
         using var watch = new Grpc.Health.V1.Health.HealthClient(channel).Watch(new HealthCheckRequest());
         (await watch.ResponseStream.MoveNext(CancellationToken.None)).Should().BeTrue();
         var end = DrainAsync(watch.ResponseStream);

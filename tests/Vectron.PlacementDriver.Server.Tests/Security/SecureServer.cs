@@ -11,22 +11,22 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Security;
 
-/// <summary>The server with TLS on, as node 1 of cluster 1, and callers of every kind.</summary>
+/// <summary>A TLS server that runs as node 1 of cluster 1, and credentials for every kind of caller.</summary>
 public sealed class SecureServer : IAsyncLifetime
 {
-    /// <summary>The raft address that the worker's identity is for.</summary>
+    /// <summary>The Raft address in the worker's identity.</summary>
     public const string WorkerAddress = "w1.test:9191";
 
-    /// <summary>Who may try: names that <see cref="Connect(string, Uri)"/> understands.</summary>
-    public static readonly string[] Everybody =
+    /// <summary>All caller names that <see cref="Connect(string, Uri)"/> accepts.</summary>
+    public static readonly string[] AllCallers =
     [
         "none", "wrong authority", "expired", "server only", "no name", "two names", "wrong cluster", "unknown token",
         "worker", "gateway", "operator", "peer", "worker token", "gateway token", "operator token",
     ];
 
-    private static readonly string[] Tokened = ["worker", "gateway", "operator"];
+    private static readonly string[] RolesWithTokens = ["worker", "gateway", "operator"];
 
-    private TestAuthority stranger = null!;
+    private TestAuthority otherAuthority = null!;
     private readonly Dictionary<string, GrpcChannel> channels = [];
 
     public TestAuthority Authority { get; private set; } = null!;
@@ -37,7 +37,7 @@ public sealed class SecureServer : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        (Authority, stranger) = (TestAuthority.Create(), TestAuthority.Create());
+        (Authority, otherAuthority) = (TestAuthority.Create(), TestAuthority.Create());
         Server = await StartAsync(Authority, Replica, options => options);
         await Eventually.TrueAsync(() => Replica.Current.Peers.Count == 1);
     }
@@ -51,7 +51,7 @@ public sealed class SecureServer : IAsyncLifetime
 
         await Server.DisposeAsync();
         await Authority.DisposeAsync();
-        await stranger.DisposeAsync();
+        await otherAuthority.DisposeAsync();
     }
 
     internal static Task<RunningServer> StartAsync(
@@ -61,7 +61,7 @@ public sealed class SecureServer : IAsyncLifetime
         TimeProvider? time = null)
     {
         var (certificate, key) = authority.Issue("node-1", "vectron://1/peer/1");
-        var tokens = authority.Write("tokens", string.Join('\n', Tokened
+        var tokens = authority.Write("tokens", string.Join('\n', RolesWithTokens
             .Select(role => $"{role} {(role == "worker" ? WorkerAddress : "tokened")} {Hash(TokenOf(role))}")));
         return RunningServer.StartAsync(
             replica,
@@ -77,20 +77,20 @@ public sealed class SecureServer : IAsyncLifetime
 
     public static string TokenOf(string role) => $"token-of-the-{role}-0123456789abcdef";
 
-    /// <summary>The status of a call without content, by its full name.</summary>
+    /// <summary>Sends an empty request to a method, given by its full name, and returns the status.</summary>
     public async Task<Status> CallAsync(string caller, string method, MethodType type)
     {
-        var door = method.StartsWith("/vectron.placementdriver.peer.", StringComparison.Ordinal) ? Server.Raft : Server.Grpc;
-        return await CallAsync(Connect(caller, door), method, type);
+        var listener = method.StartsWith("/vectron.placementdriver.peer.", StringComparison.Ordinal) ? Server.Raft : Server.Grpc;
+        return await CallAsync(Connect(caller, listener), method, type);
     }
 
-    /// <summary>The connection of a caller; one for all its calls.</summary>
-    public GrpcChannel Connect(string caller, Uri door)
+    /// <summary>Returns the caller's channel, which all its calls share.</summary>
+    public GrpcChannel Connect(string caller, Uri listener)
     {
-        var key = $"{caller} {door}";
+        var key = $"{caller} {listener}";
         if (!channels.TryGetValue(key, out var channel))
         {
-            channels[key] = channel = GrpcChannel.ForAddress(door, new GrpcChannelOptions
+            channels[key] = channel = GrpcChannel.ForAddress(listener, new GrpcChannelOptions
             {
                 HttpHandler = Authority.Handler(CertificateOf(caller)),
                 DisposeHttpClient = true,
@@ -103,12 +103,12 @@ public sealed class SecureServer : IAsyncLifetime
         return channel;
     }
 
-    /// <summary>What a caller with a certificate, or without any, connects by.</summary>
+    /// <summary>An HTTP handler that presents the caller's certificate, if it has one.</summary>
     public HttpMessageHandler HandlerOf(string caller) => Authority.Handler(CertificateOf(caller));
 
     private X509Certificate2? CertificateOf(string caller) => caller switch
     {
-        "wrong authority" => stranger.Sign("vectron://1/operator/anna"),
+        "wrong authority" => otherAuthority.Sign("vectron://1/operator/anna"),
         "expired" => Authority.Sign("vectron://1/operator/anna", DateTimeOffset.UtcNow.AddDays(-1)),
         "server only" => Authority.Sign("vectron://1/operator/anna", usages: [new Oid("1.3.6.1.5.5.7.3.1")]),
         "no name" => Authority.Sign(uri: null),

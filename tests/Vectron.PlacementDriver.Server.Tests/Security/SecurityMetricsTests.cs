@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Server.Tests.Security;
 public sealed class SecurityMetricsTests(SecureServer server) : IClassFixture<SecureServer>
 {
     [Fact]
-    public async Task Metrics_CountRefusalsAndTellWhenTheCertificateEnds()
+    public async Task Metrics_CountRefusalsAndShowTheCertificateExpiry()
     {
         await server.CallAsync("none", "/vectron.placementdriver.v1.PlacementService/ListWorkers", MethodType.Unary);
         using var client = new HttpClient(server.Authority.Handler(own: null));

@@ -5,10 +5,10 @@ using Grpc.Core;
 
 namespace Vectron.PlacementDriver.Server.Tests.Security;
 
-/// <summary>Makes gRPC calls with an empty message whose path is sent letter for letter, which no gRPC client does.</summary>
+/// <summary>Sends empty gRPC requests without normalizing the path, which a regular gRPC client cannot do.</summary>
 internal static class SpeltCall
 {
-    /// <summary>Ways to write a path that routing or the web server may take for the path itself.</summary>
+    /// <summary>Spellings of a path that routing or the web server might treat as the path itself.</summary>
     public static readonly Dictionary<string, Func<string, string>> Unusual = new()
     {
         ["lower case"] = path => path.ToLowerInvariant(),
@@ -24,12 +24,12 @@ internal static class SpeltCall
         ["query"] = path => path + "?a=b",
     };
 
-    /// <summary>The status of a call; null when it was not refused at once.</summary>
-    public static async Task<StatusCode?> SendAsync(HttpClient client, Uri door, string path)
+    /// <summary>Returns the status of a call, or null if the call was not refused at once.</summary>
+    public static async Task<StatusCode?> SendAsync(HttpClient client, Uri listener, string path)
     {
         using var request = new HttpRequestMessage(
             HttpMethod.Post,
-            new Uri($"{door.Scheme}://{door.Authority}{path}", new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true }))
+            new Uri($"{listener.Scheme}://{listener.Authority}{path}", new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true }))
         {
             Version = HttpVersion.Version20,
             VersionPolicy = HttpVersionPolicy.RequestVersionExact,
@@ -38,7 +38,8 @@ internal static class SpeltCall
         request.Headers.TE.Add(new TransferCodingWithQualityHeaderValue("trailers"));
         using var response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
 
-        // What is not served at all is unimplemented to a gRPC client: https://github.com/grpc/grpc/blob/master/doc/http-grpc-status-mapping.md.
+        // A gRPC client maps HTTP 404 to UNIMPLEMENTED:
+        // https://github.com/grpc/grpc/blob/master/doc/http-grpc-status-mapping.md.
         return response.StatusCode == HttpStatusCode.NotFound ? StatusCode.Unimplemented
             : response.Headers.TryGetValues("grpc-status", out var status) ? (StatusCode)int.Parse(status.Single(), CultureInfo.InvariantCulture)
             : null;

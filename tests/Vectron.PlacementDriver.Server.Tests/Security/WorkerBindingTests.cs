@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Server.Tests.Security;
 
-/// <summary>A worker speaks for the worker of its own raft address and for no other.</summary>
+/// <summary>A worker's credentials are valid only for the Raft address that they name.</summary>
 public sealed class WorkerBindingTests : IAsyncLifetime
 {
     private readonly SecureServer server = new();
@@ -15,7 +15,7 @@ public sealed class WorkerBindingTests : IAsyncLifetime
     [Theory]
     [InlineData("worker")]
     [InlineData("worker token")]
-    public async Task Worker_OfItsOwnAddress_RegistersAndBeats(string caller)
+    public async Task Worker_WithItsOwnAddress_RegistersAndSendsHeartbeats(string caller)
     {
         var worker = Client(caller);
 
@@ -52,7 +52,7 @@ public sealed class WorkerBindingTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task RegisterWorker_UnderAChangedAddress_IsTaken()
+    public async Task RegisterWorker_WithAChangedGrpcAddress_IsAccepted()
     {
         var worker = Client("worker");
         var before = await worker.RegisterWorkerAsync(Registration(SecureServer.WorkerAddress));
@@ -64,16 +64,16 @@ public sealed class WorkerBindingTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task RegisterWorker_UnderAnAddressOfItsOwnHost_IsTakenWhoeverHasIt()
+    public async Task RegisterWorker_WithAGrpcAddressOnItsOwnHost_IsAcceptedEvenIfAnotherWorkerUsesIt()
     {
         Register("w1.test:9090", "w2.test:9191");
 
         (await Client("worker").RegisterWorkerAsync(Registration(SecureServer.WorkerAddress))).Success.Should().BeTrue();
     }
 
-    // Addresses that no identity names are given to others in time, as those of containers are.
+    // An address that no credential names, such as a container's IP address, may later be reassigned to another worker.
     [Fact]
-    public async Task RegisterWorker_UnderAnAddressThatNobodyProves_IsTakenOnceTheOtherWorkerIsSilent()
+    public async Task RegisterWorker_WithAnotherWorkersIpAddress_IsAcceptedOnceThatWorkerIsDown()
     {
         var other = Register("10.0.0.7:9090", "w2.test:9191");
         var call = () => Client("worker").RegisterWorkerAsync(Registration(SecureServer.WorkerAddress, "10.0.0.7:9090")).ResponseAsync;
@@ -113,7 +113,7 @@ public sealed class WorkerBindingTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Reranker_SpeaksForItsOwnAddressAlone()
+    public async Task Reranker_MayRegisterOnlyItsOwnAddress()
     {
         var own = await Client("worker").RegisterRerankerAsync(new RegisterRerankerRequest { GrpcAddress = SecureServer.WorkerAddress });
         var beat = await Client("worker").RerankerHeartbeatAsync(new RerankerHeartbeatRequest { RerankerId = own.RerankerId });
@@ -124,7 +124,7 @@ public sealed class WorkerBindingTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Heartbeat_OfAnIdThatNobodyHas_IsAnsweredInTheContractsWay()
+    public async Task Heartbeat_WithAnUnknownId_IsAnsweredNotOkInsteadOfDenied()
     {
         var answer = await Client("worker").HeartbeatAsync(new HeartbeatRequest { WorkerId = "77" });
 

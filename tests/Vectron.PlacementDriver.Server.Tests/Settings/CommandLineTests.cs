@@ -39,7 +39,7 @@ public sealed class CommandLineTests
     [InlineData("-insecure=false", "false")]
     [InlineData("-insecure=", "")]
     [InlineData("-insecure -node-id 2", "true")]
-    public void Parse_ASwitch_TakesNoFollowingToken(string args, string expected) =>
+    public void Parse_BooleanFlag_DoesNotConsumeTheNextArgument(string args, string expected) =>
         CommandLine.Parse(args.Split(' ')).Values["insecure"].Should().Be(expected);
 
     [Theory]
@@ -52,7 +52,7 @@ public sealed class CommandLineTests
     [InlineData("-node-id:2", "unknown flag -node-id:2 (did you mean -node-id?)")]
     [InlineData("-NODE-ID=2", "unknown flag -NODE-ID (did you mean -node-id?)")]
     [InlineData("-node-id", "flag -node-id needs a value")]
-    public void Parse_AMistake_SaysItInOneLine(string args, string expected) =>
+    public void Parse_InvalidArguments_GivesAOneLineError(string args, string expected) =>
         CommandLine.Parse(args.Split(' ')).Error.Should().Be(expected);
 
     [Theory]
@@ -61,7 +61,7 @@ public sealed class CommandLineTests
     [InlineData("-h", true, false)]
     [InlineData("-version", false, true)]
     [InlineData("--version", false, true)]
-    public void Parse_AQuestion_IsNoted(string args, bool help, bool version)
+    public void Parse_HelpOrVersionFlag_IsRecognized(string args, bool help, bool version)
     {
         var commandLine = CommandLine.Parse([args]);
 
@@ -69,7 +69,7 @@ public sealed class CommandLineTests
     }
 
     [Fact]
-    public void HelpText_NamesEverySettingThreeTimes()
+    public void HelpText_ListsFlagVariableAndKeyOfEverySetting()
     {
         var help = HelpText.Render();
 

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Server.Settings;
 
 namespace Vectron.PlacementDriver.Server.Tests.Settings;
 
-/// <summary>The Compose file and the Kubernetes manifest of <c>docs/hosts.md</c> give each node settings that it starts with.</summary>
+/// <summary>The Compose file and the Kubernetes manifest in <c>docs/hosts.md</c> give each node valid settings.</summary>
 public sealed partial class DeploymentManualTests
 {
     [Theory]

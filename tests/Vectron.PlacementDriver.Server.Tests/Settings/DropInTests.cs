@@ -15,7 +15,7 @@ public sealed class DropInTests
     [InlineData("-shards-per-collection 16", "", "{}", 16, 5)]
     [InlineData("", "VECTRON_PD_REPLICATION_FACTOR=1", "{}", 8, 1)]
     [InlineData("", "", "{\"ShardsPerCollection\": 2, \"ReplicationFactor\": 3}", 2, 3)]
-    public void Read_GoVariables_CountWhereNothingElseIsGiven(string flags, string environment, string appSettings, int shards, int factor)
+    public void Read_GoVariables_HaveTheLowestPrecedence(string flags, string environment, string appSettings, int shards, int factor)
     {
         var seed = SettingsReading.Read(errors, flags, $"{GoVariables} {environment}", appSettings).Seed;
 

@@ -13,7 +13,7 @@ public sealed class HostPortTests
     [InlineData("[::]:6001", "[::]:6001", true, false)]
     [InlineData("0.0.0.0:6001", "0.0.0.0:6001", true, false)]
     [InlineData(":6001", ":6001", true, false)]
-    public void TryParse_AnAddress_KeepsTheNameAndKnowsWhoReachesIt(
+    public void TryParse_ValidAddress_NormalizesItAndDetectsWildcardAndLoopback(
         string text, string shown, bool wildcard, bool loopback)
     {
         HostPort.TryParse(text, out var address).Should().BeTrue();

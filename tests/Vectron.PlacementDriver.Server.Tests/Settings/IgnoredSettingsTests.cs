@@ -39,7 +39,7 @@ public sealed class IgnoredSettingsTests
     [InlineData("VECTRON_SEGMENT_ASYNC_INDEX", "0")]
     [InlineData("PLACEMENT_DRIVER", "pd1:6001")]
     [InlineData("PATH", "/bin")]
-    public void InEnvironment_SettingOrVariableOfOthers_IsSilent(string name, string value) =>
+    public void InEnvironment_ValidSettingOrUnrelatedVariable_GivesNoWarning(string name, string value) =>
         IgnoredSettings.InEnvironment(new Dictionary<string, string> { [name] = value }).Should().BeEmpty();
 
     [Theory]
@@ -50,12 +50,12 @@ public sealed class IgnoredSettingsTests
     [InlineData(
         """{"PlacementDriver": {"InitialMembers": ["1:a:7001"]}}""",
         "PlacementDriver:InitialMembers in appsettings.json is ignored: it must be one value, written as for -initial-members")]
-    public void InFile_PartWithoutEffect_IsNamed(string json, string warning) => InFile(json).Should().Equal(warning);
+    public void InFile_IgnoredSection_IsNamed(string json, string warning) => InFile(json).Should().Equal(warning);
 
     [Theory]
     [InlineData("""{"PlacementDriver": {}}""")]
     [InlineData("""{"$schema": "s", "placementdriver": {"datadir": "d"}}""")]
-    public void InFile_OnlySettings_IsSilent(string json) => InFile(json).Should().BeEmpty();
+    public void InFile_OnlyValidSettings_GivesNoWarning(string json) => InFile(json).Should().BeEmpty();
 
     [Fact]
     public void Read_MisspeltKey_IsAnErrorWithTheRightName() =>

@@ -10,7 +10,7 @@ public sealed class OptionsReaderTests
     private const string Three = "-initial-members=1:pd1:7001,2:pd2:7001,3:pd3:7001 -raft-addr=0.0.0.0:7001 -insecure";
 
     [Fact]
-    public void Read_Nothing_GivesTheDefaultsOfTheDocument()
+    public void Read_NoSettings_GivesTheDocumentedDefaults()
     {
         var (options, errors) = SettingsReading.Read();
 
@@ -34,7 +34,7 @@ public sealed class OptionsReaderTests
     [Theory]
     [InlineData("-raft-addr 127.0.0.1:7009", 7009)]
     [InlineData("-raft-addr 127.0.0.1:7009 -advertise-raft-addr localhost:7001", 7001)]
-    public void Read_WithoutMembers_GivesThisNodeAlone(string flags, int port)
+    public void Read_WithoutMembers_GivesASingleNodeCluster(string flags, int port)
     {
         var (options, errors) = SettingsReading.Read(flags);
 
@@ -48,7 +48,7 @@ public sealed class OptionsReaderTests
     [InlineData("", "", "{\"DataDir\": \"c\"}", "c")]
     [InlineData("", "VECTRON_PD_DATA_DIR=b", "{\"DataDir\": \"c\"}", "b")]
     [InlineData("-data-dir a", "VECTRON_PD_DATA_DIR=b", "{\"DataDir\": \"c\"}", "a")]
-    public void Read_SeveralSources_TakesTheStrongest(string flags, string environment, string appSettings, string expected) =>
+    public void Read_SeveralSources_UsesTheOneWithTheHighestPrecedence(string flags, string environment, string appSettings, string expected) =>
         SettingsReading.Read(flags, environment, appSettings).Options.DataDirectory.Should().Be(expected);
 
     [Fact]
@@ -162,7 +162,7 @@ public sealed class OptionsReaderTests
     [InlineData("-http-addr localhost:6001", "clashes with -grpc-addr = \"localhost:6001\"")]
     [InlineData("-initial-members 1:pd1:7001,2:pd2:7001,3:pd3:7001", "only this machine can reach it, but the other nodes dial pd1:7001")]
     [InlineData("-initial-members 1:localhost:7001,2:pd2:7001,3:pd3:7001", "is a loopback address, which nodes on other machines cannot reach")]
-    public void Read_AWrongSetting_NamesKeyValueAndRule(string flags, string expected) =>
+    public void Read_InvalidSetting_NamesKeyValueAndRule(string flags, string expected) =>
         SettingsReading.Read(flags).Errors.Should().Contain(expected);
 
     [Theory]
@@ -171,11 +171,11 @@ public sealed class OptionsReaderTests
     [InlineData("\ufeff1", "= \"\\ufeff1\": must be")]
     [InlineData("\"1\"", "= \"\\\"1\\\"\": must be")]
     [InlineData("1\u00a0", "= \"1\\u00a0\": must be")]
-    public void Read_AValueWithInvisibleCharacters_ShowsThem(string value, string expected) =>
+    public void Read_ValueWithInvisibleCharacters_EscapesThem(string value, string expected) =>
         SettingsReading.Read("-node-id=" + value).Errors.Should().Contain("-node-id " + expected);
 
     [Fact]
-    public void Read_ValuesOfFilesSavedOnWindows_AreTakenWithoutTheirLineEnds()
+    public void Read_ValuesWithWindowsLineEndings_AreTrimmed()
     {
         var (options, errors) = SettingsReading.Read(
             environment: "VECTRON_PD_CLUSTER_ID=7\r VECTRON_PD_INSECURE=true\r VECTRON_PD_DOWN_AFTER=20m\r VECTRON_PD_GRPC_ADDR=localhost:6002\r",
@@ -186,7 +186,7 @@ public sealed class OptionsReaderTests
     }
 
     [Fact]
-    public void Read_APathOfAFileSavedOnWindows_NamesTheCause() => SettingsReading.Read(environment: "VECTRON_PD_DATA_DIR=data\r")
+    public void Read_PathWithAWindowsLineEnding_NamesTheCause() => SettingsReading.Read(environment: "VECTRON_PD_DATA_DIR=data\r")
         .Errors.Should().Contain("\"data\\r\": must be a path without control characters");
 
     [Theory]
@@ -212,11 +212,11 @@ public sealed class OptionsReaderTests
     [InlineData("1S")]
     [InlineData("1s\n")]
     [InlineData("999999999999h")]
-    public void TryParse_WhatIsNone_IsRefused(string text) =>
+    public void TryParse_InvalidDuration_IsRefused(string text) =>
         GoDuration.TryParse(text, out _).Should().BeFalse();
 
     [Fact]
-    public void Read_SeveralWrongSettings_NamesAllAtOnce()
+    public void Read_SeveralInvalidSettings_NamesAllAtOnce()
     {
         var (_, errors) = SettingsReading.Read(
             "-node-id 0 -max-queue x", "VECTRON_PD_LOG_LEVEL=loud", "{\"ReplicationFactor\": 4, \"Tpyo\": 1}");
@@ -236,10 +236,10 @@ public sealed class OptionsReaderTests
     [InlineData("-unhealthy-after 1h")]
     [InlineData("-grpc-addr :6001 -advertise-grpc-addr pd1:6001 -insecure=true")]
     [InlineData("-http-addr :8001 -raft-addr pd1:7001 -initial-members 1:pd1:7001 -grpc-addr pd1:6001 -tls-cert c -tls-key k -tls-ca a")]
-    public void Read_SettingsThatGoTogether_AreTaken(string flags) =>
+    public void Read_CompatibleSettings_AreAccepted(string flags) =>
         SettingsReading.Read(flags).Errors.Should().BeEmpty();
 
     [Fact]
-    public void Read_SilenceBeyondTheDefaultUntilReplicasAreReplaced_IsAccepted() =>
+    public void Read_UnhealthyAfterLongerThanTheDefaultDownAfter_IsAccepted() =>
         SettingsReading.Read("-unhealthy-after 1h").Options.Seed.UnhealthyAfterMs.Should().Be(3_600_000);
 }

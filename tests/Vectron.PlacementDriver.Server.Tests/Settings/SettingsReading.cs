@@ -4,10 +4,10 @@ using Vectron.PlacementDriver.Server.Settings;
 
 namespace Vectron.PlacementDriver.Server.Tests.Settings;
 
-/// <summary>Reads settings as the program does, from sources that a test gives.</summary>
+/// <summary>Reads settings as the server does, from sources that the test provides.</summary>
 internal static class SettingsReading
 {
-    /// <summary>The options, or what is wrong.</summary>
+    /// <summary>Returns the options and the error text, which is empty if the settings are valid.</summary>
     public static (PlacementDriverOptions Options, string Errors) Read(
         string flags = "", string environment = "", string appSettings = "{}")
     {

@@ -13,9 +13,9 @@ public sealed class AdmissionLimiterTests
     public AdmissionLimiterTests() => limiter = new AdmissionLimiter("writes", time);
 
     [Fact]
-    public void Calls_InABurstThatIsWorkedOffInTime_AreNeverRefused()
+    public void Calls_InABurstThatIsProcessedInTime_AreNeverRefused()
     {
-        Come(10_000);
+        Arrive(10_000);
         for (var tick = 0; tick < 8; tick++)
         {
             Finish(1_250);
@@ -26,7 +26,7 @@ public sealed class AdmissionLimiterTests
     }
 
     [Fact]
-    public void Calls_ThatHaveWaitedTooLongForHalfASecond_AreRefusedBeyondWhatIsFinishedInTime()
+    public void Calls_AfterHalfASecondOfOverload_AreRefusedBeyondWhatCanFinishInTime()
     {
         Overload(perTick: 500);
 
@@ -39,7 +39,7 @@ public sealed class AdmissionLimiterTests
     }
 
     [Fact]
-    public void BulkCalls_AreRefusedFromHalfOfTheLimitOn()
+    public void BulkCalls_AreRefusedAtHalfOfTheLimit()
     {
         Overload(perTick: 500);
         for (var i = 0; i < 4_400; i++)
@@ -47,18 +47,18 @@ public sealed class AdmissionLimiterTests
             limiter.Leave(now: 0);
         }
 
-        limiter.FindRefusal(isBulk: true).Should().NotBeNull("600 are under way and 500 are half of what may be");
+        limiter.FindRefusal(isBulk: true).Should().NotBeNull("600 calls are in flight, and half of the limit is 500");
         limiter.FindRefusal(isBulk: false).Should().BeNull();
     }
 
     [Fact]
-    public void Calls_WhenNothingHadToBeRefusedForHalfASecond_ComeInAgain()
+    public void Calls_AfterHalfASecondWithoutRefusals_AreAdmittedAgain()
     {
         Overload(perTick: 500);
         Finish(5_000, arriving: 0);
         for (var tick = 0; tick < 11; tick++)
         {
-            Come(20);
+            Arrive(20);
             Finish(20, arriving: 0);
         }
 
@@ -66,13 +66,13 @@ public sealed class AdmissionLimiterTests
     }
 
     [Fact]
-    public void Calls_AfterAStandstill_ComeInAgain()
+    public void Calls_AfterAStall_AreAdmittedAgain()
     {
         Overload(perTick: 500);
         time.Advance(TimeSpan.FromSeconds(1));
         Finish(1, arriving: 0);
 
-        limiter.IsShedding.Should().BeFalse("what was measured before says nothing any more");
+        limiter.IsShedding.Should().BeFalse("the measurements from before the stall are outdated");
     }
 
     [Fact]
@@ -80,17 +80,17 @@ public sealed class AdmissionLimiterTests
     {
         for (var tick = 0; tick < 40; tick++)
         {
-            Come(200);
+            Arrive(200);
             time.Advance(Tick);
         }
 
-        limiter.FindRefusal(isBulk: false).Should().BeNull("nothing was finished, so nothing is known but that others wait too");
+        limiter.FindRefusal(isBulk: false).Should().BeNull("no call has finished, so the throughput is unknown");
     }
 
     [Fact]
-    public void Calls_UpToTheLeastLimit_ComeInHoweverSlowlyTheyAreFinished()
+    public void Calls_BelowTheMinimumLimit_AreAdmittedHoweverSlowlyTheyFinish()
     {
-        Come(AdmissionLimiter.MinLimit - 1);
+        Arrive(AdmissionLimiter.MinLimit - 1);
         for (var tick = 0; tick < 100; tick++)
         {
             Finish(1);
@@ -99,17 +99,17 @@ public sealed class AdmissionLimiterTests
         limiter.IsShedding.Should().BeFalse();
     }
 
-    // Five thousand are always under way, and so many are finished in each tick.
+    // Keeps 5,000 calls in flight and finishes perTick of them in each tick.
     private void Overload(int perTick)
     {
-        Come(5_000);
+        Arrive(5_000);
         for (var tick = 0; tick < 12; tick++)
         {
             Finish(perTick, arriving: perTick);
         }
     }
 
-    private void Come(int count)
+    private void Arrive(int count)
     {
         for (var i = 0; i < count; i++)
         {
@@ -122,10 +122,10 @@ public sealed class AdmissionLimiterTests
         time.Advance(Tick);
         for (var i = 0; i < count; i++)
         {
-            // The look at the window comes with the last of them.
+            // Only the last call passes a timestamp, which makes the limiter evaluate its window.
             limiter.Leave(i == count - 1 ? time.GetTimestamp() : 0);
         }
 
-        Come(arriving);
+        Arrive(arriving);
     }
 }

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Server.Tests.Shedding;
 public sealed class LoadSheddingTests : ServiceFixture
 {
     [Fact]
-    public async Task Writes_BeyondWhatCanBeCarriedOut_AreRefusedInWordsAndReadsAreServed()
+    public async Task Writes_UnderOverload_AreRefusedWithAReasonWhileReadsAreServed()
     {
         await AddWorkersAsync(1);
         Overload();
@@ -24,7 +24,7 @@ public sealed class LoadSheddingTests : ServiceFixture
     }
 
     [Fact]
-    public void Lanes_OfEveryCallOfTheService_AreKnown()
+    public void EveryPlacementCall_HasALimiter()
     {
         var limiters = new AdmissionLimiters(Time);
 

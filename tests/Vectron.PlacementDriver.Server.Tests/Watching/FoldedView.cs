@@ -2,7 +2,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Server.Tests.Watching;
 
-/// <summary>What a receiver has after some messages, and a check of their order.</summary>
+/// <summary>The state that a watcher builds from the messages of a stream. Also checks their order.</summary>
 internal sealed class FoldedView
 {
     private StateView pending = new();
@@ -20,7 +20,7 @@ internal sealed class FoldedView
 
     public int Changes { get; private set; }
 
-    /// <summary>Takes a message. Whether it completed a revision.</summary>
+    /// <summary>Applies a message, and returns whether it completed a revision.</summary>
     public bool Take(WatchResponse response)
     {
         switch (response.Step)
@@ -28,7 +28,7 @@ internal sealed class FoldedView
             case WatchStep.Picture:
                 return TakePart(response);
             case WatchStep.Changes:
-                response.FromRevision.Should().Be(Revision, "changes begin where the stream was");
+                response.FromRevision.Should().Be(Revision, "changes start at the stream's current revision");
                 response.Revision.Should().BeGreaterThan(Revision);
                 Apply(response.State);
                 Changes++;
@@ -42,7 +42,7 @@ internal sealed class FoldedView
         return true;
     }
 
-    /// <summary>Takes messages until something holds.</summary>
+    /// <summary>Applies messages until the condition holds.</summary>
     public async Task TakeUntilAsync(WatchStream stream, Func<bool> condition)
     {
         while (!condition())
@@ -51,8 +51,8 @@ internal sealed class FoldedView
         }
     }
 
-    /// <summary>What it has, in one text; the fields that beats renew are left out.</summary>
-    public override string ToString() => string.Join('\n', Workers.Values.Select(Quiet).Concat<object>(Collections.Values).Concat(Shards.Values));
+    /// <summary>The state as text, without the fields that heartbeats update.</summary>
+    public override string ToString() => string.Join('\n', Workers.Values.Select(WithoutHeartbeatData).Concat<object>(Collections.Values).Concat(Shards.Values));
 
     private bool TakePart(WatchResponse response)
     {
@@ -61,7 +61,7 @@ internal sealed class FoldedView
             (pending, pendingRevision) = (new StateView(), response.Revision);
         }
 
-        response.Revision.Should().Be(pendingRevision, "all parts are of one state");
+        response.Revision.Should().Be(pendingRevision, "all parts belong to the same revision");
         pending.MergeFrom(response.State);
         if (!response.Last)
         {
@@ -94,17 +94,17 @@ internal sealed class FoldedView
             Shards[shard.ShardId] = shard;
         }
 
-        var goes = state.RemovedWorkerIds.All(id => Workers.Remove(id))
+        var allRemoved = state.RemovedWorkerIds.All(id => Workers.Remove(id))
             && state.RemovedCollections.All(name => Collections.Remove(name))
             && state.RemovedShardIds.All(id => Shards.Remove(id));
-        goes.Should().BeTrue("only what is there can go");
+        allRemoved.Should().BeTrue("only existing entries can be removed");
     }
 
-    private static WorkerView Quiet(WorkerView worker)
+    private static WorkerView WithoutHeartbeatData(WorkerView worker)
     {
-        var quiet = worker.Clone();
-        quiet.LastHeartbeatUnixMs = 0;
-        quiet.Load = null;
-        return quiet;
+        var copy = worker.Clone();
+        copy.LastHeartbeatUnixMs = 0;
+        copy.Load = null;
+        return copy;
     }
 }

@@ -4,28 +4,28 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Server.Tests.Watching;
 
-/// <summary>A reader that takes messages while the test lets it, and holds the writer up otherwise.</summary>
+/// <summary>A stream writer that simulates a slow reader: writes block while the test stalls it.</summary>
 internal sealed class PacedWriter : IServerStreamWriter<WatchResponse>
 {
-    private readonly ConcurrentQueue<WatchResponse> taken = [];
+    private readonly ConcurrentQueue<WatchResponse> received = [];
     private volatile TaskCompletionSource reading = NewGate();
 
     public WriteOptions? WriteOptions { get; set; }
 
-    public int Count => taken.Count;
+    public int Count => received.Count;
 
     public IEnumerable<WatchResponse> TakeAll()
     {
-        while (taken.TryDequeue(out var response))
+        while (received.TryDequeue(out var response))
         {
             yield return response;
         }
     }
 
-    /// <summary>Takes whatever comes.</summary>
+    /// <summary>Lets writes complete.</summary>
     public void Read() => reading.TrySetResult();
 
-    /// <summary>Takes nothing from the next message on.</summary>
+    /// <summary>Blocks all further writes.</summary>
     public void Stall() => reading = NewGate();
 
     public Task WriteAsync(WatchResponse message) => WriteAsync(message, CancellationToken.None);
@@ -33,7 +33,7 @@ internal sealed class PacedWriter : IServerStreamWriter<WatchResponse>
     public async Task WriteAsync(WatchResponse message, CancellationToken cancellationToken)
     {
         await reading.Task.WaitAsync(cancellationToken);
-        taken.Enqueue(message);
+        received.Enqueue(message);
     }
 
     private static TaskCompletionSource NewGate() => new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -24,7 +24,7 @@ public sealed class StateMessagesTests
     };
 
     [Fact]
-    public void RouteOf_AShardWhoseLeaderDoesNotKnowItsNewestEpoch_TellsTheOneThatItKnows()
+    public void RouteOf_ShardWhoseLeaderLacksTheNewestEpoch_UsesThePublishedEpoch()
     {
         var route = StateMessages.RouteOf(new Domain.Shards.ShardStatus(Changing, Leader: null, Targets: [], IsReady: true));
 
@@ -32,7 +32,7 @@ public sealed class StateMessagesTests
     }
 
     [Fact]
-    public void Of_TheSame_TellsOperatorsTheNewest()
+    public void Of_SameShard_ShowsOperatorsTheNewestEpoch()
     {
         var view = StateMessages.Of(Changing);
 

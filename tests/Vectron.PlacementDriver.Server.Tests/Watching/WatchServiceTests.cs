@@ -30,7 +30,7 @@ public sealed class WatchServiceTests : ServiceFixture
     }
 
     [Fact]
-    public async Task Watch_OfAWorkerThatIsDrained_TellsThatItDrainsAndWhenThatIsTakenBack()
+    public async Task Watch_DrainAndUndrain_ReportsBoth()
     {
         Enroll(1);
         Enroll(2);
@@ -63,7 +63,7 @@ public sealed class WatchServiceTests : ServiceFixture
     [Theory]
     [InlineData(1, "another")]
     [InlineData(1_000_000, "")]
-    public async Task Watch_FromARevisionThatWasNever_SendsAPicture(long revision, string uid)
+    public async Task Watch_FromAnUnknownRevision_SendsAPicture(long revision, string uid)
     {
         Enroll(1);
 
@@ -77,7 +77,7 @@ public sealed class WatchServiceTests : ServiceFixture
     }
 
     [Fact]
-    public async Task Watch_OfRoutes_IsNotToldWhatGatewaysDoNotNeed()
+    public async Task Watch_OfRoutes_OmitsWhatGatewaysDoNotNeed()
     {
         Enroll(1);
         await using var watch = Watch(new WatchRequest { Kind = WatchKind.Routes });
@@ -89,7 +89,7 @@ public sealed class WatchServiceTests : ServiceFixture
         Carry(new CreateCollection("docs", 4, Distance.Dot));
 
         await view.TakeUntilAsync(watch, () => view.Changes == 1);
-        view.Revision.Should().Be(Replica.Current.Revision, "the beat told nothing");
+        view.Revision.Should().Be(Replica.Current.Revision, "the heartbeat produced no message");
         view.Shards.Values.Should().OnlyContain(shard => shard.PlacementReason.Length == 0);
     }
 
@@ -105,26 +105,26 @@ public sealed class WatchServiceTests : ServiceFixture
         await LeadAsync(2);
         await using var watch = Watch(new WatchRequest { Kind = WatchKind.Routes });
         var view = new FoldedView();
-        await AgreeAsync(isLeaderAsked: true);
+        await ShouldMatchGetWorkerAsync(routesToLeader: true);
 
-        // Nothing about the shards changes, only about a worker.
+        // This changes only the worker's record, not the shards.
         Carry(new MarkHungReplicas([new HungReplicas(2, [.. Replica.Current.Shards.Keys])]));
-        await AgreeAsync(isLeaderAsked: false);
+        await ShouldMatchGetWorkerAsync(routesToLeader: false);
 
         Carry(new MarkHungReplicas([new HungReplicas(2, [])]));
-        await AgreeAsync(isLeaderAsked: true);
+        await ShouldMatchGetWorkerAsync(routesToLeader: true);
 
-        async Task AgreeAsync(bool isLeaderAsked)
+        async Task ShouldMatchGetWorkerAsync(bool routesToLeader)
         {
             await view.TakeUntilAsync(
-                watch, () => view.Shards.Count > 0 && view.Shards.Values.All(shard => shard.LeaderId == 2 == isLeaderAsked));
+                watch, () => view.Shards.Count > 0 && view.Shards.Values.All(shard => shard.LeaderId == 2 == routesToLeader));
             var asked = await Client.GetWorkerAsync(new Protocol.V1.GetWorkerRequest { Collection = "docs" });
             asked.GrpcAddress.Should().Be(view.Workers[view.Shards[view.Shards.Keys.Min()].LeaderId].GrpcAddress);
         }
     }
 
     [Fact]
-    public async Task Watch_OfEverything_TellsWhatIsOnItsWayAndOfRoutesDoesNot()
+    public async Task Watch_OfEverythingIncludesMovesAndOfRoutesDoesNot()
     {
         for (ulong number = 1; number <= 4; number++)
         {
@@ -153,7 +153,7 @@ public sealed class WatchServiceTests : ServiceFixture
     }
 
     [Fact]
-    public async Task Watch_OfAssignments_SendsTheListWheneverItDiffers()
+    public async Task Watch_OfAssignments_SendsTheListWheneverItChanges()
     {
         Enroll(1);
         await using var watch = Watch(new WatchRequest { Kind = WatchKind.Assignments, WorkerId = 1 });
@@ -179,12 +179,12 @@ public sealed class WatchServiceTests : ServiceFixture
     }
 
     [Fact]
-    public async Task Watch_WithNothingToTell_ConfirmsThatNothingIsMissing()
+    public async Task Watch_WithoutChanges_SendsProgress()
     {
         await using var watch = Watch(new WatchRequest { ProgressIntervalMs = 500 });
         (await watch.NextAsync()).Step.Should().Be(WatchStep.Picture);
 
-        // The stream sets its clock once it has sent the picture.
+        // The stream starts its timer only after it has sent the picture, so keep advancing the clock.
         var next = watch.NextAsync();
         while (!next.IsCompleted)
         {
@@ -201,7 +201,7 @@ public sealed class WatchServiceTests : ServiceFixture
     [InlineData(WatchKind.Routes, "", 1UL, 0, "worker_id 1 must be 0: routes are not filtered by worker")]
     [InlineData(WatchKind.Assignments, "", 0UL, 0, "assignments are watched for one worker: worker_id must be at least 1 and collection empty")]
     [InlineData(WatchKind.Everything, "", 0UL, 99, "progress_interval_ms 99 must be 0 or from 100 to 60000")]
-    public async Task Watch_AskedWrongly_IsRefused(WatchKind kind, string collection, ulong worker, int interval, string why)
+    public async Task Watch_InvalidRequest_IsRefused(WatchKind kind, string collection, ulong worker, int interval, string why)
     {
         await using var watch = Watch(new WatchRequest
         {
@@ -216,7 +216,7 @@ public sealed class WatchServiceTests : ServiceFixture
     }
 
     [Fact]
-    public async Task Watch_WhenTheNodeStops_EndsAndDoesNotHoldItUp()
+    public async Task Watch_WhenTheNodeStops_EndsWithoutDelayingTheShutdown()
     {
         await using var watch = Watch(new WatchRequest());
         (await watch.NextAsync()).Step.Should().Be(WatchStep.Picture);

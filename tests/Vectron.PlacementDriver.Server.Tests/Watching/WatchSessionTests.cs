@@ -18,17 +18,17 @@ public sealed class WatchSessionTests
     private const int Rounds = 3;
     private const int Steps = 8;
 
-    // More than the feed keeps.
+    // More changes than the feed keeps.
     private const int Behind = 120;
 
-    /// <summary>Random histories, read at random paces: what was taken is at every revision what the state was.</summary>
+    /// <summary>Reads random histories at random speeds. At every revision, the watcher's view must equal the state.</summary>
     [Theory]
     [InlineData(WatchKind.Everything, "", 0UL)]
     [InlineData(WatchKind.Everything, "b", 0UL)]
     [InlineData(WatchKind.Everything, "", 2UL)]
     [InlineData(WatchKind.Routes, "", 0UL)]
     [InlineData(WatchKind.Routes, "a", 0UL)]
-    public async Task Watch_OfAnyHistoryAtAnyPace_IsTheStateAtEachRevision(WatchKind kind, string collection, ulong worker)
+    public async Task Watch_OfAnyHistoryAtAnySpeed_MatchesTheStateAtEachRevision(WatchKind kind, string collection, ulong worker)
     {
         var view = new WatchView(kind, collection, worker);
         var (pictures, changes) = (0, 0);
@@ -40,7 +40,7 @@ public sealed class WatchSessionTests
         }
 
         changes.Should().BePositive();
-        pictures.Should().BeGreaterThan(Seeds, "who is behind gets more than the first picture");
+        pictures.Should().BeGreaterThan(Seeds, "a watcher that falls behind gets a new picture");
     }
 
     [Fact]
@@ -148,7 +148,7 @@ public sealed class WatchSessionTests
         var number = random.Next(1, 6);
         var name = $"{(char)('a' + random.Next(3))}";
 
-        // The beat of an id that was never given would freeze the cluster.
+        // Register unknown workers first, because a heartbeat from an unassigned id could freeze the cluster.
         return (state.Workers.ContainsKey((ulong)number) ? random.Next(14) : 0) switch
         {
             0 => new RegisterWorker(

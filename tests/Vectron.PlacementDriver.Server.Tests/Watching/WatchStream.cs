@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Server.Tests.Watching;
 /// <summary>A watch over a real connection.</summary>
 internal sealed class WatchStream : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WaitLimit = TimeSpan.FromSeconds(30);
 
     private readonly GrpcChannel channel;
     private readonly AsyncServerStreamingCall<WatchResponse> call;
@@ -21,8 +21,8 @@ internal sealed class WatchStream : IAsyncDisposable
     /// <summary>The next message.</summary>
     public async Task<WatchResponse> NextAsync()
     {
-        using var patience = new CancellationTokenSource(Patience);
-        (await call.ResponseStream.MoveNext(patience.Token)).Should().BeTrue("the stream goes on");
+        using var timeout = new CancellationTokenSource(WaitLimit);
+        (await call.ResponseStream.MoveNext(timeout.Token)).Should().BeTrue("the stream is still open");
         return call.ResponseStream.Current;
     }
 
