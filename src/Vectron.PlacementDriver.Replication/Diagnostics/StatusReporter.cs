@@ -19,7 +19,7 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, ulong
         : !node.Local.IsAdmitted ? node.FirstStart.WaitingFor
         : node.Disk.Stall is { Length: > 0 } stall ? stall
         : node.Leader is null
-            ? $"no leader is known: an election is under way, or a majority of the nodes cannot be reached{WhereItIsLookedFor}"
+            ? $"no leader is known: an election is under way, or a majority of the nodes cannot be reached{AddressMismatchHint}"
             : node.StateMachine.SnapshotProblem;
 
     /// <summary>Why this node cannot serve until an operator intervenes; empty when it may.</summary>
@@ -34,7 +34,7 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, ulong
     /// <summary>Why this node is still waiting to join the cluster; empty once it has been admitted.</summary>
     public string WhyNotStarted => node.Local.IsAdmitted ? "" : node.FirstStart.Problem;
 
-    private string WhereItIsLookedFor => node.Local.FormerAddress is { } former
+    private string AddressMismatchHint => node.Local.FormerAddress is { } former
         ? $"; the other nodes expect this one at {former}, but it runs at {node.Local.Identity.Address}: give it the old address "
             + "again, or remove it and add it at the new one (vectron-pd members)"
         : "";

@@ -61,8 +61,8 @@ internal static class LogCheck
             || (term == seal.Term && !seal.Vote.IsEmpty && (bytes[0] == 0 || !vote.SequenceEqual(seal.Vote.Span))))
         {
             throw new DataDirectoryException(
-                $"{path} is damaged: it does not hold the vote that this node gave in term {seal.Term}, and voting again could " +
-                $"make two leaders. {DataDirectoryException.Advice}");
+                $"{path} is damaged: it lacks this node's vote in term {seal.Term}, and voting again could " +
+                $"elect a second leader. {DataDirectoryException.Advice}");
         }
     }
 }

@@ -107,7 +107,7 @@ internal static class LogFiles
 
         if (file.Length < size)
         {
-            throw DataDirectoryException.Damaged($"{path} is damaged: {file.Length} of {size} bytes are there");
+            throw DataDirectoryException.Damaged($"{path} is damaged: it has only {file.Length} of {size} bytes");
         }
     }
 }

@@ -75,7 +75,7 @@ internal sealed class LogSeal : IDisposable
         try
         {
             var newest = ReadNewest(file) ?? throw new DataDirectoryException(
-                $"{path} is damaged: neither of its records is whole. {DataDirectoryException.Advice}");
+                $"{path} is damaged: neither of its records is intact. {DataDirectoryException.Advice}");
             return new LogSeal(
                 file, File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite, FileOptions.WriteThrough), newest);
         }

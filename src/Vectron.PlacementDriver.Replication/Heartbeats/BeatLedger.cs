@@ -67,7 +67,7 @@ public sealed class BeatLedger
     /// worker has registered again or is already marked as silent.
     /// </summary>
     public ImmutableArray<SilentWorker> StillSilent(PlacementSnapshot state, ImmutableArray<SilentWorker> found) => found.RemoveAll(
-        silent => heard.TryGetValue(silent.WorkerId, out var worker) && state.FindWorker(silent.WorkerId) is { } written && IsNews(written, worker));
+        silent => heard.TryGetValue(silent.WorkerId, out var worker) && state.FindWorker(silent.WorkerId) is { } written && IsNewer(written, worker));
 
     /// <summary>
     /// Builds a command for the heartbeats that are due, starting with the workers whose stored time is oldest. Returns
@@ -86,7 +86,7 @@ public sealed class BeatLedger
                 heard.TryRemove(id, out _);
                 loadsWritten.TryRemove(id, out _);
             }
-            else if (unixMs - written.LastHeartbeatUnixMs >= intervalMs && IsNews(written, worker))
+            else if (unixMs - written.LastHeartbeatUnixMs >= intervalMs && IsNewer(written, worker))
             {
                 due.Add((written, worker));
             }
@@ -122,7 +122,7 @@ public sealed class BeatLedger
         return needed is null ? null : Write(needed.Values, unixMs, long.MaxValue, _ => true);
     }
 
-    private static bool IsNews(Worker written, Worker heard) =>
+    private static bool IsNewer(Worker written, Worker heard) =>
         written.IsServing
         && heard.RegisteredUnixMs == written.RegisteredUnixMs && heard.LastHeartbeatUnixMs > written.LastHeartbeatUnixMs;
 

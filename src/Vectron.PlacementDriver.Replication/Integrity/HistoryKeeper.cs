@@ -96,7 +96,7 @@ internal sealed class HistoryKeeper
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            var reason = $"the log that the snapshot replaces cannot be kept aside: {e.Message}";
+            var reason = $"the log cannot be backed up before the snapshot replaces it: {e.Message}";
             TransportLog.SnapshotNotTaken(logger, header.SnapshotIndex, reason);
             throw new RpcException(new Status(StatusCode.ResourceExhausted, reason));
         }

@@ -46,8 +46,8 @@ internal sealed class StateComparison(
     public async Task CompareOnceAsync(CancellationToken cancellationToken)
     {
         var current = placement.Current;
-        var rests = current.AppliedIndex == Interlocked.Exchange(ref lastIndex, current.AppliedIndex);
-        var wanted = rests ? current.AppliedIndex : 0;
+        var isIdle = current.AppliedIndex == Interlocked.Exchange(ref lastIndex, current.AppliedIndex);
+        var wanted = isIdle ? current.AppliedIndex : 0;
         if (wanted > 0)
         {
             await digests.HashAsync(current).WaitAsync(cancellationToken);

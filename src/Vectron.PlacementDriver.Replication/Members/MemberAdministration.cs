@@ -30,7 +30,7 @@ public sealed class MemberAdministration
     }
 
     private static MemberChangeResult NotLeader { get; } = new(
-        MemberChangeOutcome.NotLeader, "this node does not lead, or cannot reach a majority: repeat this on the leader");
+        MemberChangeOutcome.NotLeader, "this node is not the leader or cannot reach a majority: retry on the leader");
 
     private MemberConfiguration Current => node.Local.Members;
 
@@ -107,8 +107,8 @@ public sealed class MemberAdministration
         if (serving < (remaining.Length / 2) + 1)
         {
             return Refuse(
-                $"without node {nodeId}, only {serving} of {remaining.Length} members would serve, which is no majority: "
-                + "bring the others back or add a node, then repeat this");
+                $"without node {nodeId}, only {serving} of {remaining.Length} members would serve, which is not a majority: "
+                + "bring the others back or add a node, then retry");
         }
 
         return dryRun
@@ -174,9 +174,9 @@ public sealed class MemberAdministration
         MemberChangeOutcome.Done when (Current.Find(member.NodeId)?.Incarnation == member.Incarnation) == isMember =>
             new(outcome, $"{member} {success}"),
         MemberChangeOutcome.Done or MemberChangeOutcome.NotLeader => NotLeader,
-        MemberChangeOutcome.Unreachable => new(outcome, $"{member} could not be brought up to date: check that it runs, then repeat this"),
+        MemberChangeOutcome.Unreachable => new(outcome, $"{member} could not be brought up to date: check that it is running, then retry"),
         MemberChangeOutcome.UnknownNode => new(outcome, $"node {member.NodeId} is not a member"),
-        _ => Refuse($"{member} cannot be {(isMember ? "added to" : "removed from")} the present members: {Current}"),
+        _ => Refuse($"{member} cannot be {(isMember ? "added to" : "removed from")} the current members: {Current}"),
     };
 
     // The node may still be starting, so retry for a few seconds.
@@ -194,7 +194,7 @@ public sealed class MemberAdministration
                 MemberChangeOutcome.Unreachable,
                 UnsentCall.FindMistake(silent) is { } mistake
                     ? $"node {nodeId} at {address} cannot be reached: {mistake}"
-                    : $"nothing answers at {address} ({silent.StatusCode}): start node {nodeId} there, then repeat this"));
+                    : $"nothing answers at {address} ({silent.StatusCode}): start node {nodeId} there, then retry"));
         }
     }
 

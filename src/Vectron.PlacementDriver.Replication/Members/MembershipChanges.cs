@@ -40,7 +40,7 @@ internal sealed class MembershipChanges(
             try
             {
                 // Commit an empty entry, so that any list from an earlier leader is applied first.
-                await ReplicateNothingAsync(linked.Token);
+                await CommitEmptyEntryAsync(linked.Token);
                 if (IsListDue && !await IsReachedAtFormerAddressAsync(linked.Token))
                 {
                     var list = new MemberConfiguration(members.Current.Sorted.Select(
@@ -102,7 +102,7 @@ internal sealed class MembershipChanges(
             // Commit an empty entry, so that any list from an earlier leader or an interrupted change is applied first.
             // A restarted single node also needs this: a new member cannot catch up until the leader has an entry of
             // its own term.
-            await ReplicateNothingAsync(cancellationToken);
+            await CommitEmptyEntryAsync(cancellationToken);
             await engine.MembersFollowedAsync();
             return await change();
         }
@@ -143,7 +143,7 @@ internal sealed class MembershipChanges(
         }
     }
 
-    private Task ReplicateNothingAsync(CancellationToken cancellationToken) =>
+    private Task CommitEmptyEntryAsync(CancellationToken cancellationToken) =>
         engine.ReplicateAsync(new BinaryLogEntry { Content = default, Term = engine.LeadershipTerm }, cancellationToken).AsTask();
 
     private async Task<MemberChangeOutcome> AddCoreAsync(PeerIdentity member, CancellationToken cancellationToken)

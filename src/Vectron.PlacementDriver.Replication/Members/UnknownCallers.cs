@@ -28,7 +28,7 @@ internal sealed class UnknownCallers(LocalPeer local, TimeProvider time, ILogger
             || caller.ClusterNumber != local.ClusterNumber
             || local.Members.Find(caller.NodeId) is not { } known
             || known.Incarnation.ToString("N") == caller.Incarnation
-            || !IsNews(caller.Incarnation))
+            || !ShouldReport(caller.Incarnation))
         {
             return;
         }
@@ -44,7 +44,7 @@ internal sealed class UnknownCallers(LocalPeer local, TimeProvider time, ILogger
         }
     }
 
-    private bool IsNews(string incarnation)
+    private bool ShouldReport(string incarnation)
     {
         lock (sync)
         {

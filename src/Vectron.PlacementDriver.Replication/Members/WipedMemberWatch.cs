@@ -25,7 +25,7 @@ internal sealed class WipedMemberWatch(
             try
             {
                 await Task.Delay(Period, time, cancellationToken);
-                await LookAsync(cancellationToken);
+                await CheckAsync(cancellationToken);
             }
             catch (OperationCanceledException)
             {
@@ -40,7 +40,7 @@ internal sealed class WipedMemberWatch(
         }
     }
 
-    private async Task LookAsync(CancellationToken cancellationToken)
+    private async Task CheckAsync(CancellationToken cancellationToken)
     {
         if (!node.IsLeader || await FindWipedAsync(cancellationToken) is not { } wiped)
         {

@@ -58,7 +58,7 @@ public static class OfflineDirectory
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw new DataDirectoryException(
-                $"the data directory is read from a copy, which cannot be made in {Path.GetTempPath()}: set TMPDIR to a writable directory with room for it", e);
+                $"a temporary copy of the data directory cannot be created in {Path.GetTempPath()}: set TMPDIR to a writable directory with room for it", e);
         }
     }
 

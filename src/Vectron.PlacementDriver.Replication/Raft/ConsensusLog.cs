@@ -12,7 +12,7 @@ internal static partial class ConsensusLog
     [LoggerMessage(2201, LogLevel.Information, "Node {NodeId} follows node {LeaderId} in term {Term}")]
     public static partial void Follows(ILogger logger, ulong nodeId, ulong leaderId, long term);
 
-    [LoggerMessage(2202, LogLevel.Information, "Node {NodeId} knows no leader in term {Term}")]
+    [LoggerMessage(2202, LogLevel.Information, "Node {NodeId} has no leader in term {Term}")]
     public static partial void NoLeader(ILogger logger, ulong nodeId, long term);
 
     [LoggerMessage(2203, LogLevel.Error, "Node {NodeId} was removed from the cluster and has stopped serving")]
@@ -21,7 +21,7 @@ internal static partial class ConsensusLog
     [LoggerMessage(2204, LogLevel.Critical, "The log or the state machine of node {NodeId} is broken; the node must stop")]
     public static partial void Broken(ILogger logger, Exception exception, ulong nodeId);
 
-    [LoggerMessage(2205, LogLevel.Warning, "The cluster has {Count} members: a step on the way, an even number survives no more failures than one less")]
+    [LoggerMessage(2205, LogLevel.Warning, "The cluster has {Count} members. An even number should be temporary, because it tolerates no more failures than one member fewer")]
     public static partial void OddSize(ILogger logger, int count);
 
     [LoggerMessage(2206, LogLevel.Information, "Node {NodeId} gave up leadership; node {Successor} has every entry")]
@@ -36,7 +36,7 @@ internal static partial class ConsensusLog
     [LoggerMessage(2209, LogLevel.Warning, "This leader could not write the member list to the log: {Reason}")]
     public static partial void MembersNotPublished(ILogger logger, string reason);
 
-    [LoggerMessage(2210, LogLevel.Warning, "{Member} restarted with an empty data directory; it is readmitted with that one unless the old one returns within {Seconds} s")]
+    [LoggerMessage(2210, LogLevel.Warning, "{Member} restarted with an empty data directory; it will be readmitted unless its old directory is restored within {Seconds} s")]
     public static partial void MemberWiped(ILogger logger, PeerIdentity member, long seconds);
 
     [LoggerMessage(2211, LogLevel.Warning, "Readmission of a member that lost its data directory: {Outcome}, {Message}")]
@@ -45,15 +45,15 @@ internal static partial class ConsensusLog
     [LoggerMessage(2212, LogLevel.Warning, "The check for a member that lost its data directory failed and will be repeated")]
     public static partial void WipedMemberNotLookedFor(ILogger logger, Exception failure);
 
-    [LoggerMessage(2213, LogLevel.Warning, "Node {Successor} did not start an election at once ({Reason}): one starts after the election timeout")]
+    [LoggerMessage(2213, LogLevel.Warning, "Node {Successor} did not start an election at once ({Reason}); waiting for the election timeout instead")]
     public static partial void SuccessorDoesNotStand(ILogger logger, ulong successor, string reason);
 
-    [LoggerMessage(2214, LogLevel.Warning, "Sending entries at once failed; the next heartbeat sends them")]
+    [LoggerMessage(2214, LogLevel.Warning, "Sending new entries to a follower failed; the next heartbeat will resend them")]
     public static partial void FeedFailed(ILogger logger, Exception failure);
 
-    [LoggerMessage(2215, LogLevel.Warning, "Node {NodeId} still answers at {Former}, but is configured to be at {Address}: the other nodes keep the address at which it answers")]
+    [LoggerMessage(2215, LogLevel.Warning, "Node {NodeId} still answers at {Former}, but is configured to be at {Address}: the other nodes keep using the old address")]
     public static partial void NotMoved(ILogger logger, ulong nodeId, PeerAddress former, PeerAddress address);
 
-    [LoggerMessage(2216, LogLevel.Error, "Raft could not take over the member list of log index {Version}")]
+    [LoggerMessage(2216, LogLevel.Error, "Raft could not apply the member list of log index {Version}")]
     public static partial void MembersNotFollowed(ILogger logger, Exception failure, long version);
 }

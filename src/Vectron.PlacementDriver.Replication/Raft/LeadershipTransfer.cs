@@ -161,7 +161,7 @@ internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, El
         {
             if (!await successor.Channel!.StandForElectionAsync(term, cancellationToken))
             {
-                ConsensusLog.SuccessorDoesNotStand(logger, successor.Identity.NodeId, "it may not, or is in another term");
+                ConsensusLog.SuccessorDoesNotStand(logger, successor.Identity.NodeId, "it is excluded from elections or is in another term");
             }
         }
         catch (RpcException failure)

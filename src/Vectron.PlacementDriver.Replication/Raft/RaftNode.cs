@@ -169,7 +169,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         }
 
         Engine.LeadershipChanged += PublishMembersWhenDue;
-        StateMachine.SnapshotFailed += LetAnotherLead;
+        StateMachine.SnapshotFailed += StartLeadershipTransfer;
         await Engine.StartAsync(cancellationToken);
         await History.StandAsideIfDueAsync();
         background = Task.WhenAll(
@@ -279,7 +279,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
 
     // A leader that cannot write snapshots will soon run out of disk space, so try to transfer leadership. If there is
     // no up-to-date follower, this node stays the leader.
-    private void LetAnotherLead() => _ = Task.Run(() => StopQuietlyAsync(LeadershipTransfer.TransferAsync(Lifetime)));
+    private void StartLeadershipTransfer() => _ = Task.Run(() => StopQuietlyAsync(LeadershipTransfer.TransferAsync(Lifetime)));
 
     private void PublishMembersWhenDue()
     {

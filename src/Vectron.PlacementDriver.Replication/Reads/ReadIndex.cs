@@ -29,6 +29,6 @@ internal sealed class ReadIndex
         var index = node.IsLeader && witness.Term == node.LeadershipTerm
             ? await node.ProveLeadershipAsync(witness, cancellationToken)
             : await rounds.JoinAsync(cancellationToken);
-        return index ?? throw new RpcException(new Status(StatusCode.FailedPrecondition, "this node does not lead"));
+        return index ?? throw new RpcException(new Status(StatusCode.FailedPrecondition, "this node is not the leader"));
     }
 }

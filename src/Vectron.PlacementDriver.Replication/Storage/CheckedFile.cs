@@ -32,7 +32,7 @@ internal static class CheckedFile
         var length = new FileInfo(path).Length;
         return length <= LargestFile
             ? Decode(File.ReadAllBytes(path), path, kind, version, type)
-            : throw DataDirectoryException.Damaged($"{path} is damaged: {length} bytes are too many for it");
+            : throw DataDirectoryException.Damaged($"{path} is damaged: it is too large ({length} bytes)");
     }
 
     /// <summary>Reads the bytes of such a file.</summary>
@@ -49,7 +49,7 @@ internal static class CheckedFile
         var heading = end < 0 ? [] : Encoding.ASCII.GetString(bytes[..end]).Split(' ');
         if (heading.Length != 3 || heading[0] != kind || !int.TryParse(heading[1], out var found) || found < 1)
         {
-            throw DataDirectoryException.Damaged($"{name} is damaged: it does not begin as a {kind} file");
+            throw DataDirectoryException.Damaged($"{name} is damaged: it has no valid {kind} header");
         }
 
         if (found > version)

@@ -238,7 +238,7 @@ internal sealed class DataDirectory : IDisposable
         if (File.Exists(VerdictPath))
         {
             var mismatch = CheckedFile.Read(VerdictPath, VerdictKind, Version, StorageJson.Default.StateMismatch);
-            throw new DataDirectoryException($"data directory {Path} is not to be trusted: {mismatch.Describe()} ({VerdictPath})");
+            throw new DataDirectoryException($"data directory {Path} is quarantined: {mismatch.Describe()} ({VerdictPath})");
         }
     }
 

@@ -43,7 +43,7 @@ internal sealed class HashingStream(Stream target, FreeSpace space) : Stream
         // Check only once per step. A snapshot smaller than one step is always allowed, because it lets the log shrink.
         if ((Written + buffer.Length) / Step > Written / Step && !space.HasRoomFor(Step))
         {
-            throw new IOException("the disk has no room for it beside the log");
+            throw new IOException("the disk has no room for the snapshot in addition to the log");
         }
 
         target.Write(buffer);

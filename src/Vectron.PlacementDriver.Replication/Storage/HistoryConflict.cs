@@ -11,7 +11,7 @@ internal sealed record HistoryConflict(long CommitIndex, long CommitTerm, ulong 
     /// <summary>What happened and what to do.</summary>
     public string Describe() =>
         $"this node's history conflicts with the leader's: it has committed the log up to entry {CommitIndex} of term {CommitTerm}, and entry " +
-        $"{LeaderIndex} of term {LeaderTerm} on node {LeaderNodeId} does not fit. Other nodes have lost acknowledged writes, probably because one " +
+        $"{LeaderIndex} of term {LeaderTerm} on node {LeaderNodeId} contradicts that. Other nodes have lost acknowledged writes, probably because one " +
         "was reset to an older copy of its data directory. Keep this node's data directory: it may hold the only copy of those writes. Stop " +
         "the node and save its state with vectron-placementdriver salvage";
 }

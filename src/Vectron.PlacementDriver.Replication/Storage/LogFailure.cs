@@ -9,7 +9,7 @@ internal static class LogFailure
     public static DataDirectoryException Explain(string folder, Exception failure) =>
         UnreadableStateException.FindHigherLevel(failure) is { } newer
             ? new DataDirectoryException(
-                $"this node cannot take part with the log in {folder}: {newer.Message}. Its data is intact: keep it, and start the " +
+                $"this node cannot use the log in {folder}: {newer.Message}. Its data is intact: keep it, and start the " +
                 "version that the other nodes run", failure)
             : new DataDirectoryException(
                 $"the log is damaged and cannot be used, in {folder}: {(failure.InnerException ?? failure).Message}. " +

@@ -120,7 +120,7 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
         }
         else if (isStateAhead)
         {
-            throw new IOException("the state is that of a leader's snapshot, which could not be kept on disk");
+            throw new IOException("the state was restored from the leader's snapshot, but that snapshot could not be saved to disk");
         }
         else if (entry.IsConfiguration && !payload.IsEmpty)
         {

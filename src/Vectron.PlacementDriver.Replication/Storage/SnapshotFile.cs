@@ -50,7 +50,7 @@ internal static class SnapshotFile
         if (file.Length - SnapshotFileHeader.Size != header.Length)
         {
             throw DataDirectoryException.Damaged(
-                $"{path} is damaged: {file.Length - SnapshotFileHeader.Size} of {header.Length} bytes are there");
+                $"{path} is damaged: it has {file.Length - SnapshotFileHeader.Size} bytes of state instead of {header.Length}");
         }
 
         var hash = Convert.ToHexStringLower(SHA256.HashData(file));

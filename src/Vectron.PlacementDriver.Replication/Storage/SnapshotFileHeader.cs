@@ -44,7 +44,7 @@ internal sealed record SnapshotFileHeader(long Index, long Term, long Length, st
             || !int.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out var version)
             || version < 1)
         {
-            throw DataDirectoryException.Damaged($"{name} is damaged: it does not begin as a snapshot");
+            throw DataDirectoryException.Damaged($"{name} is damaged: it has no valid snapshot header");
         }
 
         if (version > Version)
@@ -55,7 +55,7 @@ internal sealed record SnapshotFileHeader(long Index, long Term, long Length, st
 
         return TryNumber(parts[2], out var index) && TryNumber(parts[3], out var term) && TryNumber(parts[4], out var length)
             ? new SnapshotFileHeader(index, term, length, parts[5])
-            : throw DataDirectoryException.Damaged($"{name} is damaged: its header holds no numbers");
+            : throw DataDirectoryException.Damaged($"{name} is damaged: its header has an invalid index, term or length");
     }
 
     private static bool TryNumber(string text, out long number) =>

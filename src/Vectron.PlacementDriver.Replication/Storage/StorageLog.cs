@@ -8,7 +8,7 @@ internal static partial class StorageLog
     [LoggerMessage(2100, LogLevel.Information, "Snapshot of index {Index}, term {Term} is on disk: {Bytes} bytes")]
     public static partial void SnapshotSaved(ILogger logger, long index, long term, long bytes);
 
-    [LoggerMessage(2101, LogLevel.Error, "Snapshot of index {Index} could not be written; the log keeps growing until one can")]
+    [LoggerMessage(2101, LogLevel.Error, "Snapshot of index {Index} could not be written; the log will keep growing until a snapshot succeeds")]
     public static partial void SnapshotFailed(ILogger logger, Exception exception, long index);
 
     [LoggerMessage(2102, LogLevel.Information, "State restored from {Path}: index {Index}, term {Term}")]
@@ -17,29 +17,29 @@ internal static partial class StorageLog
     [LoggerMessage(2103, LogLevel.Information, "Snapshot of the leader installed: index {Index}, term {Term}")]
     public static partial void SnapshotInstalled(ILogger logger, long index, long term);
 
-    [LoggerMessage(2105, LogLevel.Error, "{Path} was damaged and is repaired: it said that the log ends at {Found}, but entries up to {Known} were stored")]
+    [LoggerMessage(2105, LogLevel.Error, "{Path} was damaged and has been repaired: it said that the log ends at {Found}, but entries up to {Known} were stored")]
     public static partial void CheckpointMended(ILogger logger, string path, long found, long known);
 
     [LoggerMessage(2106, LogLevel.Warning,
-        "{Path} is new: this node starts without any data. Beside it is the data of {Neighbours}: if this is another node's volume, " +
+        "{Path} is new: this node starts without any data. The same folder holds the data of {Neighbours}. If this is another node's volume, " +
         "stop this node and correct -node-id or the volume")]
     public static partial void NeighboursFound(ILogger logger, string path, string neighbours);
 
     [LoggerMessage(2107, LogLevel.Information,
-        "{Path}: the node ended while a leader's entries replaced those after {Index}. The log ends there, and the leader sends them again")]
+        "{Path}: the node stopped while the entries after {Index} were being replaced. The log now ends there, and the leader will resend the rest")]
     public static partial void ReplacementInterrupted(ILogger logger, string path, long index);
 
-    [LoggerMessage(2104, LogLevel.Information, "Members of log index {Version}: {Members}")]
+    [LoggerMessage(2104, LogLevel.Information, "Members as of log index {Version}: {Members}")]
     public static partial void MembersChanged(ILogger logger, long version, string members);
 
     [LoggerMessage(2108, LogLevel.Warning, "{Path}: the last write was incomplete, and {Bytes} bytes of it were removed. Nothing in it was acknowledged")]
     public static partial void IncompleteWriteRemoved(ILogger logger, string path, int bytes);
 
     [LoggerMessage(2110, LogLevel.Warning,
-        "{Path} keeps its format until the next start: converting it may take {Bytes} bytes, and that much is not free beside the 16 MiB that the log keeps in reserve")]
+        "{Path} was not converted to the new format: that needs up to {Bytes} free bytes plus the log's reserve of 16 MiB. The next start will try again")]
     public static partial void LogNotConverted(ILogger logger, string path, long bytes);
 
-    [LoggerMessage(2109, LogLevel.Information, "The log was converted to the present format: {Count} entries after index {Index}")]
+    [LoggerMessage(2109, LogLevel.Information, "The log was converted to the new format: {Count} entries after index {Index}")]
     public static partial void LogConverted(ILogger logger, long count, long index);
 
     [LoggerMessage(2111, LogLevel.Warning,
@@ -47,7 +47,7 @@ internal static partial class StorageLog
     public static partial void SlowWrite(ILogger logger, long milliseconds, long limit);
 
     [LoggerMessage(2112, LogLevel.Warning,
-        "{Path} was missing or damaged and is written again. The log is whole up to entry {Index}, but this node cannot tell whether it went further")]
+        "{Path} was missing or damaged and has been recreated. The log is intact up to entry {Index}, but later entries may have been lost")]
     public static partial void EndUnknown(ILogger logger, string path, long index);
 
     [LoggerMessage(2113, LogLevel.Error, "A file that the log no longer needs could not be deleted; the next snapshot tries again: {Reason}")]

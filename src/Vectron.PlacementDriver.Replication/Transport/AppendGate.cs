@@ -39,7 +39,7 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
     {
         if (conflict is { } known)
         {
-            throw new RpcException(new Status(StatusCode.FailedPrecondition, $"it has stopped serving, and says: {known.Describe()}"));
+            throw new RpcException(new Status(StatusCode.FailedPrecondition, $"it has stopped serving and reports: {known.Describe()}"));
         }
     }
 
@@ -145,7 +145,7 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
             ReplicationMetrics.StaleAppends.Add(1);
             TransportLog.StaleAppend(logger, request.Sequence, request.Term, lastSequence);
             throw new RpcException(new Status(
-                StatusCode.Aborted, $"sequence {request.Sequence} of term {request.Term} is stale: {lastSequence} was seen"));
+                StatusCode.Aborted, $"sequence {request.Sequence} of term {request.Term} is stale: sequence {lastSequence} has already arrived"));
         }
 
         if (request.Term >= lastTerm)

@@ -25,7 +25,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     private readonly KeyValuePair<string, object?> tag =
         ReplicationMetrics.Tag("peer", peer.NodeId.ToString(CultureInfo.InvariantCulture));
 
-    private readonly SemaphoreSlim turn = new(1);
+    private readonly SemaphoreSlim sendLock = new(1);
     private readonly FollowerProgress position = new();
     private int underWay;
     private int entriesUnderWay;
@@ -71,7 +71,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         for (var next = 0; ;)
         {
             Task<Result<ReplicationStatus>> sending;
-            await turn.WaitAsync(cancellationToken);
+            await sendLock.WaitAsync(cancellationToken);
             try
             {
                 var known = SentIndexIn(term) ?? 0;
@@ -88,7 +88,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
             }
             finally
             {
-                _ = turn.Release();
+                _ = sendLock.Release();
             }
 
             var result = await sending;
@@ -103,14 +103,14 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     public async Task<Result<ReplicationStatus>> SendAsync(AppendEntriesRequest request, CancellationToken cancellationToken)
     {
         Task<Result<ReplicationStatus>> sending;
-        await turn.WaitAsync(cancellationToken);
+        await sendLock.WaitAsync(cancellationToken);
         try
         {
             sending = Begin(request, cancellationToken);
         }
         finally
         {
-            _ = turn.Release();
+            _ = sendLock.Release();
         }
 
         return await sending;
@@ -132,7 +132,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         var request = new AppendEntriesRequest { Term = term, PrevIndex = from.Index, PrevTerm = from.Term };
         var isThere = log.LastIndex is var last && last <= from.Index
             || await log.ReadEntriesAsync(from.Index + 1, last, request, cancellationToken);
-        await turn.WaitAsync(cancellationToken);
+        await sendLock.WaitAsync(cancellationToken);
         try
         {
             // The log's term changes before a later leader's entries or commit index can arrive. So if the term is
@@ -153,12 +153,12 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         }
         finally
         {
-            _ = turn.Release();
+            _ = sendLock.Release();
         }
     }
 
     /// <inheritdoc />
-    public void Dispose() => turn.Dispose();
+    public void Dispose() => sendLock.Dispose();
 
     /// <summary>Copies entries into a request until it holds about one chunk, and returns how many were copied.</summary>
     public static async ValueTask<int> CopyAsync<TEntry, TList>(

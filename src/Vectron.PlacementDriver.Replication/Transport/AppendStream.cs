@@ -35,7 +35,7 @@ internal sealed class AppendStream : IDisposable
         this.call = call;
         this.timeout = timeout;
         this.time = time;
-        watch = time.CreateTimer(static stream => ((AppendStream)stream!).Look(), this, timeout, timeout / ChecksPerTimeout);
+        watch = time.CreateTimer(static stream => ((AppendStream)stream!).CheckTimeout(), this, timeout, timeout / ChecksPerTimeout);
         _ = ReadAsync();
     }
 
@@ -135,11 +135,11 @@ internal sealed class AppendStream : IDisposable
         lock (sync)
         {
             lastAnswered = time.GetTimestamp();
-            return unanswered.TryDequeue(out var oldest) ? oldest : throw new InvalidOperationException("an answer to no append");
+            return unanswered.TryDequeue(out var oldest) ? oldest : throw new InvalidOperationException("the peer sent an unexpected answer");
         }
     }
 
-    private void Look()
+    private void CheckTimeout()
     {
         lock (sync)
         {

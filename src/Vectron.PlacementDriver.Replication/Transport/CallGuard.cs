@@ -24,7 +24,7 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
         var members = local.Members;
         if (!local.IsAdmitted)
         {
-            throw Refuse($"{Here} is not admitted to the cluster yet, so it takes no part");
+            throw Refuse($"{Here} is not admitted to the cluster yet");
         }
 
         return members.Find(caller.From) is { } known && known.Incarnation == caller.FromIncarnation

@@ -114,7 +114,7 @@ internal sealed class SnapshotReceiver(
         var needed = 2 * header.Length; // Installing it makes a copy.
         if (!snapshots.HasRoomFor(needed - received))
         {
-            var reason = $"the disk has no room for the snapshot: installing it takes {needed} bytes beside the log. Free some space";
+            var reason = $"the disk has no room for the snapshot: installing it needs {needed} bytes in addition to the log. Free some space";
             TransportLog.SnapshotNotTaken(logger, header.SnapshotIndex, reason);
             throw new RpcException(new Status(StatusCode.ResourceExhausted, reason));
         }

@@ -26,7 +26,7 @@ internal static partial class TransportLog
     [LoggerMessage(2006, LogLevel.Warning, "Snapshot of index {Index} did not reach node {NodeId}; it will be sent again: {Reason}")]
     public static partial void SnapshotNotSent(ILogger logger, long index, ulong nodeId, string reason);
 
-    [LoggerMessage(2007, LogLevel.Warning, "Stale append refused: sequence {Sequence} of term {Term}, {Last} was seen")]
+    [LoggerMessage(2007, LogLevel.Warning, "Stale append refused: sequence {Sequence} of term {Term} arrived after sequence {Last}")]
     public static partial void StaleAppend(ILogger logger, long sequence, long term, long last);
 
     [LoggerMessage(2008, LogLevel.Error,
