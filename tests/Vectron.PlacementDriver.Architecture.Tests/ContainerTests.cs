@@ -7,11 +7,11 @@ public sealed class ContainerTests
     private static readonly string Compose = File.ReadAllText(Path.Combine(Repository.Root, "docker-compose.yml"));
 
     [Fact]
-    public void Image_RunsAsAUserWithoutRights()
+    public void Image_RunsAsAnUnprivilegedUser()
     {
         Dockerfile.Where(line => line.StartsWith("USER ", StringComparison.Ordinal)).Should().Equal("USER vectron");
         Dockerfile.SkipWhile(line => !line.StartsWith("USER ", StringComparison.Ordinal))
-            .Should().NotContain(line => line.StartsWith("RUN ", StringComparison.Ordinal), "nothing is installed as another user after that");
+            .Should().NotContain(line => line.StartsWith("RUN ", StringComparison.Ordinal), "nothing is installed after switching to that user");
     }
 
     [Fact]
@@ -25,14 +25,14 @@ public sealed class ContainerTests
     [InlineData("  cap_drop:\n    - ALL\n")]
     [InlineData("    - no-new-privileges:true\n")]
     [InlineData("  mem_limit: ")]
-    public void Compose_OfEveryNode_TakesRightsAway(string line)
+    public void Compose_DropsThePrivilegesOfEveryNode(string line)
     {
         Compose[..Compose.IndexOf("\nservices:", StringComparison.Ordinal)].Should().Contain(line);
         Compose.Should().NotContain("privileged:").And.NotContain("cap_add").And.NotContain("user: root");
     }
 
     [Fact]
-    public void Compose_PublishesOnLoopbackAlone() => Compose.Split('\n')
+    public void Compose_PublishesPortsOnlyOnLoopback() => Compose.Split('\n')
         .SkipWhile(line => line != "services:")
         .Where(line => line.TrimStart().StartsWith("- ", StringComparison.Ordinal) && line.Count(c => c == ':') >= 2)
         .Where(line => !line.TrimStart().StartsWith("- ./", StringComparison.Ordinal)) // Mounted files have colons too.

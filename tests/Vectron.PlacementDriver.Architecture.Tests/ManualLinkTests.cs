@@ -16,7 +16,7 @@ public sealed partial class ManualLinkTests
             .Should().BeEmpty();
 
     [Fact]
-    public void Mentions_OfPagesInCode_AreOfPagesThatExist() =>
+    public void Mentions_OfPagesInCode_ReferToExistingPages() =>
         Folders
             .SelectMany(folder => Mentioning.SelectMany(pattern => Repository.Files(folder, pattern)))
             .SelectMany(file => Mention().Matches(File.ReadAllText(file))

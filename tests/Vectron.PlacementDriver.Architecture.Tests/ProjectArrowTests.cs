@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Architecture.Tests;
 public sealed class ProjectArrowTests
 {
     // The allowed references. A transitive one is listed if the project uses its types directly.
-    private static readonly Dictionary<string, string[]> Arrows = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, string[]> AllowedReferences = new(StringComparer.Ordinal)
     {
         ["Protocol"] = [],
         ["Routing"] = [],
@@ -20,7 +20,7 @@ public sealed class ProjectArrowTests
     };
 
     // Packages that only certain projects may use, by name prefix.
-    private static readonly Dictionary<string, string[]> Rooms = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, string[]> RestrictedPackages = new(StringComparer.Ordinal)
     {
         ["DotNext"] = ["Replication"],
         ["Serilog"] = ["Server"],
@@ -34,20 +34,20 @@ public sealed class ProjectArrowTests
     [MemberData(nameof(Projects))]
     public void References_OfAProject_AreOnTheMap(string project)
     {
-        Arrows.Should().ContainKey(project, "a new project takes its place on the map first");
+        AllowedReferences.Should().ContainKey(project, "a new project must be added to the map");
 
-        Includes(project, "ProjectReference").Select(ShortName).Should().BeSubsetOf(Arrows[project]);
+        Includes(project, "ProjectReference").Select(ShortName).Should().BeSubsetOf(AllowedReferences[project]);
     }
 
     [Theory]
     [MemberData(nameof(Projects))]
-    public void Packages_OfAProject_BelongInItsRoom(string project)
+    public void Packages_OfAProject_AreAllowedThere(string project)
     {
-        var strangers = Includes(project, "PackageReference")
-            .Where(package => Rooms.Any(room =>
-                package.StartsWith(room.Key, StringComparison.Ordinal) && !room.Value.Contains(project)));
+        var forbidden = Includes(project, "PackageReference")
+            .Where(package => RestrictedPackages.Any(rule =>
+                package.StartsWith(rule.Key, StringComparison.Ordinal) && !rule.Value.Contains(project)));
 
-        strangers.Should().BeEmpty();
+        forbidden.Should().BeEmpty();
     }
 
     [Theory]
@@ -63,7 +63,7 @@ public sealed class ProjectArrowTests
     [InlineData("Domain", "Microsoft.Extensions")]
     [InlineData("Client", "Vectron.PlacementDriver.Domain")]
     [InlineData("Simulator", "Vectron.PlacementDriver.Domain")]
-    public void Usings_OfAProject_NeverNameWhatItMustNotSee(string project, string space)
+    public void Usings_OfAProject_AvoidForbiddenNamespaces(string project, string space)
     {
         var offenders = Repository.CSharpFiles($"src/{Repository.ProjectPrefix}{project}")
             .Where(path => File.ReadLines(path).Any(line =>

@@ -28,14 +28,14 @@ public sealed partial class TidinessTests
             .Should().BeEmpty();
 
     [Fact]
-    public void Files_OfTheProduct_HoldOneTypeThatNamesThem() =>
+    public void Files_OfTheProduct_AreNamedAfterTheirOnlyType() =>
         SourceFile.Sources
             .Where(file => file.TopLevelTypes.Count() > 1 || file.TopLevelTypes.Any(type => !Names(file, type)))
             .Select(file => $"{file.Path}: {string.Join(", ", file.TopLevelTypes.Select(type => type.Identifier.Text))}")
             .Should().BeEmpty();
 
     [Fact]
-    public void Types_OfTheProduct_HaveTellingNames() =>
+    public void Types_OfTheProduct_AvoidVagueNames() =>
         SourceFile.All
             .SelectMany(file => file.TopLevelTypes
                 .Where(type => VagueNames.Any(vague => type.Identifier.Text.EndsWith(vague, StringComparison.Ordinal)))
@@ -43,7 +43,7 @@ public sealed partial class TidinessTests
             .Should().BeEmpty();
 
     [Fact]
-    public void Types_OfTheProduct_HaveNamesThatNoOtherHas() =>
+    public void Types_OfTheProduct_HaveUniqueNames() =>
         SourceFile.Sources
             .SelectMany(file => file.Root.DescendantNodes().OfType<BaseTypeDeclarationSyntax>()
                 .Where(type => !type.Modifiers.Any(SyntaxKind.PrivateKeyword))
@@ -52,7 +52,7 @@ public sealed partial class TidinessTests
             .GroupBy(type => type.Text)
             .Where(name => name.Count() > 1)
             .Select(name => $"{name.Key}: {string.Join(", ", name.Select(type => type.Place))}")
-            .Should().BeEmpty("a search for a name finds one type");
+            .Should().BeEmpty("searching for a name should find exactly one type");
 
     [Fact]
     public void Classes_OfTheProduct_AreSealedStaticOrAbstract() =>
@@ -63,7 +63,7 @@ public sealed partial class TidinessTests
                     is SyntaxKind.SealedKeyword or SyntaxKind.StaticKeyword or SyntaxKind.AbstractKeyword))
                 .Where(type => !IsPartOfSealed(type))
                 .Select(type => $"{file.Path}: {type.Identifier.Text}"))
-            .Should().BeEmpty("a class that nobody derives from says so");
+            .Should().BeEmpty("a class without subclasses must be sealed");
 
     [Fact]
     public void Suppressions_OfTheProduct_GiveTheirReason() =>
@@ -75,7 +75,7 @@ public sealed partial class TidinessTests
             .Should().BeEmpty();
 
     [Fact]
-    public void Comments_OfTheProject_LeaveNothingUndone() =>
+    public void Comments_OfTheProject_HaveNoToDoMarkers() =>
         SourceFile.All
             .SelectMany(file => file.Root.DescendantTrivia()
                 .Where(trivia => UndoneWord().IsMatch(trivia.ToString()))

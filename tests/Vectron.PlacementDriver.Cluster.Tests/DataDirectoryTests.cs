@@ -42,7 +42,7 @@ public sealed class DataDirectoryTests
 
     [Fact]
     [UnsupportedOSPlatform("windows")]
-    public async Task Start_DirectoryWithAWiderMode_IsServedFromAndKeepsIt()
+    public async Task Start_DirectoryWithAWiderMode_WorksAndKeepsTheMode()
     {
         await using var cluster = await ProcessCluster.StartAsync(1);
         var node = cluster.Nodes[0];

@@ -55,7 +55,7 @@ public sealed class FailoverTests(ITestOutputHelper output)
 
         await follower.KillAsync();
         await cluster.Writes.WaitForMoreAsync(WritesBetweenFaults);
-        (await cluster.Nodes.LeaderAsync()).Should().BeSameAs(leader, "a lost follower costs no leadership");
+        (await cluster.Nodes.LeaderAsync()).Should().BeSameAs(leader, "losing a follower must not change the leader");
         follower.Start();
         await follower.WaitUntilReadyAsync();
 

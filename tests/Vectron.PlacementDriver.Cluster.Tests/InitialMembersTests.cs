@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Cluster.Tests;
 public sealed class InitialMembersTests
 {
     [Fact]
-    public async Task FirstStart_OneNodeToldAnotherAddress_FoundsNothingUntilAllAgree()
+    public async Task FirstStart_WithDifferentInitialMembers_WaitsUntilAllAgree()
     {
         await using var cluster = ProcessCluster.Plan(3);
         var members = cluster.Nodes.Select(Entry).ToArray();
@@ -36,7 +36,7 @@ public sealed class InitialMembersTests
     }
 
     [Fact]
-    public async Task FirstStart_OneNodeToldItIsAlone_IsNotJoinedAndTheOthersFoundNothing()
+    public async Task FirstStart_WithOneNodeConfiguredAlone_TheOthersKeepWaiting()
     {
         await using var cluster = ProcessCluster.Plan(3);
         await using var alone = cluster.ToldOtherwise(cluster.Nodes[0], Entry(cluster.Nodes[0]));
@@ -53,11 +53,11 @@ public sealed class InitialMembersTests
             await RefusesAsync(node);
         }
 
-        (await alone.Client.ListWorkersAsync(new(), deadline: Soon)).Workers.Should().ContainSingle("what it acknowledged is there");
+        (await alone.Client.ListWorkersAsync(new(), deadline: Soon)).Workers.Should().ContainSingle("its acknowledged write is kept");
     }
 
     [Fact]
-    public async Task Restart_EveryNodeToldOtherwise_StaysTheClusterThatItWas()
+    public async Task Restart_WithDifferentInitialMembers_KeepsTheStoredMembers()
     {
         await using var cluster = await ProcessCluster.StartAsync(3);
         await cluster.EnrollWorkerAsync();

@@ -22,7 +22,7 @@ public sealed class OfflineTests
         var shown = JsonDocument.Parse(output).RootElement;
         shown.GetProperty("stateHash").GetString().Should().Be(last.GetProperty("stateHash").GetString());
         shown.GetProperty("collections").GetInt32().Should().Be(3);
-        Fingerprint(directory).Should().BeEquivalentTo(before, "looking changes nothing");
+        Fingerprint(directory).Should().BeEquivalentTo(before, "inspecting must not change the directory");
     }
 
     [Fact]
@@ -58,7 +58,7 @@ public sealed class OfflineTests
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Inspect_AtAnEarlierIndex_ShowsTheStateOfThen()
+    public async Task Inspect_AtAnEarlierIndex_ShowsTheStateAtThatIndex()
     {
         await using var cluster = await ProcessCluster.StartAsync(1, "-unhealthy-after", "1h");
         var (first, last) = await FillAsync(cluster, collections: 3);
@@ -77,7 +77,7 @@ public sealed class OfflineTests
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Inspect_OfAnIndexThatCompactionTookOrThatNeverWas_NamesWhatIsKept()
+    public async Task Inspect_OfACompactedOrFutureIndex_NamesTheAvailableRange()
     {
         await using var cluster = await ProcessCluster.StartAsync(1, "-unhealthy-after", "1h", "-snapshot-interval", "1000");
         await cluster.EnrollWorkerAsync();
@@ -99,7 +99,7 @@ public sealed class OfflineTests
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Salvage_OfASurvivor_IsABackupOfAllThatItHas()
+    public async Task Salvage_OfASurvivingNode_WritesACompleteBackup()
     {
         await using var cluster = await ProcessCluster.StartAsync(3, "-unhealthy-after", "1h");
         await FillAsync(cluster, collections: 2);
@@ -125,11 +125,11 @@ public sealed class OfflineTests
         var shown = JsonDocument.Parse(inspected.Output).RootElement;
         shown.GetProperty("kind").GetString().Should().Be("backup");
         shown.GetProperty("collections").GetInt32().Should().Be(2);
-        again.Code.Should().Be(3, "a file that is there is never overwritten");
+        again.Code.Should().Be(3, "an existing file is never overwritten");
     }
 
     [Fact]
-    public async Task Inspect_OfWhatItCannotRead_SaysWhy()
+    public async Task Inspect_OfUnreadableInput_SaysWhy()
     {
         await using var cluster = await ProcessCluster.StartAsync(1);
         var directory = cluster.DataDirectoryOf(cluster.Nodes[0]);

@@ -38,7 +38,7 @@ public sealed class WatchTests
         var first = await cluster.LeaderAsync();
         var follower = cluster.Nodes.First(node => node != first);
         follower.Signal(Signals.Stop);
-        await GrowsAsync(() => acknowledged.Count, SnapshotInterval, "writes should go on beside a paused node");
+        await GrowsAsync(() => acknowledged.Count, SnapshotInterval, "writes should continue while a node is paused");
         follower.Signal(Signals.Continue);
         var leader = await cluster.LeaderAsync();
         await leader.KillAsync();
@@ -75,7 +75,7 @@ public sealed class WatchTests
     }
 
     [Fact]
-    public async Task Routes_OfACache_AreThoseOfTheDriverAtTheirRevision()
+    public async Task Routes_OfACache_MatchTheDriversAnswers()
     {
         await using var cluster = await ProcessCluster.StartAsync(1, "-shards-per-collection", "8");
         await cluster.EnrollWorkerAsync();
@@ -159,7 +159,7 @@ public sealed class WatchTests
                     if (update.Step == WatchStep.Changes)
                     {
                         Changes++;
-                        update.Changes.Collections.All(collection => created.Add(collection.Name)).Should().BeTrue("each is told once");
+                        update.Changes.Collections.All(collection => created.Add(collection.Name)).Should().BeTrue("each change is delivered once");
                     }
 
                     States[revision] = Text(update.Picture);

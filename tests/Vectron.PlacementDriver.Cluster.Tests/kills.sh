@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# kills.sh all|leader MINUTES [REPORT]: kills every node after an acknowledgement and starts a majority (all), or the leader and asks
-# for the next write (leader), 50 times per cluster with one cluster after the other until the time is over. Each cluster
-# adds a line to REPORT (artifacts/kills-all.jsonl, kills-leader.jsonl), so runs add up. VECTRON_NODES is the size of the clusters
-# (3), BINARY says which built test library
-# to run (this one). Ends with the totals; exits 1 when a run failed, whose log is kept.
+# kills.sh all|leader MINUTES [REPORT]: repeats a kill test until the time is up, with 50 kills per cluster.
+# "all" kills every node after an acknowledgement and restarts a majority. "leader" kills the leader and times the next write.
+# Each cluster appends a line to REPORT (artifacts/kills-all.jsonl or kills-leader.jsonl), so results accumulate.
+# VECTRON_NODES sets the cluster size (3), and BINARY the built test library to run (this one).
+# Prints the totals at the end. If a run fails, it keeps that run's log and exits with 1.
 set -uo pipefail
 cd "$(dirname "$0")"
 what=${1:?usage: kills.sh all|leader MINUTES [REPORT]} minutes=${2:?usage: kills.sh all|leader MINUTES [REPORT]}

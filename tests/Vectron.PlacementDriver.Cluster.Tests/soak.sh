@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# soak.sh MINUTES [REPORT]: runs of the nemesis with one seed after the other until the time is over, on both grounds (as
-# root; without, behind proxies only). Each run adds a line to REPORT (artifacts/soak.jsonl), so runs add up: a later call
-# goes on with the next seed. FAULTS says how many faults a run has (12), VECTRON_CLIENTS how many clients of each node work
-# beside the usual four, VECTRON_NODES how many nodes there are (3), VECTRON_PAUSE_MS how long clients wait between calls while
-# nodes recover (0), BINARY which built test library to run (this one). Ends with the totals; exits 1 after a violation.
+# soak.sh MINUTES [REPORT]: runs the fault injection tests with consecutive seeds until the time is up. As root it uses both
+# namespaces and proxies, otherwise only proxies. Each run appends a line to REPORT (artifacts/soak.jsonl), and a later call
+# continues with the next seed. Prints the totals at the end, and exits with 1 after a violation.
+# Variables: FAULTS (faults per run, 12), VECTRON_CLIENTS (clients per node in addition to the usual four), VECTRON_NODES (3),
+# VECTRON_PAUSE_MS (pause between calls while nodes recover, 0), BINARY (the built test library to run, this one).
 set -uo pipefail
 cd "$(dirname "$0")"
 minutes=${1:?usage: soak.sh MINUTES [REPORT]}

@@ -102,7 +102,7 @@ public static class FuzzTargets
         var again = LogSealRecord.Decode(bytes)!;
         if (again with { Vote = record.Vote } != record || !again.Vote.Span.SequenceEqual(record.Vote.Span))
         {
-            throw new InvalidOperationException("the seal is another one after it was written and read");
+            throw new InvalidOperationException("the seal changed in a round trip");
         }
     }
 

@@ -108,7 +108,7 @@ internal static class StateTargets
         written.Position = 0;
         if (SnapshotCodec.Hash(SnapshotCodec.Read(written)) != SnapshotCodec.Hash(state))
         {
-            throw new InvalidOperationException("the state is another one after it was written and read");
+            throw new InvalidOperationException("the state changed in a round trip");
         }
     }
 

@@ -1,8 +1,7 @@
 #!/usr/bin/env bash
-# fuzz.sh SECONDS [TARGET...]: afl-fuzz, guided by the coverage of the instrumented libraries (SharpFuzz), tries each target
-# for so long, one after the other. What it found stays in artifacts/fuzz/, so a later call goes on where this one stopped;
-# each run adds a line to artifacts/fuzz.jsonl. Needs afl-fuzz (Debian: afl++). Ends with executions and failures of all runs;
-# exits 1 after a failure. To see one again:
+# fuzz.sh SECONDS [TARGET...]: runs afl-fuzz on each target for SECONDS, with coverage from SharpFuzz. Needs afl-fuzz (Debian:
+# afl++). Findings stay in artifacts/fuzz/, so a later call resumes from there. Each run appends a line to artifacts/fuzz.jsonl.
+# Prints the executions and failures of all runs, and exits with 1 after a failure. To reproduce a failure:
 #   dotnet run --project tests/Vectron.PlacementDriver.Fuzzing -- run TARGET artifacts/fuzz/TARGET/default/crashes/id*
 set -euo pipefail
 cd "$(dirname "$0")/../.."
@@ -24,7 +23,7 @@ fuzzing=Vectron.PlacementDriver.Fuzzing.dll
 [ $# -gt 0 ] || mapfile -t targets < <(dotnet "$out/plain/$fuzzing" list)
 [ $# -eq 0 ] || targets=("$@")
 
-# Runs in any terminal and on any machine, whatever the kernel does with core files and processors.
+# Skip afl's checks of the terminal, core dumps and CPU settings, so that it runs on any machine.
 export AFL_SKIP_BIN_CHECK=1 AFL_NO_UI=1 AFL_SKIP_CPUFREQ=1 AFL_NO_AFFINITY=1 AFL_I_DONT_CARE_ABOUT_MISSING_CRASHES=1
 for target in "${targets[@]}"; do
   input=$out/$target.seeds
@@ -41,7 +40,7 @@ done
 python3 - "$report" <<'PY'
 import json, sys
 runs = [json.loads(line) for line in open(sys.argv[1])]
-# A run that goes on counts the executions of the former runs too: only the last of a target counts.
+# A resumed run includes the executions of earlier runs, so use only each target's last line.
 last = {each["target"]: each for each in runs}
 print(f'{sum(each["executions"] for each in last.values())} executions of {len(last)} targets, {sum(each["failures"] for each in last.values())} failures')
 sys.exit(any(each["failures"] for each in last.values()))

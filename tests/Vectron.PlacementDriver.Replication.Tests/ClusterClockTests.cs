@@ -11,7 +11,7 @@ public sealed class ClusterClockTests
     public ClusterClockTests() => clock = new ClusterClock(time, () => state);
 
     [Fact]
-    public void Now_WithAWallClockThatGoesOn_IsTheWallClock()
+    public void Now_WithANormalWallClock_IsTheWallClock()
     {
         Elapsed().Should().Be(TimeSpan.Zero);
 
@@ -21,7 +21,7 @@ public sealed class ClusterClockTests
     }
 
     [Fact]
-    public void Now_AfterTheWallClockIsSetBack_GoesOnATenthSlowerUntilThatCatchesUp()
+    public void Now_AfterTheWallClockIsSetBack_RunsSlowerUntilItCatchesUp()
     {
         time.SetWall(TimeSpan.FromSeconds(100));
         Elapsed().Should().Be(TimeSpan.FromSeconds(100));
@@ -32,7 +32,7 @@ public sealed class ClusterClockTests
         for (var second = 0; second < 10; second++)
         {
             time.Advance(TimeSpan.FromSeconds(1));
-            Elapsed().Should().Be(TimeSpan.FromSeconds(100 + (0.9 * (second + 1))), "asking often does not slow it");
+            Elapsed().Should().Be(TimeSpan.FromSeconds(100 + (0.9 * (second + 1))), "frequent reads must not slow the clock");
         }
 
         time.Advance(TimeSpan.FromSeconds(989));
@@ -42,7 +42,7 @@ public sealed class ClusterClockTests
     }
 
     [Fact]
-    public void Now_WithAStateThatAnotherLeaderStampedLater_GoesOnFromThere()
+    public void Now_WithALaterTimeInTheState_ContinuesFromThatTime()
     {
         state = Start.AddHours(1).ToUnixTimeMilliseconds();
         Elapsed().Should().Be(TimeSpan.FromHours(1));

@@ -16,7 +16,7 @@ public sealed class DiskFaultTests(ITestOutputHelper output)
 
     [SkippableTheory]
     [MemberData(nameof(Faults))]
-    public async Task Leader_WhoseDiskRefusesWrites_EndsAndLosesNothing(string name)
+    public async Task Leader_WhoseDiskRefusesWrites_ExitsAndLosesNothing(string name)
     {
         var whyNot = await LoopDisk.WhyNotAsync();
         Skip.If(whyNot is not null, whyNot);
@@ -39,7 +39,7 @@ public sealed class DiskFaultTests(ITestOutputHelper output)
         }
 
         var ended = Stopwatch.GetElapsedTime(harmed);
-        leader.Process.IsRunning.Should().BeFalse("a node that cannot write must end; it printed\n" + leader.Process.Output);
+        leader.Process.IsRunning.Should().BeFalse("a node that cannot write must exit; it printed\n" + leader.Process.Output);
         await Eventually.TrueAsync(() => FaultGround.CanWriteAsync(others[0], 2), () => "the others should go on");
         foreach (var other in others)
         {
@@ -55,7 +55,7 @@ public sealed class DiskFaultTests(ITestOutputHelper output)
     [SkippableTheory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Node_WhoseDiskFillsWhileItServes_EndsAndComesBackOnceThereIsRoom(bool leads)
+    public async Task Node_WhoseDiskFills_ExitsAndRecoversOnceSpaceIsFreed(bool leads)
     {
         var whyNot = await LoopDisk.WhyNotAsync();
         Skip.If(whyNot is not null, whyNot);
@@ -82,7 +82,7 @@ public sealed class DiskFaultTests(ITestOutputHelper output)
                 await KeepAsync(other, 500);
                 return !victim.Process.IsRunning;
             },
-            () => "a node without room must end; it printed\n" + victim.Process.Output);
+            () => "a node with a full disk must exit; it printed\n" + victim.Process.Output);
         (await victim.Process.WaitForExitAsync()).Should().Be(DiskFault.Broken, victim.Process.Output);
         victim.Process.Output.Should().Contain("is full:").And.Contain("Free some space and start again");
         output.WriteLine($"ended with {victim.Disk.Room} bytes left and {acknowledged.Count} writes acknowledged");
@@ -134,7 +134,7 @@ public sealed class DiskFaultTests(ITestOutputHelper output)
         await fault.HealAsync(ground);
         await ground.RestoreAsync();
 
-        leader.Process.IsRunning.Should().BeTrue("a stall is no failure");
+        leader.Process.IsRunning.Should().BeTrue("a stalled disk must not stop the node");
         foreach (var node in ground.Nodes)
         {
             var workers = await node.Process.Client.ListWorkersAsync(new ListWorkersRequest(), deadline: DateTime.UtcNow.AddSeconds(10));

@@ -60,14 +60,14 @@ internal sealed class FullDisk : DiskFault
 
     protected override async Task HealAsync(GroundNode victim, FaultGround ground)
     {
-        (await victim.Process.WaitForExitAsync()).Should().Be(Broken, "a node that cannot write ends; it printed\n" + victim.Process.Output);
+        (await victim.Process.WaitForExitAsync()).Should().Be(Broken, "a node that cannot write must exit; it printed\n" + victim.Process.Output);
         victim.Disk!.Free();
     }
 }
 
 internal sealed class StalledDisk : DiskFault
 {
-    public override string Sentence => "the leader's disk takes no write until it is thawed";
+    public override string Sentence => "the leader's disk blocks all writes";
 
     protected override Task HarmAsync(LoopDisk disk) => disk.FreezeAsync();
 
@@ -76,7 +76,7 @@ internal sealed class StalledDisk : DiskFault
 
 internal sealed class PowerLoss : Fault
 {
-    public override string Sentence => "power fails at all nodes at once: what no disk had is gone";
+    public override string Sentence => "all nodes lose power at once, and unflushed data is lost";
 
     public override string? WhyNot(FaultGround ground) => ground.Nodes[0].Disk is null ? "needs a mounted file system per node" : null;
 

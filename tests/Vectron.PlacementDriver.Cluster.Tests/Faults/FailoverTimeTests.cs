@@ -26,7 +26,7 @@ public sealed class FailoverTimeTests(ITestOutputHelper output)
         {
             var leader = await cluster.LeaderAsync();
             var other = cluster.Nodes.First(node => node != leader);
-            (await BeatAsync(other)).Should().BeTrue("the cluster was whole");
+            (await BeatAsync(other)).Should().BeTrue("all nodes are running");
 
             var killed = Stopwatch.GetTimestamp();
             leader.Signal(Signals.Kill);

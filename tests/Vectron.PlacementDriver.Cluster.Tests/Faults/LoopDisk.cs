@@ -160,7 +160,7 @@ internal sealed class LoopDisk : IAsyncDisposable
     {
         await Eventually.TrueAsync(
             async () => (await Shell.TryAsync($"umount {folder}")).Code == 0,
-            () => $"{folder} should be unmounted: who holds it?");
+            () => $"{folder} should be unmounted, but is still in use");
     }
 
     private Task MountImageAsync() => Shell.RunAsync($"mount -o loop,errors=remount-ro {Image} {Folder}");

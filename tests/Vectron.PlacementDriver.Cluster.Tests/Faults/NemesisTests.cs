@@ -27,7 +27,7 @@ public sealed class NemesisTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Catalog_OfFaults_HasEveryKindOnceWithASentence()
+    public void Catalog_OfFaults_HasUniqueDescriptions()
     {
         FaultCatalog.All.Should().HaveCountGreaterThanOrEqualTo(24);
         FaultCatalog.All.Select(fault => fault.Sentence).Should().OnlyHaveUniqueItems().And.NotContain(string.Empty);

@@ -20,7 +20,7 @@ internal abstract class NetworkFault : Fault
 
 internal sealed class IsolatedLeader : NetworkFault
 {
-    public override string Sentence => "the leader and the others hear nothing from each other";
+    public override string Sentence => "the leader is partitioned from all followers";
 
     protected override Task StartAsync(TestNetwork network, int leader, int[] followers, Random random) =>
         network.CutAsync([leader], followers);
@@ -28,7 +28,7 @@ internal sealed class IsolatedLeader : NetworkFault
 
 internal sealed class IsolatedMinority : NetworkFault
 {
-    public override string Sentence => "the leader and one follower hear only each other";
+    public override string Sentence => "the leader and one follower are partitioned from the rest";
 
     public override string? WhyNot(FaultGround ground) => base.WhyNot(ground) ?? ground.WhyTwoAreNoMinority;
 
@@ -38,7 +38,7 @@ internal sealed class IsolatedMinority : NetworkFault
 
 internal sealed class IsolatedFollower : NetworkFault
 {
-    public override string Sentence => "a follower and the others hear nothing from each other";
+    public override string Sentence => "a follower is partitioned from the rest";
 
     protected override Task StartAsync(TestNetwork network, int leader, int[] followers, Random random) =>
         network.CutAsync(followers[..1], [leader, .. followers[1..]]);
@@ -46,7 +46,7 @@ internal sealed class IsolatedFollower : NetworkFault
 
 internal sealed class AllIsolated : NetworkFault
 {
-    public override string Sentence => "no node hears any other";
+    public override string Sentence => "every node is partitioned from all others";
 
     protected override Task StartAsync(TestNetwork network, int leader, int[] followers, Random random) =>
         network.DropAsync([leader, .. followers], [leader, .. followers]);
@@ -54,7 +54,7 @@ internal sealed class AllIsolated : NetworkFault
 
 internal sealed class LeaderHearsNobody : NetworkFault
 {
-    public override string Sentence => "one way: the leader hears nobody, everybody hears the leader";
+    public override string Sentence => "the leader can send but not receive";
 
     protected override Task StartAsync(TestNetwork network, int leader, int[] followers, Random random) =>
         network.DropAsync([leader], followers);
@@ -62,7 +62,7 @@ internal sealed class LeaderHearsNobody : NetworkFault
 
 internal sealed class NobodyHearsTheLeader : NetworkFault
 {
-    public override string Sentence => "one way: nobody hears the leader, the leader hears everybody";
+    public override string Sentence => "the leader can receive but not send";
 
     protected override Task StartAsync(TestNetwork network, int leader, int[] followers, Random random) =>
         network.DropAsync(followers, [leader]);
@@ -70,7 +70,7 @@ internal sealed class NobodyHearsTheLeader : NetworkFault
 
 internal sealed class Bridge : NetworkFault
 {
-    public override string Sentence => "two halves are cut off from each other, the leader in one of them; one follower hears both";
+    public override string Sentence => "the cluster is split in two, and one follower can reach both halves";
 
     protected override Task StartAsync(TestNetwork network, int leader, int[] followers, Random random) =>
         network.CutAsync([leader, .. followers[1..(followers.Length / 2)]], followers[(followers.Length / 2)..]);
@@ -78,7 +78,7 @@ internal sealed class Bridge : NetworkFault
 
 internal sealed class FollowersApart : NetworkFault
 {
-    public override string Sentence => "the followers are cut off from each other; the leader hears them all";
+    public override string Sentence => "the followers can reach only the leader";
 
     protected override Task StartAsync(TestNetwork network, int leader, int[] followers, Random random) =>
         network.DropAsync(followers, followers);
@@ -86,7 +86,7 @@ internal sealed class FollowersApart : NetworkFault
 
 internal sealed class Ring : NetworkFault
 {
-    public override string Sentence => "each node hears its predecessor only";
+    public override string Sentence => "each node receives only from its predecessor in a ring";
 
     protected override async Task StartAsync(TestNetwork network, int leader, int[] followers, Random random)
     {
@@ -121,7 +121,7 @@ internal sealed class FlappingPartition : NetworkFault
     private bool healed;
     private Task flapping = Task.CompletedTask;
 
-    public override string Sentence => "the leader is cut off and joined again several times a second";
+    public override string Sentence => "the leader is partitioned and reconnected several times a second";
 
     public override async Task HealAsync(FaultGround ground)
     {

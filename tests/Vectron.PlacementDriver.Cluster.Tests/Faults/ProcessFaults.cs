@@ -129,14 +129,14 @@ internal abstract class Pause : Fault
 
 internal sealed class PauseLeader : Pause
 {
-    public override string Sentence => "the leader is stopped for long, and goes on believing that it leads";
+    public override string Sentence => "the leader is paused and resumes with stale leadership";
 
     protected override async Task<IEnumerable<GroundNode>> ChooseAsync(FaultGround ground, Random random) => [await ground.LeaderAsync()];
 }
 
 internal sealed class PauseFollower : Pause
 {
-    public override string Sentence => "a follower is stopped for long";
+    public override string Sentence => "a follower is paused";
 
     protected override async Task<IEnumerable<GroundNode>> ChooseAsync(FaultGround ground, Random random) =>
         [await ground.FollowerAsync(random)];
@@ -144,7 +144,7 @@ internal sealed class PauseFollower : Pause
 
 internal sealed class PauseMajority : Pause
 {
-    public override string Sentence => "a majority is stopped for long, the leader among them";
+    public override string Sentence => "a majority is paused, including the leader";
 
     protected override async Task<IEnumerable<GroundNode>> ChooseAsync(FaultGround ground, Random random) =>
         await ground.LeaderAndFollowersAsync(ground.Majority, random);
@@ -152,7 +152,7 @@ internal sealed class PauseMajority : Pause
 
 internal sealed class PauseAll : Pause
 {
-    public override string Sentence => "all nodes are stopped for long, as a suspended machine is";
+    public override string Sentence => "all nodes are paused, as on a suspended machine";
 
     protected override Task<IEnumerable<GroundNode>> ChooseAsync(FaultGround ground, Random random) =>
         Task.FromResult<IEnumerable<GroundNode>>(ground.Nodes);
@@ -164,7 +164,7 @@ internal sealed class Stutter : Fault
     private bool healed;
     private Task stuttering = Task.CompletedTask;
 
-    public override string Sentence => "the leader is stopped again and again for about an election timeout";
+    public override string Sentence => "the leader is paused repeatedly for about an election timeout";
 
     public override async Task StartAsync(FaultGround ground, Random random)
     {

@@ -90,7 +90,7 @@ internal sealed class BrokenConnections : ProxyFault
 
 internal sealed class RefusedConnections : ProxyFault
 {
-    public override string Sentence => "nobody can connect to the leader";
+    public override string Sentence => "connections to the leader are refused";
 
     public override async Task StartAsync(FaultGround ground, Random random)
     {
@@ -102,7 +102,7 @@ internal sealed class RefusedConnections : ProxyFault
 
 internal sealed class DeafLeader : ProxyFault
 {
-    public override string Sentence => "what is sent to the leader is swallowed; what it sends arrives";
+    public override string Sentence => "requests to the leader are dropped, but its own requests arrive";
 
     public override async Task StartAsync(FaultGround ground, Random random) =>
         (await ground.LeaderAsync()).Proxy!.SwallowsRequests = true;
@@ -110,7 +110,7 @@ internal sealed class DeafLeader : ProxyFault
 
 internal sealed class DeafFollower : ProxyFault
 {
-    public override string Sentence => "what is sent to a follower is swallowed";
+    public override string Sentence => "requests to a follower are dropped";
 
     public override async Task StartAsync(FaultGround ground, Random random) =>
         (await ground.FollowerAsync(random)).Proxy!.SwallowsRequests = true;
@@ -118,7 +118,7 @@ internal sealed class DeafFollower : ProxyFault
 
 internal sealed class LostAnswers : ProxyFault
 {
-    public override string Sentence => "requests reach the followers, their answers are swallowed";
+    public override string Sentence => "requests reach the followers, but their answers are dropped";
 
     public override async Task StartAsync(FaultGround ground, Random random)
     {

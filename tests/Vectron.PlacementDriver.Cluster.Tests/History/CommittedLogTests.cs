@@ -17,14 +17,14 @@ public sealed class CommittedLogTests
     public static TheoryData<string, Operation[], string[]> Good => new()
     {
         { "nothing", [], [] },
-        { "answered as the log says", [Ok(1, 2, "create", "a", "created").Keyed("k1"), Ok(3, 4, "create", "a", "exists").Keyed("k2")], ["k1 created", "k2 exists"] },
-        { "unknown, and it happened", [Unknown(1, "create", "a").Keyed("k1"), Ok(3, 4, "get", "a", "present", 2)], ["k1 created"] },
-        { "unknown, and it happened after the read", [Unknown(1, "create", "a").Keyed("k1"), Ok(3, 4, "get", "a", "absent", 2)], ["k1 created"] },
-        { "unknown, and it never happened", [Unknown(1, "create", "a").Keyed("k1"), Ok(3, 4, "get", "a", "absent", 2)], [] },
-        { "unknown, and refused", [Unknown(1, "create", "a").Keyed("k1"), Ok(3, 4, "get", "a", "absent", 2)], ["k1 refused"] },
-        { "refused as not written", [Failed(1, 2, "create", "a").Keyed("k1")], [] },
-        { "refused, as the log says", [Failed(1, 2, "create", "a").Keyed("k1")], ["k1 refused"] },
-        { "beside each other in either order", [Ok(1, 9, "create", "a", "created").Keyed("k1"), Ok(2, 8, "delete", "a", "absent", 2).Keyed("k2")], ["k2 absent", "k1 created"] },
+        { "the answers match the log", [Ok(1, 2, "create", "a", "created").Keyed("k1"), Ok(3, 4, "create", "a", "exists").Keyed("k2")], ["k1 created", "k2 exists"] },
+        { "an unknown write was committed", [Unknown(1, "create", "a").Keyed("k1"), Ok(3, 4, "get", "a", "present", 2)], ["k1 created"] },
+        { "an unknown write was committed after the read", [Unknown(1, "create", "a").Keyed("k1"), Ok(3, 4, "get", "a", "absent", 2)], ["k1 created"] },
+        { "an unknown write was never committed", [Unknown(1, "create", "a").Keyed("k1"), Ok(3, 4, "get", "a", "absent", 2)], [] },
+        { "an unknown write was refused", [Unknown(1, "create", "a").Keyed("k1"), Ok(3, 4, "get", "a", "absent", 2)], ["k1 refused"] },
+        { "a failed write is not in the log", [Failed(1, 2, "create", "a").Keyed("k1")], [] },
+        { "a failed write is refused in the log", [Failed(1, 2, "create", "a").Keyed("k1")], ["k1 refused"] },
+        { "concurrent writes may be logged in either order", [Ok(1, 9, "create", "a", "created").Keyed("k1"), Ok(2, 8, "delete", "a", "absent", 2).Keyed("k2")], ["k2 absent", "k1 created"] },
     };
 
     /// <summary>The last column is true if the violation can only be found with the log.</summary>
@@ -37,10 +37,10 @@ public sealed class CommittedLogTests
         { "seen though the log refused it", [Unknown(1, "create", "a").Keyed("k1"), Ok(3, 4, "get", "a", "present", 2)], ["k1 refused"], true },
         { "acknowledged and not in the log", [Ok(1, 2, "create", "a", "created").Keyed("k1")], [], true },
         { "acknowledged and refused in the log", [Ok(1, 2, "create", "a", "created").Keyed("k1")], ["k1 refused"], true },
-        { "told as not written and in the log", [Failed(1, 2, "create", "a").Keyed("k1")], ["k1 created"], true },
-        { "answered otherwise", [Unknown(1, "create", "a", 2).Keyed("k1"), Ok(1, 5, "create", "a", "created").Keyed("k2")], ["k1 created", "k2 exists"], true },
-        { "the other way round in the log", [Ok(1, 2, "create", "a", "created").Keyed("k1"), Ok(3, 4, "create", "b", "created").Keyed("k2")], ["k2 created", "k1 created"], true },
-        { "before the call of which the log has it first", [Ok(1, 2, "create", "a", "created", 2).Keyed("k1"), Unknown(3, "create", "b").Keyed("k2")], ["k2 created", "k1 created"], true },
+        { "a write reported as failed is in the log", [Failed(1, 2, "create", "a").Keyed("k1")], ["k1 created"], true },
+        { "the answer differs from the logged outcome", [Unknown(1, "create", "a", 2).Keyed("k1"), Ok(1, 5, "create", "a", "created").Keyed("k2")], ["k1 created", "k2 exists"], true },
+        { "sequential writes are logged in reverse order", [Ok(1, 2, "create", "a", "created").Keyed("k1"), Ok(3, 4, "create", "b", "created").Keyed("k2")], ["k2 created", "k1 created"], true },
+        { "an unknown write is logged before one that had already finished", [Ok(1, 2, "create", "a", "created", 2).Keyed("k1"), Unknown(3, "create", "b").Keyed("k2")], ["k2 created", "k1 created"], true },
         { "a stale read that needs no log", [Ok(1, 2, "create", "a", "created").Keyed("k1"), Ok(3, 4, "get", "a", "absent", 2)], ["k1 created"], false },
     };
 
@@ -67,7 +67,7 @@ public sealed class CommittedLogTests
         string[] log = [.. Enumerable.Range(0, 40).Select(i => $"k{i} created")];
         var checker = new LinearizabilityChecker<string>(new NameSetModel(), mostSteps: 10_000);
 
-        checker.Check(history.Reverse()).Verdict.Should().Be(Verdict.Undecided, "the log is what decides it");
+        checker.Check(history.Reverse()).Verdict.Should().Be(Verdict.Undecided, "the check needs the log to finish");
         var (settled, count, contradictions) = LogOf(log).Settle(history);
 
         contradictions.Should().BeEmpty();
@@ -77,7 +77,7 @@ public sealed class CommittedLogTests
     }
 
     [Fact]
-    public void Settle_ViolationThatNeedsAnUnknownWrite_IsShownWithItsPlace()
+    public void Settle_ViolationThatNeedsAnUnknownWrite_ShowsItsLogPosition()
     {
         var (history, _, _) = LogOf(["k1 created", "k2 created"]).Settle([
             Unknown(1, "create", "a").Keyed("k1"), Ok(3, 4, "create", "b", "created", 2).Keyed("k2"), Ok(5, 6, "get", "a", "absent", 2)]);
@@ -90,7 +90,7 @@ public sealed class CommittedLogTests
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task ReadAsync_OfAKilledNode_KnowsEveryWriteAlsoBeforeItsSnapshot()
+    public async Task ReadAsync_OfAKilledNode_IncludesWritesBeforeItsSnapshot()
     {
         await using var cluster = await ProcessCluster.StartAsync(1, "-unhealthy-after", "1h", "-snapshot-interval", "1000");
         var node = cluster.Nodes[0];

@@ -12,14 +12,14 @@ public sealed class LinearizabilityTests
     {
         { "nothing", [] },
         { "one after the other", [Ok(1, 2, "create", "a", "created"), Ok(3, 4, "get", "a", "present"), Ok(5, 6, "delete", "a", "deleted"), Ok(7, 8, "get", "a", "absent")] },
-        { "a read beside a write may see it", [Ok(1, 9, "create", "a", "created"), Ok(2, 3, "get", "a", "present", 2)] },
-        { "a read beside a write may miss it", [Ok(1, 9, "create", "a", "created"), Ok(2, 3, "get", "a", "absent", 2)] },
-        { "of two creators beside each other one wins", [Ok(1, 5, "create", "a", "exists"), Ok(2, 6, "create", "a", "created", 2)] },
+        { "a concurrent read may see a write", [Ok(1, 9, "create", "a", "created"), Ok(2, 3, "get", "a", "present", 2)] },
+        { "a concurrent read may miss a write", [Ok(1, 9, "create", "a", "created"), Ok(2, 3, "get", "a", "absent", 2)] },
+        { "one of two concurrent creates wins", [Ok(1, 5, "create", "a", "exists"), Ok(2, 6, "create", "a", "created", 2)] },
         { "an unknown write happened", [Unknown(1, "create", "a"), Ok(5, 6, "list", "", "a", 2)] },
         { "an unknown write never happened", [Unknown(1, "create", "a"), Ok(5, 6, "list", "", "", 2)] },
         { "an unknown write happened late", [Unknown(1, "create", "a"), Ok(5, 6, "get", "a", "absent", 2), Ok(7, 8, "get", "a", "present", 2)] },
-        { "a failed write says nothing", [Failed(1, 2, "create", "a"), Ok(3, 4, "get", "a", "absent")] },
-        { "a list beside two writes shows the first", [Ok(1, 2, "create", "a", "created"), Ok(1, 9, "create", "b", "created", 2), Ok(3, 4, "list", "", "a", 3)] },
+        { "a failed write has no effect", [Failed(1, 2, "create", "a"), Ok(3, 4, "get", "a", "absent")] },
+        { "a list shows a finished write but not a concurrent one", [Ok(1, 2, "create", "a", "created"), Ok(1, 9, "create", "b", "created", 2), Ok(3, 4, "list", "", "a", 3)] },
     };
 
     public static TheoryData<string, Operation[]> Bad => new()
@@ -35,7 +35,7 @@ public sealed class LinearizabilityTests
         { "two lists that see two writes in different orders", [
             Ok(1, 20, "create", "a", "created"), Ok(1, 20, "create", "b", "created", 2),
             Ok(2, 3, "list", "", "a", 3), Ok(2, 3, "list", "", "b", 4)] },
-        { "a write that came before it was asked for", [Ok(1, 2, "get", "a", "present"), Ok(3, 4, "create", "a", "created", 2)] },
+        { "a write is visible before it was requested", [Ok(1, 2, "get", "a", "present"), Ok(3, 4, "create", "a", "created", 2)] },
     };
 
     [Theory]
@@ -49,7 +49,7 @@ public sealed class LinearizabilityTests
         Names.Check(history).Verdict.Should().Be(Verdict.Violated, what);
 
     [Fact]
-    public void Check_EveryOrderOfAShortHistory_AgreesWithTryingThemAll()
+    public void Check_RandomShortHistories_AgreesWithBruteForce()
     {
         var random = new Random(7);
         var (good, bad) = (0, 0);
@@ -66,7 +66,7 @@ public sealed class LinearizabilityTests
     }
 
     [Fact]
-    public void Check_EveryOrderOfAShortHistoryWithPlaces_AgreesWithTryingThemAll()
+    public void Check_RandomShortHistoriesWithLogPositions_AgreesWithBruteForce()
     {
         var random = new Random(8);
         var (good, bad) = (0, 0);
@@ -102,7 +102,7 @@ public sealed class LinearizabilityTests
     }
 
     [Fact]
-    public void Run_ViolationInALongHistory_IsShownShort()
+    public void Run_ViolationInALongHistory_IsMinimized()
     {
         var history = new List<Operation>();
         for (var i = 0; i < 60; i++)
@@ -118,7 +118,7 @@ public sealed class LinearizabilityTests
         undecided.Should().BeEmpty();
         var violation = violations.Should().ContainSingle().Subject;
         violation.Blocked.Id.Should().Be(history[41].Id);
-        violation.Operations.Should().OnlyContain(call => call.Begin <= history[41].End, "what came later explains nothing");
+        violation.Operations.Should().OnlyContain(call => call.Begin <= history[41].End, "later calls are irrelevant to the violation");
         violation.Operations.Count(call => call.Call == "get").Should().Be(1, "reads that do not matter are left out");
         violation.ToString().Should().Contain($"! {history[41]}");
         var svg = TimelineSvg.Draw(violation);

@@ -22,7 +22,7 @@ public sealed class ModelTests
         { "an address that was replaced", [Ok(1, 2, "register", "x", "4"), Ok(3, 4, "register", "y", "4"), Ok(5, 6, "show", "", "4 x joining")] },
         { "a beat that was forgotten", [Ok(1, 2, "register", "x", "4"), Ok(3, 4, "beat", "", "ok"), Ok(5, 6, "show", "", "4 x joining")] },
         { "a worker that was forgotten", [Ok(1, 2, "register", "x", "4"), Ok(3, 4, "show", "", "absent")] },
-        { "an id that changed its mind", [Unknown(1, "register", "x"), Ok(3, 4, "show", "", "9 x joining", 2), Ok(5, 6, "show", "", "8 x joining", 2)] },
+        { "an id that changes between reads", [Unknown(1, "register", "x"), Ok(3, 4, "show", "", "9 x joining", 2), Ok(5, 6, "show", "", "8 x joining", 2)] },
     };
 
     [Theory]
@@ -47,11 +47,11 @@ public sealed class ModelTests
     }
 
     [Fact]
-    public void Run_NumberThatGoesBackBesideTheHigher_IsFine() =>
+    public void Run_LowerNumberConcurrentWithAHigherOne_IsAllowed() =>
         MonotoneCheck.Run([Ok(1, 5, "epoch", "", "7"), Ok(2, 9, "epoch", "", "6", 2)]).Should().BeEmpty();
 
     [Fact]
-    public void Run_NumberThatGoesBackAfterTheHigher_IsFoundWithIt()
+    public void Run_LowerNumberAfterAHigherOne_IsReported()
     {
         var (higher, lower) = (Ok(1, 5, "epoch", "", "7"), Ok(6, 9, "epoch", "", "6", 2));
 

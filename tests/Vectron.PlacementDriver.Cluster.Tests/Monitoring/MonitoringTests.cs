@@ -9,7 +9,7 @@ public sealed class MonitoringTests
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task DashboardAlertsAndList_AgainstThreeNodesThatWork_NameWhatTheyExport()
+    public async Task DashboardAlertsAndReadme_MatchTheMetricsOfThreeBusyNodes()
     {
         await using var cluster = await ProcessCluster.StartAsync(3, "-snapshot-interval", $"{SnapshotInterval}");
         await WorkAsync(cluster);
@@ -21,11 +21,11 @@ public sealed class MonitoringTests
             .SelectMany(query => query.Missing(exported)).Should().BeEmpty();
 
         var own = exported.Families.Where(family => family.Key.StartsWith("vectron_pd_", StringComparison.Ordinal)).ToList();
-        own.Where(family => family.Value.Length < 8).Should().BeEmpty("each says what it is");
+        own.Where(family => family.Value.Length < 8).Should().BeEmpty("every metric needs a help text");
         var list = MonitoringFiles.List;
         own.Select(family => family.Key).Where(name => !list.Contains($"`{name}`", StringComparison.Ordinal))
             .Should().BeEmpty("the README beside the dashboard lists every metric");
-        exported.Families.Keys.Should().NotContain(name => name.StartsWith("entries_", StringComparison.Ordinal), "the library's names stay inside");
+        exported.Families.Keys.Should().NotContain(name => name.StartsWith("entries_", StringComparison.Ordinal), "DotNext's metrics are not exported");
     }
 
     [Fact]
@@ -41,7 +41,7 @@ public sealed class MonitoringTests
     }
 
     [SkippableFact]
-    public async Task AlertsAndDashboard_AreWhatPrometheusUnderstands()
+    public async Task AlertsAndDashboard_PassPromtool()
     {
         Skip.If(Promtool.Path is null, "promtool is not installed (Debian's package prometheus has it)");
         var folder = Directory.CreateTempSubdirectory("vectron-promtool-").FullName;

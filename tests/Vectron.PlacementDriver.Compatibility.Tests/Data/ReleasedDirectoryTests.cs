@@ -10,7 +10,7 @@ public sealed class ReleasedDirectoryTests
 {
     [Theory]
     [MemberData(nameof(Release.Commits), MemberType = typeof(Release))]
-    public async Task Node_OnAReleasedDirectory_ServesItsStateAndGoesOn(string commit)
+    public async Task Node_OnAReleasedDirectory_ServesItsStateAndAcceptsWrites(string commit)
     {
         // The released program took this backup right after a start on the same directory.
         var stored = await ReleasedData.ReadAsync(Release.Of(commit), backup: true);
@@ -21,7 +21,7 @@ public sealed class ReleasedDirectoryTests
         (await node.Client.ListWorkersAsync(new ListWorkersRequest())).Workers.Select(worker => worker.GrpcAddress)
             .Should().BeEquivalentTo(stored.Workers.Values.Select(worker => worker.GrpcAddress));
         (await node.Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "new:6201", RaftAddress = "new:7201" }))
-            .WorkerId.Should().Be($"{stored.NextWorkerId}", "ids go on where they were");
+            .WorkerId.Should().Be($"{stored.NextWorkerId}", "worker ids continue from the stored counter");
     }
 
     [Theory]

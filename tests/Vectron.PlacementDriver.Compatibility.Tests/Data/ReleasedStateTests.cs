@@ -34,7 +34,7 @@ public sealed class ReleasedStateTests
 
     [Theory]
     [MemberData(nameof(Stores))]
-    public async Task Answers_FromStoredState_AreThoseOfTheReleasedProgram(string commit, bool backup)
+    public async Task Answers_FromStoredState_MatchTheReleasedProgram(string commit, bool backup)
     {
         var state = await ReleasedData.ReadAsync(Release.Of(commit), backup);
         await using var server = await ServeAsync(state);

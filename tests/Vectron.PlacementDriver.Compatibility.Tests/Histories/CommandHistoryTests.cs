@@ -7,8 +7,8 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Histories;
 public sealed class CommandHistoryTests
 {
     private const string Advice =
-        "Nodes of this build and of the released one would tell each other's states apart, and the minority would be quarantined. " +
-        "Take the change back, or let it begin at a new feature level.";
+        "Nodes of this build and of the release would reach different states, and the minority would be quarantined. " +
+        "Revert the change, or enable it only at a new feature level.";
 
     public static TheoryData<int> ReleasedLevels => [.. Release.Checked.Select(release => release.FeatureLevel).Distinct()];
 

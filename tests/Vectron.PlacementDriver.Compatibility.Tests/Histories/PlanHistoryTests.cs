@@ -38,7 +38,7 @@ public sealed class PlanHistoryTests
             .Concat(plans.Except(released).Take(3).Select(plan => $"only this build:  {plan}")).ToArray();
         Assert.True(
             differences.Length == 0,
-            $"Other moves are planned at level {level}. Let the change begin at a new feature level.\n{string.Join('\n', differences)}");
+            $"The planned moves differ at level {level}. Enable the change only at a new feature level.\n{string.Join('\n', differences)}");
     }
 
     // One line for each plan that is not empty, in the form in which a leader would write it to the log.

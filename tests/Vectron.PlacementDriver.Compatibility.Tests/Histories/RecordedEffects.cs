@@ -11,7 +11,7 @@ internal static class RecordedEffects
     private const string HashMark = "= ";
 
     // Serializing the state takes far longer than applying an entry, so only sample it.
-    private const int EntriesBetweenLooks = 10;
+    private const int EntriesBetweenSamples = 10;
 
     public static void Write(string path, IEnumerable<CommandHistory> histories)
     {
@@ -22,7 +22,7 @@ internal static class RecordedEffects
             for (var i = 1; i <= history.Entries.Count; i++)
             {
                 var outcomes = replay.Apply(history.Entries[i - 1].Index, history.Entries[i - 1].Json);
-                var looks = i % EntriesBetweenLooks == 0 || i == history.Entries.Count;
+                var looks = i % EntriesBetweenSamples == 0 || i == history.Entries.Count;
                 writer.WriteLine(new EntryEffect(outcomes, looks ? LineChange.Between(replay.Seen, replay.Look()) : null).Write());
             }
 
@@ -74,7 +74,7 @@ internal static class RecordedEffects
 
         if (outcomes != expected.Outcomes)
         {
-            return $"entry {index} has other outcomes\n  released: {expected.Outcomes}\n  this:     {outcomes}\n  entry:    {entry}";
+            return $"entry {index} has different outcomes\n  released: {expected.Outcomes}\n  this:     {outcomes}\n  entry:    {entry}";
         }
 
         if (expected.Change is null)
@@ -85,6 +85,6 @@ internal static class RecordedEffects
         var lines = expected.Change.Apply(replay.Seen);
         return replay.Look().AsSpan().SequenceEqual(lines)
             ? null
-            : $"entry {index}, or one of the {EntriesBetweenLooks - 1} before it, makes another state\n{StateLines.Compare(lines, replay.Seen)}  entry: {entry}";
+            : $"entry {index}, or one of the {EntriesBetweenSamples - 1} before it, produces a different state\n{StateLines.Compare(lines, replay.Seen)}  entry: {entry}";
     }
 }

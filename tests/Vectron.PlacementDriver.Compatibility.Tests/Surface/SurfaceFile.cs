@@ -37,9 +37,9 @@ internal static class SurfaceFile
 
         var broken = Compare(File.ReadAllLines(path), lines);
         Assert.True(broken.Length == 0, $"""
-            What the released program offers must stay (Golden/{release.Commit}/surface/{name}.txt):
+            The released interface has changed (Golden/{release.Commit}/surface/{name}.txt):
             {broken}
-            Programs and scripts written against the release rely on it. Put it back; offer what is new beside it, under a new name.
+            Programs and scripts written against the release rely on it. Restore it, and add the new behaviour under a new name.
             """);
     }
 

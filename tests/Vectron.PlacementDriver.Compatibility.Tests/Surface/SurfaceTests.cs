@@ -12,11 +12,11 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
 public sealed class SurfaceTests
 {
     [Fact]
-    public void Protocol_OfTheRelease_IsStillSpoken() =>
+    public void Protocol_OfTheRelease_IsStillSupported() =>
         SurfaceFile.ShouldStillOffer("protocol", ProtocolSurface.Describe());
 
     [Fact]
-    public void Packages_OfTheRelease_StillBuildPrograms() =>
+    public void Packages_OfTheRelease_KeepTheirPublicApi() =>
         SurfaceFile.ShouldStillOffer("packages", PackageSurface.Describe());
 
     [Fact]
@@ -36,7 +36,7 @@ public sealed class SurfaceTests
         SurfaceFile.ShouldStillOffer("reports", ReportSurface.Describe());
 
     [Fact]
-    public void CommandRuns_OfTheRelease_EndAndAnswerTheSame() =>
+    public void CommandRuns_OfTheRelease_KeepTheirExitCodesAndJson() =>
         SurfaceFile.ShouldStillOffer("command-runs", CommandOutputSurface.Describe());
 
     [Fact]

@@ -41,7 +41,7 @@ internal sealed class RepeatingWriters : IAsyncDisposable
         var target = registered.Count + writes;
         return Eventually.TrueAsync(
             () => Task.FromResult(registered.Count >= target),
-            () => $"clients should get on with writing; failed so far: {string.Join("; ", failures)}");
+            () => $"clients should keep writing; failed so far: {string.Join("; ", failures)}");
     }
 
     /// <summary>Stops the clients after their current writes.</summary>

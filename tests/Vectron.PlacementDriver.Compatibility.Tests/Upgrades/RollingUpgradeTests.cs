@@ -76,7 +76,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
     public async Task DisposeAsync() => await cluster.DisposeAsync();
 
     [Fact]
-    public async Task Nodes_ReplacedOneByOneThereAndBackAndThere_LoseNothing()
+    public async Task Nodes_UpgradedRolledBackAndUpgradedOneByOne_LoseNothing()
     {
         using var fleet = new Fleet(Story, Addresses);
         await using var watcher = new Watcher(Addresses);

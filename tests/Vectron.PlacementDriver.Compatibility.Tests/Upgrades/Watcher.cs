@@ -25,7 +25,7 @@ internal sealed class Watcher : IAsyncDisposable
         var now = await client.GetPictureAsync(new WatchRequest());
         await Eventually.TrueAsync(
             () => Task.FromResult(watching.IsFaulted || latest?.Revision >= now.Revision),
-            () => $"a watcher stands still at revision {latest?.Revision} of {now.Revision}");
+            () => $"the watcher is stuck at revision {latest?.Revision} of {now.Revision}");
         watching.IsFaulted.Should().BeFalse("{0}", watching.Exception);
         latest!.Collections.Keys.Should().BeEquivalentTo(now.Collections.Keys);
         latest.Shards.Keys.Should().BeEquivalentTo(now.Shards.Keys);
@@ -44,7 +44,7 @@ internal sealed class Watcher : IAsyncDisposable
     {
         await foreach (var update in client.WatchPicturesAsync(new WatchRequest(), stop.Token))
         {
-            update.Picture.Revision.Should().BeGreaterThanOrEqualTo(latest?.Revision ?? 0, "what was seen does not go back");
+            update.Picture.Revision.Should().BeGreaterThanOrEqualTo(latest?.Revision ?? 0, "revisions never go back");
             latest = update.Picture;
         }
     }

@@ -27,7 +27,7 @@ public sealed class LogConversionTests : IDisposable
 
     // A sparse file simulates a log that is larger than the free space.
     [Fact]
-    public async Task Open_WithoutRoomForBothLogs_KeepsTheFirstUntilThereIs()
+    public async Task Open_WithoutRoomForBothLogs_PostponesTheConversion()
     {
         await MakeFirstLogAsync();
         var large = Path.Combine(FirstLogPath, "large");
@@ -49,7 +49,7 @@ public sealed class LogConversionTests : IDisposable
     // The process was killed during its first start, and the next start was configured to use the first release's
     // format.
     [Fact]
-    public async Task Open_AfterALogWasNeverBegun_Converts()
+    public async Task Open_WithAnUnusedSegmentFolder_Converts()
     {
         await MakeFirstLogAsync();
         _ = Directory.CreateDirectory(LogPath);
@@ -60,7 +60,7 @@ public sealed class LogConversionTests : IDisposable
 
     // The cleanup must happen before the node checks whether the disk is full.
     [Fact]
-    public async Task OpenDirectory_AfterAnInterruptedConversion_RemovesWhatItHasWritten()
+    public async Task OpenDirectory_AfterAnInterruptedConversion_DeletesThePartialCopy()
     {
         await MakeFirstLogAsync();
         var unfinished = Directory.CreateDirectory(LogPath + ".tmp").FullName;
@@ -74,7 +74,7 @@ public sealed class LogConversionTests : IDisposable
 
     // Otherwise the first release would report the old log's files as lost, and advise emptying the directory.
     [Fact]
-    public async Task Open_WithAConvertedLog_TellsTheFirstReleaseThatItIsNewer()
+    public async Task Open_WithAConvertedLog_WritesAMarkerThatTheFirstReleaseRefuses()
     {
         await MakeFirstLogAsync();
         var readAsFirstRelease = () => CheckedFile.Read(

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.FirstLog;
 public sealed class LogSealFuzzTests(ITestOutputHelper output)
 {
     [Fact]
-    public void Decode_OfChangedSeals_GivesARecordOnlyWhenItIsWhole()
+    public void Decode_OfMutatedRecords_AcceptsOnlyIntactOnes()
     {
         var bytes = new byte[LogSealRecord.Size];
         var record = LogSealRecord.Empty with { Sequence = 3, LastIndex = 9, CommitIndex = 8, Term = 2 };

@@ -90,7 +90,7 @@ public sealed class LogSealTests : IDisposable
     }
 
     [Fact]
-    public void Reach_ReadBeforeEntriesWereReplaced_DoesNotClaimThem()
+    public void Reach_WithAnIndexFromBeforeAReplacement_IgnoresThatIndex()
     {
         using var seal = LogSeal.Open(SealPath);
         var before = seal.Replacements;
@@ -130,7 +130,7 @@ public sealed class LogSealTests : IDisposable
     }
 
     [Fact]
-    public void Run_CheckpointThatForgetsEntries_IsMended()
+    public void Run_CheckpointBehindTheSeal_IsRepaired()
     {
         LogFiles.WriteCheckpoint(CheckpointPath, commitIndex: 3, lastIndex: 5);
 
@@ -152,7 +152,7 @@ public sealed class LogSealTests : IDisposable
     // Both records may still have the IsReplacing flag after a power failure, because the first release does not flush
     // them.
     [Fact]
-    public void Run_WhenTheFirstReleaseWentOnAfterAReplacement_KeepsItsEntries()
+    public void Run_WhenTheFirstReleaseRanAfterAReplacement_KeepsItsEntries()
     {
         LogFiles.WriteCheckpoint(CheckpointPath, commitIndex: 8, lastIndex: 9);
 
@@ -200,7 +200,7 @@ public sealed class LogSealTests : IDisposable
     [Theory]
     [InlineData(5, 1)]
     [InlineData(6, 2)]
-    public void Run_StateThatHoldsTheVoteOrALaterTerm_IsTaken(long term, byte candidate)
+    public void Run_StateWithTheVoteOrALaterTerm_IsAccepted(long term, byte candidate)
     {
         LogFiles.WriteCheckpoint(CheckpointPath, commitIndex: 0, lastIndex: 0);
         WriteState(term, voted: true, candidate);

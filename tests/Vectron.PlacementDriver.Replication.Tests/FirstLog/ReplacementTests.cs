@@ -21,7 +21,7 @@ public sealed class ReplacementTests : IDisposable
 
     // Copy the log's files right after the acknowledgement, because closing the log would write more.
     [Fact]
-    public async Task Append_OverOtherEntries_HasReplacedAllThatFollowWhenItReturns()
+    public async Task Append_OverOtherEntries_TruncatesTheLogBeforeItReturns()
     {
         using var copy = new TestFolder();
         await using var opened = await OpenedLog.OpenAsync(folder.Path, FeatureLevels.First);
@@ -61,7 +61,7 @@ public sealed class ReplacementTests : IDisposable
         }
 
         await using var last = await OpenedLog.OpenAsync(folder.Path, FeatureLevels.First);
-        (await last.ReadTermsAsync()).Should().Equal([1, 2, 2, 2], "what was acknowledged since is kept");
+        (await last.ReadTermsAsync()).Should().Equal([1, 2, 2, 2], "entries acknowledged after the restart are kept");
 
         async Task KeepSealAsync(CancellationToken cancellationToken)
         {
@@ -73,7 +73,7 @@ public sealed class ReplacementTests : IDisposable
     // A cancelled call has started a replacement. Entries that the node later appends as the leader must not be cut
     // off.
     [Fact]
-    public async Task Append_AfterAReplacementThatWasGivenUp_IsKept()
+    public async Task Append_AfterACancelledReplacement_IsKept()
     {
         var waits = 0;
         await using (var opened = await OpenedLog.OpenAsync(folder.Path, FeatureLevels.First, GiveUpOnceAsync))

@@ -30,7 +30,7 @@ public sealed class BeatLedgerTests
         "worker:1", "worker:2", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), "");
 
     [Fact]
-    public void FindDue_OfAWorkerThatGoesOnBeating_IsItsTimeOnceAnInterval()
+    public void FindDue_WithRegularHeartbeats_WritesTheTimeOncePerInterval()
     {
         Hear(Beat(0), after: 5_000);
         ledger.FindDue(machine.Current, unixMs).Should().BeNull();
@@ -42,11 +42,11 @@ public sealed class BeatLedgerTests
         due.AgesMs.Should().Equal(100);
         Apply(due);
         machine.Current.Workers[WorkerId].LastHeartbeatUnixMs.Should().Be(unixMs);
-        ledger.FindDue(machine.Current, unixMs + IntervalMs).Should().BeNull("it was not heard from since");
+        ledger.FindDue(machine.Current, unixMs + IntervalMs).Should().BeNull("the worker has sent no heartbeat since");
     }
 
     [Fact]
-    public void FindDue_AfterBeatsWithRates_GivesTheStateWhatEntriesWouldHaveGivenIt()
+    public void FindDue_AfterHeartbeatsWithRates_GivesTheSameStateAsLoggedHeartbeats()
     {
         var log = new PlacementStateMachine();
         log.Restore(machine.Current);
@@ -62,7 +62,7 @@ public sealed class BeatLedgerTests
     }
 
     [Fact]
-    public void FindNeededBy_ARegistration_IsHowFarTheReplicasHadCome()
+    public void FindNeededBy_ARegistration_WritesTheLatestReplicaProgress()
     {
         Hear(Beat(0) with { Progress = [new ShardProgressReport(1, 7, 1)] }, after: 1_000);
 
@@ -74,7 +74,7 @@ public sealed class BeatLedgerTests
     }
 
     [Fact]
-    public void StillSilent_OfAWorkerHeardSince_LeavesItOut()
+    public void StillSilent_WithABufferedHeartbeat_OmitsTheWorker()
     {
         ImmutableArray<SilentWorker> found = [new SilentWorker(WorkerId, unixMs), new SilentWorker(2, unixMs)];
 
@@ -98,11 +98,11 @@ public sealed class BeatLedgerTests
         ImmutableArray<SilentWorker> found = [new SilentWorker(WorkerId, written.LastHeartbeatUnixMs)];
 
         ledger.FindDue(machine.Current, unixMs + 600_000).Should().BeNull();
-        ledger.StillSilent(machine.Current, found).Should().Equal(found, "a worker that dies now must count as down one day");
+        ledger.StillSilent(machine.Current, found).Should().Equal(found, "a worker that dies now must eventually be marked as down");
     }
 
     [Fact]
-    public void FindDue_WhileTheLoadOfTheProcessorVaries_WritesSmallChangesOfTheRestToo()
+    public void FindDue_WhileTheCpuLoadVaries_AlsoWritesOtherSmallChanges()
     {
         for (var index = 1UL; index <= 6; index++)
         {
@@ -114,7 +114,7 @@ public sealed class BeatLedgerTests
             Apply(ledger.FindDue(machine.Current, unixMs)!);
         }
 
-        machine.Current.Workers[WorkerId].Indexes!.Value.Single().Applied.Should().BeGreaterThanOrEqualTo(3, "that was half a minute ago");
+        machine.Current.Workers[WorkerId].Indexes!.Value.Single().Applied.Should().BeGreaterThanOrEqualTo(3, "index 3 was reported 30 s ago");
     }
 
     [Fact]
@@ -130,7 +130,7 @@ public sealed class BeatLedgerTests
         while (ledger.FindDue(machine.Current, unixMs) is { } due)
         {
             BeatLedger.IsFull(due).Should().Be(written.Count + due.WorkerIds.Length < 8);
-            due.EstimateBytes().Should().BeLessThan(5 << 20, "a leader whose entries are larger may not stay leader");
+            due.EstimateBytes().Should().BeLessThan(5 << 20, "larger entries could cause an election");
             written.AddRange(due.Loads.Select(load => load.WorkerId));
             Apply(due);
         }
@@ -139,7 +139,7 @@ public sealed class BeatLedgerTests
     }
 
     [Fact]
-    public void Judge_AHeartbeatWithAnIdempotencyKey_SendsItThroughTheLog()
+    public void Evaluate_AHeartbeatWithAnIdempotencyKey_SendsItThroughTheLog()
     {
         var key = new IdempotencyKey("key", new string('a', 64));
 

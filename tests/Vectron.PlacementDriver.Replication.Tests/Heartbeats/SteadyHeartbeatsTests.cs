@@ -26,7 +26,7 @@ public sealed class SteadyHeartbeatsTests
     [Theory]
     [InlineData(29_999, true)]
     [InlineData(30_000, false)]
-    public async Task Heartbeat_AfterASilence_NeedsALogEntryOnceTheWorkerMayBeJudgedSilent(long silentMs, bool isSteady)
+    public async Task Heartbeat_AfterTheUnhealthyTimeout_NeedsALogEntry(long silentMs, bool isSteady)
     {
         var time = new SettableTimeProvider(DateTimeOffset.FromUnixTimeMilliseconds(HeardUnixMs + silentMs));
         var clock = new ClusterClock(time, () => machine.Current.ClockUnixMs);
@@ -38,7 +38,7 @@ public sealed class SteadyHeartbeatsTests
             .TakeAsync([new Domain.Proposal(Guid.Empty, heartbeat)], Append, CancellationToken.None);
 
         (answered is not null).Should().Be(isSteady);
-        appended.IsEmpty.Should().Be(isSteady, "those that followers pass on are no different");
+        appended.IsEmpty.Should().Be(isSteady, "forwarded heartbeats are treated the same");
 
         Task<(SendResult, PendingBatch.Stamp?)> Append(ImmutableArray<Domain.Proposal> proposals, CancellationToken cancellationToken)
         {

@@ -19,7 +19,7 @@ public sealed class HistoryConflictTests
     [InlineData(1, 2, new long[] { 3, 3, 3, 3 })] // The leader's log is longer.
     [InlineData(3, 1, new long[] { 3 })] // The leader has entries of an earlier term.
     [InlineData(1, 2, new long[] { 2 })] // A second leader in the same term wrote a different entry.
-    public async Task Append_ThatContradictsACommittedEntry_TakesTheNodeOutOfTheClusterForGood(long prevIndex, long prevTerm, long[] terms)
+    public async Task Append_ThatContradictsACommittedEntry_TakesTheNodeOutPermanently(long prevIndex, long prevTerm, long[] terms)
     {
         await using var follower = await StartCommittedAsync();
 
@@ -53,7 +53,7 @@ public sealed class HistoryConflictTests
     [Theory]
     [InlineData(FeatureLevels.First)]
     [InlineData(FeatureLevels.SegmentLog)]
-    public async Task Snapshot_ThatMayBeOfAnotherHistory_IsInstalledAfterTheOldOneWasKept(int featureLevel)
+    public async Task Snapshot_FromAPossiblyDifferentHistory_IsInstalledAfterABackup(int featureLevel)
     {
         await using var follower = await StartCommittedAsync(featureLevel);
 
@@ -72,7 +72,7 @@ public sealed class HistoryConflictTests
     }
 
     [Fact]
-    public async Task Snapshot_OfTheTermInWhichTheLogEnds_KeepsNothing()
+    public async Task Snapshot_WithTheLogsLastTerm_NeedsNoBackup()
     {
         await using var follower = await StartCommittedAsync();
 

@@ -25,7 +25,7 @@ public sealed class StateComparisonTests : IAsyncLifetime
         await Until.True(() => nodes.Count(node => node.Host.Status.Role == ReplicaRole.Leader) == 1);
         var identity = new ClusterIdentity(7, new string('a', 32));
         _ = await ProposeAsync(new InitializeCluster(identity, ClusterSettings.Default));
-        await IsLevelAsync();
+        await WaitUntilInSyncAsync();
 
         // Writing this file is the last step of applying the first command. After that, the states no longer change.
         await Until.True(() => nodes.All(node => File.Exists(Path.Combine(folder, $"node-{node.NodeId}", "cluster.json"))));
@@ -42,7 +42,7 @@ public sealed class StateComparisonTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task EqualStates_AreComparedAndNobodyIsAccused()
+    public async Task EqualStates_AreComparedAndAllNodesKeepServing()
     {
         var index = Leader.Host.Current.AppliedIndex;
 
@@ -52,7 +52,7 @@ public sealed class StateComparisonTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task OtherWordsInTheHistory_AtLevel2_AccuseNobody()
+    public async Task DifferentEventHistory_AtLevel2_IsNotAMismatch()
     {
         await RaiseLevelAsync();
         Change(nodes.First(node => node != Leader), state => state with { History = HistoryLedger.Empty });
@@ -66,7 +66,7 @@ public sealed class StateComparisonTests : IAsyncLifetime
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public async Task DifferingFollower_IsNamedServesNoLongerAndIsRefusedAtTheNextStart(int featureLevel)
+    public async Task DifferingFollower_IsReportedStopsServingAndCannotRestart(int featureLevel)
     {
         if (featureLevel > 1)
         {
@@ -105,7 +105,7 @@ public sealed class StateComparisonTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task TwoStatesThatDiffer_WithoutAThird_AreReportedAndNobodyIsCondemned()
+    public async Task TwoDifferentStates_WithoutAMajority_AreReportedButNotQuarantined()
     {
         var leader = Leader;
         var gone = nodes.First(node => node != leader);
@@ -137,7 +137,7 @@ public sealed class StateComparisonTests : IAsyncLifetime
     private async Task RaiseLevelAsync()
     {
         _ = await ProposeAsync(new RaiseFeatureLevel(2));
-        await IsLevelAsync();
+        await WaitUntilInSyncAsync();
     }
 
     private async Task<CommittedCommand> ProposeAsync(Command command)
@@ -147,5 +147,5 @@ public sealed class StateComparisonTests : IAsyncLifetime
         return await Leader.Host.ProposeAsync(command, key: null, DateTime.MaxValue, limit.Token);
     }
 
-    private Task IsLevelAsync() => Until.True(() => nodes.Select(node => node.Host.Current.AppliedIndex).Distinct().Count() == 1);
+    private Task WaitUntilInSyncAsync() => Until.True(() => nodes.Select(node => node.Host.Current.AppliedIndex).Distinct().Count() == 1);
 }

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Nodes;
 public sealed class MemberSurveyTests
 {
     [Fact]
-    public void Describe_OfACertificateThatWasNotAccepted_SaysWhyWithoutTheWayThere()
+    public void Describe_OfARejectedCertificate_GivesOnlyTheInnerReason()
     {
         const string Why = "node 3 was refused: the certificate 'CN=n3' (serial 01) is valid from 2025-01-01 to 2025-12-31 only";
         var carried = new HttpRequestException("An exception occurred while invoking the PlaintextStreamFilter.", new AuthenticationException(Why));
@@ -22,7 +22,7 @@ public sealed class MemberSurveyTests
     [InlineData(SocketError.HostNotFound)]
     [InlineData(SocketError.TryAgain)]
     [InlineData(SocketError.NoData)]
-    public void Describe_OfAHostNameThatNobodyKnows_SaysThat(SocketError error)
+    public void Describe_OfAnUnknownHostName_SaysThatItCannotBeResolved(SocketError error)
     {
         var failure = Failure(StatusCode.Unavailable, new HttpRequestException("Name or service not known", new SocketException((int)error)));
 
@@ -41,7 +41,7 @@ public sealed class MemberSurveyTests
     [Theory]
     [InlineData("this is node 1 (a1), the caller, node 2, knows it as a2: its data directory is not the one that was admitted. Restore that directory, or readmit node 1 with incarnation a1", true)]
     [InlineData("this is node 1 (a1), the caller, node 2, means node 3: correct the addresses", false)]
-    public void IsOfOtherDirectory_OfARefusalOfTheFirstRelease_IsKnownByItsWords(string words, bool expected) =>
+    public void IsOfOtherDirectory_ForAFirstReleaseRefusal_MatchesTheText(string words, bool expected) =>
         CallGuard.IsOfOtherDirectory(new RpcException(new Status(StatusCode.FailedPrecondition, words))).Should().Be(expected);
 
     private static RpcException Failure(StatusCode code, Exception? cause) => new(new Status(code, "detail", cause!));

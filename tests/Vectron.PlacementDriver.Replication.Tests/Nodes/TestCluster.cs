@@ -61,13 +61,13 @@ internal sealed class TestCluster : IAsyncDisposable
             _ = await first.Connect().StandForElectionAsync(new StandForElectionRequest { Term = first.Raft.Term }, first.From(Nodes[1]));
         }
 
-        await HasLeaderAsync();
+        await WaitForLeaderAsync();
     }
 
     /// <summary>
     /// Waits until all running nodes agree on one leader and have the initial member list from the log.
     /// </summary>
-    public async Task HasLeaderAsync() => await Until.True(() =>
+    public async Task WaitForLeaderAsync() => await Until.True(() =>
     {
         var running = Nodes.Where(node => node.Runs).ToList();
         return running.Count(node => node.Raft.IsLeader) == 1
@@ -86,7 +86,7 @@ internal sealed class TestCluster : IAsyncDisposable
     }
 
     /// <summary>Waits until every running node has applied everything that the leader has committed.</summary>
-    public async Task IsLevelAsync() => await Until.True(() =>
+    public async Task WaitUntilInSyncAsync() => await Until.True(() =>
         Nodes.Where(node => node.Runs).Select(node => (node.Raft.AppliedIndex, node.Raft.CommitIndex, node.State.Hash)).Distinct().Count() == 1
         && Leader.Raft.AppliedIndex == Leader.Raft.LastIndex);
 

@@ -36,7 +36,7 @@ public sealed class FollowersHeartbeatsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Heartbeats_ThatComeWhileOthersAreUnderWay_GoTogetherAfterThem()
+    public async Task Heartbeats_WhileABatchIsInFlight_AreSentTogetherAfterIt()
     {
         var heartbeats = new List<PendingProposal> { Enqueue(Heartbeat(1)) };
         var first = await NextAsync();
@@ -52,7 +52,7 @@ public sealed class FollowersHeartbeatsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task AnotherProposal_DoesNotWaitForHeartbeats_AndTakesThoseThatWait()
+    public async Task OtherProposal_IsSentAtOnceWithTheWaitingHeartbeats()
     {
         using var early = Enqueue(Heartbeat(1));
         _ = await NextAsync(); // The leader does not answer this one.
@@ -69,7 +69,7 @@ public sealed class FollowersHeartbeatsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Stop_WithoutPatience_RefusesTheHeartbeatsThatWaitForOthers()
+    public async Task Stop_WithACancelledToken_RefusesTheWaitingHeartbeats()
     {
         using var early = Enqueue(Heartbeat(1));
         _ = await NextAsync(); // The leader does not answer this one.

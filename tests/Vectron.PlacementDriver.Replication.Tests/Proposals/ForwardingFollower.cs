@@ -24,7 +24,7 @@ internal sealed class ForwardingFollower(Func<ProposeRequest, Task<ProposeRespon
     public ProposalBatcher CreateBatcher(ProposalQueue queue, LeaderWatch leaders, TimeProvider time)
     {
         var commit = new LeaderCommit(this, new ClusterClock(time, () => 0), () => 1);
-        var route = new ProposalRoute(this, commit, new ProposalForwarder(this, leaders, () => 1), () => "nobody leads");
+        var route = new ProposalRoute(this, commit, new ProposalForwarder(this, leaders, () => 1), () => "no leader");
         return new ProposalBatcher(queue, route, leaders, time, NullLogger.Instance);
     }
 

@@ -55,18 +55,18 @@ public sealed class LeaderWaitTests : IDisposable
     }
 
     [Fact]
-    public async Task Read_WithoutALeader_IsToldWhyBeforeItsDeadline()
+    public async Task Read_WithoutALeader_FailsWithTheReasonBeforeItsDeadline()
     {
-        var barrier = new ReadBarrier(node, new ReplicatedPlacement(new StateDigests()), leaders, () => "nobody leads", time);
+        var barrier = new ReadBarrier(node, new ReplicatedPlacement(new StateDigests()), leaders, () => "no leader", time);
         var deadline = DateTime.UtcNow + Patience;
 
         var read = () => barrier.ReadAsync(deadline, CancellationToken.None).AsTask().WaitAsync(Until.Limit);
 
-        (await read.Should().ThrowAsync<ReplicaException>().WithMessage("nobody leads")).Which.Kind.Should().Be(ReplicaFailure.Unavailable);
+        (await read.Should().ThrowAsync<ReplicaException>().WithMessage("no leader")).Which.Kind.Should().Be(ReplicaFailure.Unavailable);
     }
 
     [Fact]
-    public async Task Write_WithoutALeader_IsToldWhyBeforeItsDeadline()
+    public async Task Write_WithoutALeader_FailsWithTheReasonBeforeItsDeadline()
     {
         var queue = new ProposalQueue(10, time);
         await using var pump = Start(queue);
@@ -75,14 +75,14 @@ public sealed class LeaderWaitTests : IDisposable
 
         var write = () => hurried.Completion.WaitAsync(Until.Limit);
 
-        (await write.Should().ThrowAsync<ReplicaException>().WithMessage("nobody leads")).Which.Kind.Should().Be(ReplicaFailure.Unavailable);
-        patient.IsCompleted.Should().BeFalse("who has time goes on waiting");
+        (await write.Should().ThrowAsync<ReplicaException>().WithMessage("no leader")).Which.Kind.Should().Be(ReplicaFailure.Unavailable);
+        patient.IsCompleted.Should().BeFalse("a caller without a deadline keeps waiting");
     }
 
     [Theory]
     [InlineData(4, false)]
     [InlineData(1, true)]
-    public async Task Write_BehindPatientOnes_IsToldWhyBeforeItsDeadline(int slots, bool areHeartbeats)
+    public async Task Write_BehindWritesWithoutADeadline_FailsWithTheReasonBeforeItsDeadline(int slots, bool areHeartbeats)
     {
         var queue = new ProposalQueue(10, time);
         await using var pump = Start(queue);
@@ -95,7 +95,7 @@ public sealed class LeaderWaitTests : IDisposable
         using var hurried = queue.Enqueue(NewProposal(areHeartbeats), trace: null, DateTime.UtcNow + Patience, CancellationToken.None);
 
         var write = () => hurried.Completion.WaitAsync(Until.Limit);
-        await write.Should().ThrowAsync<ReplicaException>().WithMessage("nobody leads");
+        await write.Should().ThrowAsync<ReplicaException>().WithMessage("no leader");
     }
 
     private static Domain.Proposal NewProposal(bool isHeartbeat = false) =>

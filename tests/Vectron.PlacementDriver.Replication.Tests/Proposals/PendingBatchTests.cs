@@ -15,34 +15,34 @@ public sealed class PendingBatchTests
     private static readonly ImmutableArray<CommandOutcome> Outcomes = [CommandOutcome.Accepted(5)];
 
     [Fact]
-    public void Offer_OfTheProposedEntry_IsTaken()
+    public void Offer_OfTheProposedEntry_IsAccepted()
     {
-        var ticket = TicketFor(term: 3, "a=1");
+        var pending = PendingFor(term: 3, "a=1");
 
-        ticket.Offer(3, 17, BatchOf("a=1"), Outcomes);
+        pending.Offer(3, 17, BatchOf("a=1"), Outcomes);
 
-        ticket.Applied!.Index.Should().Be(17);
-        ticket.Applied.Outcomes.Should().Equal(Outcomes);
+        pending.Applied!.Index.Should().Be(17);
+        pending.Applied.Outcomes.Should().Equal(Outcomes);
     }
 
     [Fact]
-    public void Offer_OfTheSameProposalInALaterTerm_IsNotTaken()
+    public void Offer_OfTheSameProposalInALaterTerm_IsIgnored()
     {
-        var ticket = TicketFor(term: 3, "a=1");
+        var pending = PendingFor(term: 3, "a=1");
 
-        ticket.Offer(4, 17, BatchOf("a=1"), Outcomes);
+        pending.Offer(4, 17, BatchOf("a=1"), Outcomes);
 
-        ticket.Applied.Should().BeNull();
+        pending.Applied.Should().BeNull();
     }
 
     [Fact]
-    public void Offer_OfAnotherProposal_IsNotTaken()
+    public void Offer_OfAnotherProposal_IsIgnored()
     {
-        var ticket = TicketFor(term: 3, "a=1");
+        var pending = PendingFor(term: 3, "a=1");
 
-        ticket.Offer(3, 17, BatchOf("b=2"), Outcomes);
+        pending.Offer(3, 17, BatchOf("b=2"), Outcomes);
 
-        ticket.Applied.Should().BeNull();
+        pending.Applied.Should().BeNull();
     }
 
     /// <summary>
@@ -50,15 +50,15 @@ public sealed class PendingBatchTests
     /// with the old proposer's context.
     /// </summary>
     [Fact]
-    public async Task Ticket_WhoseEntryWasReplacedByAnotherLeaders_StaysEmpty()
+    public async Task Batch_WhoseEntryWasReplacedByAnotherLeader_GetsNoOutcome()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         await cluster.PutAsync(3);
-        await cluster.IsLevelAsync();
+        await cluster.WaitUntilInSyncAsync();
         var old = cluster.Leader;
         old.State.OnApplied = entry => (entry.Context as PendingBatch)?.Offer(
             entry.Term, entry.Index, BatchOf(Encoding.UTF8.GetString(entry.Payload)), Outcomes);
-        var ticket = TicketFor(old.Raft.LeadershipTerm, "lost=1");
+        var pending = PendingFor(old.Raft.LeadershipTerm, "lost=1");
         var last = old.Raft.LastIndex;
 
         cluster.SetIsolated(old, isolated: true);
@@ -67,7 +67,7 @@ public sealed class PendingBatchTests
         // replaces ours.
         var before = old.Raft.ReplicateAsync("before=1"u8.ToArray(), old.Raft.LeadershipTerm, context: null, limit.Token);
         await Until.True(() => old.Raft.LastIndex == last + 1);
-        var proposed = old.Raft.ReplicateAsync("lost=1"u8.ToArray(), old.Raft.LeadershipTerm, ticket, limit.Token);
+        var proposed = old.Raft.ReplicateAsync("lost=1"u8.ToArray(), old.Raft.LeadershipTerm, pending, limit.Token);
         await Until.True(() => old.Raft.LastIndex == last + 2);
         await Until.True(() => cluster.Nodes.Any(node => node != old && node.Raft.IsLeader));
         var next = cluster.Nodes.First(node => node != old && node.Raft.IsLeader);
@@ -77,13 +77,13 @@ public sealed class PendingBatchTests
 
         _ = await before;
         (await proposed).Should().NotBe(ReplicationOutcome.NotLeader, "the entry did reach the log");
-        ticket.Applied.Should().BeNull();
+        pending.Applied.Should().BeNull();
         old.State.Values.Should().NotContainKey("lost");
         old.State.Applied.Should().ContainSingle(entry => entry.Index == last + 2)
-            .Which.Term.Should().Be(next.Raft.LeadershipTerm, "another leader's entry took the place");
+            .Which.Term.Should().Be(next.Raft.LeadershipTerm, "another leader's entry replaced ours");
     }
 
-    private static PendingBatch TicketFor(long term, string payload) => new(term, IdOf(payload));
+    private static PendingBatch PendingFor(long term, string payload) => new(term, IdOf(payload));
 
     private static CommandBatch BatchOf(string payload) =>
         new(0, [new Domain.Proposal(IdOf(payload), new MarkWorkersUnhealthy([]))]);

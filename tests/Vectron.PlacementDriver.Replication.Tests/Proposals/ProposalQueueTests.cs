@@ -17,7 +17,7 @@ public sealed class ProposalQueueTests
     private readonly ProposalQueue queue = new(Capacity, TimeProvider.System);
 
     [Fact]
-    public void Enqueue_OfABulkOperation_IsRefusedFromHalfOfThePlacesOn()
+    public void Enqueue_OfABulkOperation_IsRefusedWhenTheQueueIsHalfFull()
     {
         Fill(Capacity / 2, Creation);
 
@@ -27,7 +27,7 @@ public sealed class ProposalQueueTests
     }
 
     [Fact]
-    public void Enqueue_OfAHeartbeat_FindsAPlaceWhereABulkOperationIsRefused()
+    public void Enqueue_OfAHeartbeat_IsAcceptedWhenTheQueueIsHalfFull()
     {
         Fill(Capacity / 2, Creation);
 
@@ -37,7 +37,7 @@ public sealed class ProposalQueueTests
     }
 
     [Fact]
-    public void Enqueue_BeyondAllPlaces_IsRefused()
+    public void Enqueue_WhenTheQueueIsFull_IsRefused()
     {
         Fill(Capacity, Heartbeat);
 
@@ -57,7 +57,7 @@ public sealed class ProposalQueueTests
     }
 
     [Fact]
-    public void Take_OfOneThatIsLongerThanAnEntryMayBe_TakesItAlone()
+    public void Take_OfAnOversizedProposal_TakesItAlone()
     {
         Fill(2, LongHeartbeat);
 
@@ -66,7 +66,7 @@ public sealed class ProposalQueueTests
     }
 
     [Fact]
-    public void Enqueue_OfMoreBytesThanMayWait_IsRefusedUntilSomeAreTaken()
+    public void Enqueue_BeyondTheByteCapacity_IsRefusedUntilSomeAreTaken()
     {
         var many = new ProposalQueue(int.MaxValue, TimeProvider.System);
         var fit = ProposalQueue.ByteCapacity / LongHeartbeat.EstimateBytes();
@@ -83,7 +83,7 @@ public sealed class ProposalQueueTests
     }
 
     [Fact]
-    public void Enqueue_OnceClosed_SaysThatTheNodeStopsWhateverIsAsked()
+    public void Enqueue_AfterClose_IsUnavailableForEveryCommand()
     {
         Fill(Capacity, Heartbeat);
         queue.Close();

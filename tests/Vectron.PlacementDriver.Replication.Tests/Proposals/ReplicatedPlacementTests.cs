@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Proposals;
 public sealed class ReplicatedPlacementTests
 {
     [Fact]
-    public void Apply_LevelAboveThatOfTheNode_StopsItAndNamesBoth()
+    public void Apply_UnsupportedFeatureLevel_ThrowsAndNamesBothLevels()
     {
         var entry = new ArrayBufferWriter<byte>();
         CommandBatchCodec.Write(new CommandBatch(1, [new Proposal(Guid.Empty, new RaiseFeatureLevel(2))]), FeatureLevels.First, entry);
@@ -22,11 +22,11 @@ public sealed class ReplicatedPlacementTests
 
         apply.Should().Throw<UnreadableStateException>().WithMessage("*at feature level 2*-max-feature-level 1*")
             .Which.IsOfHigherLevel.Should().BeTrue();
-        placement.Current.FeatureLevel.Should().Be(1, "nothing of it is served");
+        placement.Current.FeatureLevel.Should().Be(1, "the unsupported level must not be applied");
     }
 
     [Fact]
-    public void Restore_LevelAboveThatOfTheNode_IsRefused()
+    public void Restore_UnsupportedFeatureLevel_IsRefused()
     {
         using var snapshot = new MemoryStream();
         SnapshotCodec.Write(PlacementSnapshot.Empty with { FeatureLevel = 2 }, snapshot);

@@ -12,7 +12,7 @@ public sealed class ElectionTests
     public async Task Majority_WithTheLongerLogOnOneNodeAndALaterTermOnTheOther_ElectsALeader()
     {
         await using var cluster = await TestCluster.StartAsync(3);
-        await cluster.IsLevelAsync();
+        await cluster.WaitUntilInSyncAsync();
         var (gone, longer, ahead) = (cluster.Leader, cluster.Followers.First(), cluster.Followers.Last());
         var (term, last) = (gone.Raft.Term, gone.Raft.LastIndex);
         var (toLonger, toAhead) = (longer.From(gone), ahead.From(gone));
@@ -49,7 +49,7 @@ public sealed class ElectionTests
     {
         await using var cluster = await TestCluster.StartAsync(3);
         await cluster.PutAsync(3);
-        await cluster.IsLevelAsync();
+        await cluster.WaitUntilInSyncAsync();
         var outcomes = new System.Collections.Concurrent.ConcurrentQueue<AppendOutcome>();
         foreach (var node in cluster.Nodes)
         {
@@ -57,8 +57,8 @@ public sealed class ElectionTests
         }
 
         (await cluster.Leader.Raft.LeadershipTransfer.TransferAsync(CancellationToken.None)).Should().BeTrue();
-        await cluster.HasLeaderAsync();
-        await cluster.IsLevelAsync();
+        await cluster.WaitForLeaderAsync();
+        await cluster.WaitUntilInSyncAsync();
 
         outcomes.Should().NotBeEmpty().And.NotContain(AppendOutcome.Rejected);
     }
@@ -109,7 +109,7 @@ public sealed class ElectionTests
     }
 
     [Fact]
-    public async Task Leader_WhoseDiskHangs_StopsCallingItselfLeaderOnceAnotherIsElected()
+    public async Task Leader_WhoseDiskHangs_ReportsNoLeadershipOnceAnotherIsElected()
     {
         var stall = new Stall();
         var hung = 0UL;

@@ -16,20 +16,20 @@ public sealed class FiveNodesTests
     {
         await using var cluster = await TestCluster.StartAsync(5);
         await cluster.PutAsync(3);
-        await cluster.IsLevelAsync();
+        await cluster.WaitUntilInSyncAsync();
         var leader = cluster.Leader;
         var stopped = cluster.Followers.Take(3).ToArray();
         await Task.WhenAll(stopped.Select(node => node.StopAsync()));
 
         var written = await leader.PutAsync("alone", "1");
 
-        written.Should().BeNull("two of five are no majority");
+        written.Should().BeNull("two of five are not a majority");
         leader.State.Values.Should().HaveCount(3);
 
         await Task.WhenAll(stopped.Select(node => node.StartAsync()));
-        await cluster.HasLeaderAsync();
+        await cluster.WaitForLeaderAsync();
         await cluster.PutAsync(1, "after");
-        await cluster.IsLevelAsync();
+        await cluster.WaitUntilInSyncAsync();
     }
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed class FiveNodesTests
     }
 
     [Fact]
-    public async Task Rounds_WhileTwoNodesHangAndAnotherHasCaughtUp_DoNotWaitForThoseThatHang()
+    public async Task Rounds_AfterAFollowerCaughtUp_DoNotWaitForTwoHungNodes()
     {
         await using var cluster = await TestCluster.StartAsync(5);
         var leader = cluster.Leader;
@@ -84,16 +84,16 @@ public sealed class FiveNodesTests
         {
             TestNode[] stopped = [cluster.Nodes[first], cluster.Nodes[second]];
             await Task.WhenAll(stopped.Select(node => node.StopAsync()));
-            await cluster.HasLeaderAsync();
+            await cluster.WaitForLeaderAsync();
 
             await cluster.PutAsync(5, $"without-{first}-{second}-");
 
             written += 5;
             await Task.WhenAll(stopped.Select(node => node.StartAsync()));
-            await cluster.HasLeaderAsync();
+            await cluster.WaitForLeaderAsync();
         }
 
-        await cluster.IsLevelAsync();
+        await cluster.WaitUntilInSyncAsync();
         cluster.Nodes.Should().AllSatisfy(node => node.State.Values.Should().HaveCount(written));
     }
 

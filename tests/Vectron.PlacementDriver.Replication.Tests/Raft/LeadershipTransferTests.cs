@@ -24,7 +24,7 @@ public sealed class LeadershipTransferTests
     [Theory]
     [InlineData(3)]
     [InlineData(5)]
-    public async Task HandOver_OfTheLeader_DoesNotWaitForAnybodysTimer(int size)
+    public async Task HandOver_OfTheLeader_DoesNotWaitForAnElectionTimeout(int size)
     {
         await using var cluster = await TestCluster.StartAsync(size, options => options with { Timings = Patient });
         await cluster.PutAsync(5);
@@ -34,7 +34,7 @@ public sealed class LeadershipTransferTests
         using var sooner = new CancellationTokenSource(Patient.ElectionTimeoutMin);
         (await old.Raft.LeadershipTransfer.RunAsync(sooner.Token)).Should().BeTrue("the successor was asked to stand, and the old leader votes for it");
 
-        await cluster.HasLeaderAsync();
+        await cluster.WaitForLeaderAsync();
         cluster.Leader.Should().NotBeSameAs(old);
         cluster.Leader.Raft.LeadershipTerm.Should().Be(term + 1, "the first election was won");
         await cluster.PutAsync(1, "after");
@@ -49,12 +49,12 @@ public sealed class LeadershipTransferTests
             var old = cluster.Leader;
             using var limit = new CancellationTokenSource(Until.Limit);
             (await old.Raft.LeadershipTransfer.TransferAsync(limit.Token)).Should().BeTrue();
-            await cluster.HasLeaderAsync();
+            await cluster.WaitForLeaderAsync();
             cluster.Leader.Should().NotBeSameAs(old);
             await cluster.PutAsync(3, $"turn{turn}-");
         }
 
-        await cluster.IsLevelAsync();
+        await cluster.WaitUntilInSyncAsync();
         cluster.Nodes.Should().OnlyContain(node => node.State.Values.Count == 12);
     }
 
@@ -68,14 +68,14 @@ public sealed class LeadershipTransferTests
         var transfers = Enumerable.Range(0, 4).Select(_ => old.Raft.LeadershipTransfer.TransferAsync(limit.Token)).ToArray();
 
         (await Task.WhenAll(transfers)).Should().AllBeEquivalentTo(true);
-        await cluster.HasLeaderAsync();
+        await cluster.WaitForLeaderAsync();
         cluster.Leader.Should().NotBeSameAs(old);
         cluster.Leader.Raft.LeadershipTerm.Should().Be(term + 1);
         await cluster.PutAsync(3);
     }
 
     [Fact]
-    public async Task HandOver_WhileSomebodyGivesUpATransfer_HappensAllTheSame()
+    public async Task HandOver_WhileAnotherTransferIsCancelled_StillSucceeds()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var (old, stall) = (cluster.Leader, new Stall());
@@ -120,13 +120,13 @@ public sealed class LeadershipTransferTests
         await Task.WhenAll(writers);
 
         outcomes.Should().OnlyContain(outcome => outcome != ReplicationOutcome.Unknown);
-        await cluster.HasLeaderAsync();
-        await cluster.IsLevelAsync();
+        await cluster.WaitForLeaderAsync();
+        await cluster.WaitUntilInSyncAsync();
         cluster.Leader.State.Values.Should().HaveCount(outcomes.Count(outcome => outcome == ReplicationOutcome.IndexApplied));
     }
 
     [Fact]
-    public async Task HandOver_WhenNobodyCanBeAskedToStand_EndsWithATimer()
+    public async Task HandOver_WhenStandForElectionFails_FallsBackToTheElectionTimeout()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var old = cluster.Leader;
@@ -137,15 +137,15 @@ public sealed class LeadershipTransferTests
         }
 
         using var limit = new CancellationTokenSource(Until.Limit);
-        (await old.Raft.LeadershipTransfer.RunAsync(limit.Token)).Should().BeTrue("a timer brings the next leader then");
+        (await old.Raft.LeadershipTransfer.RunAsync(limit.Token)).Should().BeTrue("a follower's election timeout elects the next leader");
 
-        await cluster.HasLeaderAsync();
+        await cluster.WaitForLeaderAsync();
         old.Log.Lines.Should().Contain(line => line.Contains("did not start an election at once", StringComparison.Ordinal));
         await cluster.PutAsync(1);
     }
 
     [Fact]
-    public async Task Transfer_ToANodeThatDiesMeanwhile_LetsTheOnlyOneWithEveryEntryLeadAgain()
+    public async Task Transfer_WhenTheSuccessorDies_LetsTheOldLeaderBeElectedAgain()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var old = cluster.Leader;
@@ -173,7 +173,7 @@ public sealed class LeadershipTransferTests
     }
 
     [Fact]
-    public async Task VoteAtOnce_OfTwoThatOverlap_LeavesTheElectionTimeoutAsItWas()
+    public async Task VoteAtOnce_WithOverlappingScopes_RestoresTheElectionTimeout()
     {
         await using var cluster = await TestCluster.StartAsync(1);
         var engine = cluster.Leader.Raft.Engine;
@@ -213,7 +213,7 @@ public sealed class LeadershipTransferTests
     }
 
     [Fact]
-    public async Task Quarantine_ThatCannotBeRecorded_EndsLeadershipAllTheSame()
+    public async Task Quarantine_ThatCannotBeRecorded_StillEndsLeadership()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var leader = cluster.Leader;

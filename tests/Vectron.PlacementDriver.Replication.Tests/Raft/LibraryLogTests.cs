@@ -25,10 +25,10 @@ public sealed class LibraryLogTests
         await left.RestartAsync();
         await ElectionsAsync(left, 3);
 
-        var before = Told(left);
+        var before = CountVisibleLines(left);
         await ElectionsAsync(left, 10);
 
-        Told(left).Should().Be(before);
+        CountVisibleLines(left).Should().Be(before);
     }
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class LibraryLogTests
         rounds.Should().AllSatisfy(line => line.Should().StartWith(nameof(LogLevel.Debug)));
     }
 
-    private static int Told(TestNode node) => node.Log.Lines.Count(line => !line.StartsWith(nameof(LogLevel.Debug), StringComparison.Ordinal));
+    private static int CountVisibleLines(TestNode node) => node.Log.Lines.Count(line => !line.StartsWith(nameof(LogLevel.Debug), StringComparison.Ordinal));
 
     // DotNext logs each election at debug level, so count those lines.
     private static async Task ElectionsAsync(TestNode node, int count)

@@ -19,7 +19,7 @@ public sealed class LifeTests
         follower.Faults.Before = method => method == "AppendEntries" && Interlocked.Increment(ref held) == 1
             ? Task.Delay(slowness) : Task.CompletedTask;
 
-        (await leader.PutAsync("meanwhile", "1")).Should().NotBeNull("a slow flush is no reason to give up");
+        (await leader.PutAsync("meanwhile", "1")).Should().NotBeNull("one slow flush must not end the leadership");
 
         held.Should().BePositive();
         leader.Raft.LeadershipTerm.Should().Be(term);
@@ -33,7 +33,7 @@ public sealed class LifeTests
         await cluster.PutAsync(10);
 
         await cluster.Nodes[0].RestartAsync();
-        await cluster.HasLeaderAsync();
+        await cluster.WaitForLeaderAsync();
 
         cluster.Leader.State.Values.Should().HaveCount(10);
     }
@@ -45,7 +45,7 @@ public sealed class LifeTests
         var first = cluster.Leader.Raft.LeadershipTerm;
 
         await cluster.Nodes[0].RestartAsync();
-        await cluster.HasLeaderAsync();
+        await cluster.WaitForLeaderAsync();
 
         first.Should().BePositive();
         cluster.Leader.Raft.LeadershipTerm.Should().BeGreaterThan(first);
@@ -57,24 +57,24 @@ public sealed class LifeTests
         await using var cluster = await TestCluster.StartAsync(3);
 
         await cluster.PutAsync(50);
-        await cluster.IsLevelAsync();
+        await cluster.WaitUntilInSyncAsync();
 
         cluster.Nodes.Should().OnlyContain(node => node.State.Values.Count == 50);
     }
 
     [Fact]
-    public async Task Put_AfterTheLeaderStopped_GoesOnUnderAnother()
+    public async Task Put_AfterTheLeaderStopped_SucceedsUnderTheNextLeader()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         await cluster.PutAsync(10, "before");
         var old = cluster.Leader;
 
         await old.StopAsync();
-        await cluster.HasLeaderAsync();
+        await cluster.WaitForLeaderAsync();
         await cluster.PutAsync(10, "after");
         await old.StartAsync();
-        await cluster.HasLeaderAsync();
-        await cluster.IsLevelAsync();
+        await cluster.WaitForLeaderAsync();
+        await cluster.WaitUntilInSyncAsync();
 
         cluster.Nodes.Should().OnlyContain(node => node.State.Values.Count == 20);
     }
@@ -83,7 +83,7 @@ public sealed class LifeTests
     public async Task Replicate_OnAFollower_AppendsNothing()
     {
         await using var cluster = await TestCluster.StartAsync(3);
-        await cluster.IsLevelAsync();
+        await cluster.WaitUntilInSyncAsync();
         var follower = cluster.Followers.First();
         var last = follower.Raft.LastIndex;
 
@@ -104,7 +104,7 @@ public sealed class LifeTests
         (await old.Raft.LeadershipTransfer.RunAsync(limit.Token)).Should().BeTrue();
 
         old.Raft.IsLeader.Should().BeFalse();
-        await cluster.HasLeaderAsync();
+        await cluster.WaitForLeaderAsync();
         cluster.Leader.Should().NotBeSameAs(old);
         (await cluster.Leader.PutAsync("next", "1")).Should().NotBeNull();
     }

@@ -16,7 +16,7 @@ public sealed class ListsInLogTests
     [InlineData(2, 4, FeatureLevels.Newest)]
     [InlineData(3, 5, FeatureLevels.Newest)]
     [InlineData(2, 4, FeatureLevels.First)]
-    public async Task Start_AfterAKillBeforeTheNewListsWereApplied_CountsByTheLastButOne(int lists, int members, int level)
+    public async Task Start_WithUnappliedMemberLists_UsesTheSecondNewest(int lists, int members, int level)
     {
         await using var follower = await LoneFollower.StartAsync(node => node.Options = node.Options with { MaxFeatureLevel = level });
         var three = MemberConfiguration.Decode(follower.Members(), "the list").Sorted.ToImmutableArray();
@@ -36,7 +36,7 @@ public sealed class ListsInLogTests
     }
 
     [Fact]
-    public async Task Append_OfANewListWhileThatBeforeWaitsToBeApplied_CountsByTheOneBefore()
+    public async Task Append_OfAListWhileThePreviousIsUnapplied_AdoptsThePreviousList()
     {
         await using var follower = await LoneFollower.StartAsync();
         var three = MemberConfiguration.Decode(follower.Members(), "the list").Sorted.ToImmutableArray();

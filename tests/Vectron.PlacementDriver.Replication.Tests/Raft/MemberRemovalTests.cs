@@ -7,11 +7,11 @@ namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 public sealed class MemberRemovalTests
 {
     [Fact]
-    public async Task RemoveMember_OfAFollower_IsNoticedByIt()
+    public async Task RemoveMember_OfAFollower_IsNoticedByThatFollower()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         await cluster.PutAsync(3);
-        await cluster.IsLevelAsync();
+        await cluster.WaitUntilInSyncAsync();
         var removed = cluster.Followers.First();
 
         using var limit = new CancellationTokenSource(Until.Limit);
@@ -48,7 +48,7 @@ public sealed class MemberRemovalTests
         await cluster.PutAsync(5);
 
         (await cluster.Leader.Raft.Membership.AddAsync(moved.Raft.Local.Identity, limit.Token)).Should().Be(MemberChangeOutcome.Done);
-        await cluster.IsLevelAsync();
+        await cluster.WaitUntilInSyncAsync();
 
         await Until.True(() => cluster.Nodes.All(node => node.Raft.Engine.Members.Count == 3));
         moved.State.Values.Should().HaveCount(5);
@@ -56,7 +56,7 @@ public sealed class MemberRemovalTests
     }
 
     [Fact]
-    public async Task RemoveMember_OfOneOfTwo_IsNoticedByItThoughNobodyIsLeftToTellIt()
+    public async Task RemoveMember_FromAClusterOfTwo_IsNoticedByTheRemovedNode()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         await cluster.PutAsync(3);

@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 public sealed class MembershipTests
 {
     [Fact]
-    public async Task AddMember_ToALoneNodeThatDiesBeforeItCanTellTheNewOne_LeavesAClusterThatElects()
+    public async Task AddMember_WhenTheNewNodeMissesTheList_StillAllowsAnElection()
     {
         await using var cluster = await TestCluster.StartAsync(1);
         var first = cluster.Nodes[0];
@@ -32,7 +32,7 @@ public sealed class MembershipTests
             ? throw new RpcException(new Status(StatusCode.Unavailable, "lost on the way")) : Task.CompletedTask;
         (await first.Raft.Membership.AddAsync(second.Raft.Local.Identity, limit.Token)).Should().Be(MemberChangeOutcome.Done);
         await first.StopAsync();
-        second.Raft.Local.IsAdmitted.Should().BeFalse("it never heard");
+        second.Raft.Local.IsAdmitted.Should().BeFalse("it never received the member list");
         second.Faults.Before = null;
 
         await first.StartAsync();
@@ -128,7 +128,7 @@ public sealed class MembershipTests
         }
 
         await Task.WhenAll(cluster.Nodes.Select(node => node.StartAsync()));
-        await cluster.HasLeaderAsync();
+        await cluster.WaitForLeaderAsync();
         var leader = cluster.Leader;
         armed = true;
         var write = leader.PutAsync("key", "value");
@@ -191,7 +191,7 @@ public sealed class MembershipTests
     }
 
     [Fact]
-    public async Task CallsOfAMember_ThatIsGone_EndAsTheLibraryExpects()
+    public async Task Call_ToAStoppedMember_ThrowsTheExceptionsThatDotNextExpects()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var gone = cluster.Followers.First();

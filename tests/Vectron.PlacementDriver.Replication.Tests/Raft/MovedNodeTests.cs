@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 public sealed class MovedNodeTests
 {
     [Fact]
-    public async Task Start_OfALoneNodeAtAnotherAddress_PutsThatIntoTheList()
+    public async Task Start_OfALoneNodeAtANewAddress_UpdatesTheMemberList()
     {
         await using var cluster = await TestCluster.StartAsync(1);
         var node = cluster.Nodes[0];
@@ -23,7 +23,7 @@ public sealed class MovedNodeTests
     }
 
     [Fact]
-    public async Task Start_OfAFollowerAtAnotherAddress_IsFoundOnceItIsRemovedAndAddedThere()
+    public async Task Start_OfAFollowerAtANewAddress_RejoinsAfterRemovalAndAddition()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var moved = cluster.Followers.First();
@@ -33,20 +33,20 @@ public sealed class MovedNodeTests
         await cluster.PutAsync(3);
         using var limit = new CancellationTokenSource(Until.Limit);
 
-        moved.Raft.Local.FormerAddress.Should().NotBeNull("nobody told the others");
+        moved.Raft.Local.FormerAddress.Should().NotBeNull("the member list still has the old address");
         (await cluster.Leader.Raft.Membership.RemoveAsync(moved.Options.NodeId, limit.Token)).Should().Be(MemberChangeOutcome.Done);
         (await cluster.Leader.Raft.Membership.AddAsync(moved.Raft.Local.Identity, limit.Token)).Should().Be(MemberChangeOutcome.Done);
 
-        await cluster.IsLevelAsync();
+        await cluster.WaitUntilInSyncAsync();
         await Until.True(() => moved.Raft is { Engine.WasRemoved: false, Leader: not null, Local.FormerAddress: null });
         moved.State.Values.Should().HaveCount(3);
     }
 
     [Fact]
-    public async Task Start_AtAnotherAddressOfOneThatIsElected_IsToldToTheOthers()
+    public async Task Start_OfAMovedNodeThatBecomesLeader_PublishesItsNewAddress()
     {
         await using var cluster = await TestCluster.StartAsync(3);
-        await cluster.IsLevelAsync();
+        await cluster.WaitUntilInSyncAsync();
 
         // Stop the leader last, so that no other leader is elected and its log stays complete.
         var (moved, other, third) = (cluster.Leader, cluster.Followers.First(), cluster.Followers.Last());
@@ -58,14 +58,14 @@ public sealed class MovedNodeTests
         await Task.WhenAll(moved.StartAsync(), other.StartAsync());
         await Until.True(() => moved.Raft.IsLeader && other.Raft.Local.Members.Find(moved.Options.NodeId) == moved.Raft.Local.Identity);
         await third.StartAsync();
-        await cluster.IsLevelAsync();
+        await cluster.WaitUntilInSyncAsync();
         using var limit = new CancellationTokenSource(Until.Limit);
         (await moved.Raft.LeadershipTransfer.TransferAsync(limit.Token)).Should().BeTrue();
-        await cluster.HasLeaderAsync();
+        await cluster.WaitForLeaderAsync();
 
         await cluster.PutAsync(3);
-        await cluster.IsLevelAsync();
-        cluster.Leader.Should().NotBe(moved, "whoever leads now calls it where it is");
+        await cluster.WaitUntilInSyncAsync();
+        cluster.Leader.Should().NotBe(moved, "another leader must reach it at its new address");
         moved.State.Values.Should().HaveCount(3);
     }
 }

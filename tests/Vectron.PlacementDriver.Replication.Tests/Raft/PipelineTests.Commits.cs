@@ -9,12 +9,12 @@ namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 public sealed partial class PipelineTests
 {
     [Fact]
-    public async Task Commit_OfWhatThisNodeAndOneOfTwoHave_Comes()
+    public async Task Commit_OfThree_NeedsOneFollower()
     {
-        await IsLevelAsync(first);
+        await ReplicateFirstEntryAsync(first);
         log.CommitIndex.Should().Be(1);
         Append("b");
-        log.CommitIndex.Should().Be(1, "nobody else is known to have it");
+        log.CommitIndex.Should().Be(1, "no follower has acknowledged it");
 
         first.Answer();
 
@@ -22,10 +22,10 @@ public sealed partial class PipelineTests
     }
 
     [Fact]
-    public async Task Commit_ThatNoEntryFollows_IsToldAfterAMillisecond()
+    public async Task CommitIndex_WithoutFurtherEntries_IsSentAfterAMillisecond()
     {
-        await IsLevelAsync(first);
-        await IsLevelAsync(second);
+        await ReplicateFirstEntryAsync(first);
+        await ReplicateFirstEntryAsync(second);
         time.Advance(FollowerReplicator.Pace);
         first.Answer();
         second.Answer();
@@ -42,26 +42,26 @@ public sealed partial class PipelineTests
         first.Requests.Skip(before).Should().Equal("2/5:");
         first.Answer();
         time.Advance(FollowerReplicator.Pace);
-        first.Requests.Should().HaveCount(before + 1, "it is told once");
+        first.Requests.Should().HaveCount(before + 1, "the commit index is sent only once");
     }
 
     [Fact]
-    public async Task Commit_OfFive_WaitsForTheThird()
+    public async Task Commit_OfFive_NeedsTwoFollowers()
     {
         var others = Enumerable.Range(4, 2).Select(node => new HeldMember((ulong)node, log, time)).ToArray();
         log.Electors = [new LocalMember(), first, second, .. others];
-        await IsLevelAsync(first);
+        await ReplicateFirstEntryAsync(first);
         log.CommitIndex.Should().Be(0);
 
-        await IsLevelAsync(second);
+        await ReplicateFirstEntryAsync(second);
 
         log.CommitIndex.Should().Be(1);
     }
 
     [Fact]
-    public async Task Commit_OnceTheLogIsInALaterTerm_DoesNotComeByThisOnesCount()
+    public async Task Commit_AfterTheLogEnteredALaterTerm_DoesNotAdvance()
     {
-        await IsLevelAsync(first);
+        await ReplicateFirstEntryAsync(first);
         Append("b");
         log.Term = 6; // This node has voted for another candidate, possibly before its log had the entry.
 
@@ -72,7 +72,7 @@ public sealed partial class PipelineTests
     }
 
     [Fact]
-    public async Task Commit_OfAnEntryOfAnEarlierTerm_WaitsForOneOfThisLeadership()
+    public async Task Commit_OfAnEarlierTermsEntry_WaitsForAnEntryOfThisTerm()
     {
         log.Append(3, "old");
         var round = first.RoundAsync(5, 0, 0, (3, "old"));
@@ -94,13 +94,13 @@ public sealed partial class PipelineTests
 
         first.Answer(AppendOutcome.ReplicatedWithLeaderTerm);
 
-        (await round).Value.Result.Should().Be(HeartbeatResult.Replicated, "a member gives the other answer always, once it was right");
+        (await round).Value.Result.Should().Be(HeartbeatResult.Replicated, "a member repeats ReplicatedWithLeaderTerm even for entries of earlier terms");
     }
 
     [Fact]
-    public async Task Answer_OfAnEarlierLeadership_CountsForNothingInThisOne()
+    public async Task Answer_FromAnEarlierLeaderTerm_IsNotCounted()
     {
-        await IsLevelAsync(first);
+        await ReplicateFirstEntryAsync(first);
         Append("b");
         (log.Term, log.LeadershipTerm) = (7, 7);
 

@@ -30,12 +30,12 @@ public sealed partial class PipelineTests
     }
 
     [Fact]
-    public async Task Entry_WhileTheAnswerToAnEarlierOneIsOnItsWay_LeavesAfterAMillisecond()
+    public async Task Entry_WhileAnotherIsInFlight_IsSentAfterAMillisecond()
     {
-        await IsLevelAsync(first);
+        await ReplicateFirstEntryAsync(first);
         Append("b");
         Append("c");
-        first.Requests.Should().Equal(["0/0: a/5", "1/5: b/5"], "where answers are quick, what comes meanwhile goes together");
+        first.Requests.Should().Equal(["0/0: a/5", "1/5: b/5"], "a new entry waits briefly, so that it can be batched");
 
         time.Advance(FollowerReplicator.Pace);
 
@@ -43,9 +43,9 @@ public sealed partial class PipelineTests
     }
 
     [Fact]
-    public async Task Entry_WhileOnlyNewsOfACommitIsOnItsWay_LeavesAtOnce()
+    public async Task Entry_WhileOnlyACommitIndexIsInFlight_IsSentAtOnce()
     {
-        await IsLevelAsync(first);
+        await ReplicateFirstEntryAsync(first);
         time.Advance(FollowerReplicator.Pace);
         first.Requests.Should().Equal("0/0: a/5", "1/5:");
 
@@ -57,7 +57,7 @@ public sealed partial class PipelineTests
     [Fact]
     public async Task Commit_ThatAMemberWaitsFor_IsSentToItAtOnceAndOnlyOnce()
     {
-        await IsLevelAsync(first);
+        await ReplicateFirstEntryAsync(first);
         pipeline.SendCommit(nodeId: 3, index: 1);
         first.Requests.Should().Equal("0/0: a/5");
 
@@ -71,23 +71,23 @@ public sealed partial class PipelineTests
     [Fact]
     public async Task Entry_ThatIsNotDueYetWhenTheTimerFires_WaitsForAWholeMillisecond()
     {
-        await IsLevelAsync(first);
+        await ReplicateFirstEntryAsync(first);
         time.Advance(FollowerReplicator.Pace / 2);
         Append("b");
         Append("c");
 
         time.Advance(FollowerReplicator.Pace / 2);
         time.Advance(FollowerReplicator.Pace / 2);
-        first.Requests.Should().Equal(["0/0: a/5", "1/5: b/5"], "a real timer that is set to less fires at once, again and again");
+        first.Requests.Should().Equal(["0/0: a/5", "1/5: b/5"], "a real timer with a shorter delay would spin");
 
         time.Advance(FollowerReplicator.Pace / 2);
         first.Requests.Should().Equal("0/0: a/5", "1/5: b/5", "2/5: c/5");
     }
 
     [Fact]
-    public async Task Entries_ThatCameMeanwhile_GoTogetherWithTheAnswer()
+    public async Task Entries_AppendedDuringARequest_AreSentTogetherAfterItsAnswer()
     {
-        await IsLevelAsync(first);
+        await ReplicateFirstEntryAsync(first);
         Append("b");
         Append("c");
         Append("d");
@@ -98,7 +98,7 @@ public sealed partial class PipelineTests
     }
 
     [Fact]
-    public void Entry_ToAMemberThatNoRoundHasFoundLevel_IsNotSent()
+    public void Entry_ToAMemberWhoseLogIsNotKnownToMatch_IsNotSent()
     {
         Append("a");
 
@@ -107,15 +107,15 @@ public sealed partial class PipelineTests
     }
 
     [Fact]
-    public async Task Round_AfterEntriesWereSentAhead_SendsThemNotAgain()
+    public async Task Round_AfterThePipelineSentEntries_DoesNotResendThem()
     {
-        await IsLevelAsync(first);
+        await ReplicateFirstEntryAsync(first);
         Append("b");
 
         var round = first.RoundAsync(5, 1, 5, (5, "b"), (5, "c"));
         first.Requests.Should().Equal("0/0: a/5", "1/5: b/5", "2/5: c/5");
         var beat = first.RoundAsync(5, 1, 5, (5, "b"), (5, "c"));
-        first.Requests.Last().Should().Be("3/5:", "a sign of life at the end of what was sent asks for all of it");
+        first.Requests.Last().Should().Be("3/5:", "a heartbeat after the last sent entry confirms all of them");
 
         first.Answer();
         first.Answer();
@@ -127,7 +127,7 @@ public sealed partial class PipelineTests
     [Fact]
     public async Task Round_AfterAnAppendFailed_SendsAllAgain()
     {
-        await IsLevelAsync(first);
+        await ReplicateFirstEntryAsync(first);
         Append("b");
         first.Fail();
         await Until.True(() => first.Sender.SentIndexIn(5) is null);
@@ -140,9 +140,9 @@ public sealed partial class PipelineTests
     }
 
     [Fact]
-    public async Task Append_ThatTheMemberRejects_EndsWhatIsSentAhead()
+    public async Task Append_ThatTheMemberRejects_StopsThePipeline()
     {
-        await IsLevelAsync(first);
+        await ReplicateFirstEntryAsync(first);
         Append("b");
         first.Answer(AppendOutcome.Rejected);
 
@@ -152,9 +152,9 @@ public sealed partial class PipelineTests
     }
 
     [Fact]
-    public async Task Entries_ThatALaterLeaderWroteMeanwhile_AreNotSentAsThisOnes()
+    public async Task Entries_OfALaterLeader_AreNotSentInThisTerm()
     {
-        await IsLevelAsync(first);
+        await ReplicateFirstEntryAsync(first);
         log.BeforeRead = () =>
         {
             log.Term = 6;
@@ -170,38 +170,38 @@ public sealed partial class PipelineTests
     }
 
     [Fact]
-    public async Task Commit_OfALaterLeaderThatComesMeanwhile_IsNotToldAsThisOnes()
+    public async Task CommitIndex_OfALaterLeader_IsNotSentInThisTerm()
     {
-        await IsLevelAsync(first);
+        await ReplicateFirstEntryAsync(first);
         log.BeforeCommitIsRead = () => log.Term = 6; // A later leader's entry replaces "b" and is committed.
 
         Append("b");
 
-        first.Requests.Should().Equal(["0/0: a/5"], "the member would take \"b\" for committed");
+        first.Requests.Should().Equal(["0/0: a/5"], "the member would wrongly treat \"b\" as committed");
     }
 
     [Fact]
-    public async Task Round_WhileTheFeedWaitsForTheLog_IsNotHeldUp()
+    public async Task Round_WhileThePipelineWaitsForTheLog_IsNotBlocked()
     {
-        await IsLevelAsync(first);
+        await ReplicateFirstEntryAsync(first);
         var cleanUp = new Stall();
         log.BeforeRead = cleanUp.Wait;
         Append("b");
         await cleanUp.Entered;
 
         var round = first.RoundAsync(5, 1, 5, (5, "b"));
-        first.Requests.Should().Equal(["0/0: a/5", "1/5: b/5"], "the clean-up of the log, for which the feed waits, waits for the round");
+        first.Requests.Should().Equal(["0/0: a/5", "1/5: b/5"], "the log's cleanup waits for the round, so blocking the round would deadlock");
         cleanUp.Release();
         first.Answer();
 
         _ = await round;
-        first.Requests.Should().HaveCount(2, "the feed finds that the round has sent what it has read");
+        first.Requests.Should().HaveCount(2, "the pipeline must not resend what the round has sent");
     }
 
     [Fact]
     public async Task Entries_ThatASnapshotHasReplaced_AreLeftToTheRounds()
     {
-        await IsLevelAsync(first);
+        await ReplicateFirstEntryAsync(first);
         log.IsCompacted = true;
 
         Append("b");
@@ -211,9 +211,9 @@ public sealed partial class PipelineTests
     }
 
     [Fact]
-    public async Task Entries_ToAMemberThatAnswersNothing_AreFewAndSmallInAll()
+    public async Task Entries_ToASilentMember_AreLimitedInCountAndSize()
     {
-        await IsLevelAsync(first);
+        await ReplicateFirstEntryAsync(first);
         for (var i = 0; i < 20; i++)
         {
             Append(new string('x', 100 << 10));
@@ -229,7 +229,7 @@ public sealed partial class PipelineTests
     [Fact]
     public async Task Entries_OnceLeadershipIsGivenUpInTheSameTerm_AreNotSent()
     {
-        await IsLevelAsync(first);
+        await ReplicateFirstEntryAsync(first);
         log.LeadershipToken = new CancellationToken(canceled: true);
 
         Append("b");
@@ -238,7 +238,7 @@ public sealed partial class PipelineTests
     }
 
     // Simulates the start of a leader's term: a DotNext round replicates its first entry.
-    private async Task IsLevelAsync(HeldMember member)
+    private async Task ReplicateFirstEntryAsync(HeldMember member)
     {
         if (log.LastIndex == 0)
         {

@@ -35,7 +35,7 @@ public sealed class VoteRoundsTests
     }
 
     [Fact]
-    public async Task Deadline_AfterEachRoundWithLateAnswers_DoublesUpToThatOfAnAppendUntilALeaderIsElected()
+    public async Task Deadline_AfterLateAnswers_DoublesUpToALimitAndResetsWithALeader()
     {
         await using var cluster = await TestCluster.StartAsync(1);
         var late = new MemberUnavailableException(cluster.Leader.Raft.Leader!, "late", new RpcException(new Status(StatusCode.DeadlineExceeded, "")));

@@ -59,7 +59,7 @@ public sealed class RequestCoalescerTests
     }
 
     [Fact]
-    public async Task Join_OfARoundThatFails_FailsForEveryoneAndTheNextIsTried()
+    public async Task Join_WhenARoundFails_ThrowsAndTheNextRoundStillRuns()
     {
         var count = 0;
         var rounds = new RequestCoalescer<int>(() => ++count == 1
@@ -73,7 +73,7 @@ public sealed class RequestCoalescerTests
     }
 
     [Fact]
-    public async Task Join_OfACallerThatGivesUp_EndsForThatCallerAlone()
+    public async Task Join_CancelledByOneCaller_DoesNotAffectTheOthers()
     {
         var goOn = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
         var rounds = new RequestCoalescer<int>(() => goOn.Task);

@@ -19,7 +19,7 @@ public sealed class UnstartedNodeTests
         var read = () => node.Host.ReadAsync(DateTime.MaxValue, CancellationToken.None);
         var write = () => node.Host.ProposeAsync(new RemoveWorker(1), null, DateTime.MaxValue, CancellationToken.None);
 
-        read.Should().Throw<ReplicaException>("it does not even begin to wait").WithMessage("node 2*does not answer*")
+        read.Should().Throw<ReplicaException>("the read fails without waiting").WithMessage("node 2*does not answer*")
             .Which.Kind.Should().Be(ReplicaFailure.Unavailable);
         (await write.Should().ThrowAsync<ReplicaException>()).WithMessage("node 2*does not answer*");
     }

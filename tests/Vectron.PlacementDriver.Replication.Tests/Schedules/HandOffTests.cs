@@ -45,7 +45,7 @@ public sealed class HandOffTests
     });
 
     [Fact]
-    public void Proposal_CompletedWhileItsCallerGivesUp_EndsOnceOneWay() => Race.Run(Times, () =>
+    public void Proposal_CompletedWhileItIsCancelled_EndsWithOneResult() => Race.Run(Times, () =>
     {
         var patience = new CancellationTokenSource();
         var pending = new PendingProposal(NewProposal(), 0, patience.Token);
@@ -59,23 +59,23 @@ public sealed class HandOffTests
     });
 
     [Fact]
-    public void Ticket_ReadWhileItIsStamped_ShowsAllOrNothing() => Race.Run(Times, () =>
+    public void Batch_ReadWhileItsOutcomeIsSet_ShowsAllOrNothing() => Race.Run(Times, () =>
     {
         var proposal = NewProposal();
-        var ticket = new PendingBatch(term: 3, proposal.Id);
+        var pending = new PendingBatch(term: 3, proposal.Id);
         var batch = new CommandBatch(1, [proposal]);
         ImmutableArray<CommandOutcome> outcomes = [CommandOutcome.Accepted(7)];
         PendingBatch.Stamp? seen = null;
-        return ([() => ticket.Offer(3, 9, batch, outcomes), () => ticket.Offer(4, 9, batch, outcomes), () => seen = ticket.Applied], () =>
+        return ([() => pending.Offer(3, 9, batch, outcomes), () => pending.Offer(4, 9, batch, outcomes), () => seen = pending.Applied], () =>
         {
             (seen is null || (seen.Index == 9 && seen.Outcomes[0].Id == 7)).Should().BeTrue();
-            ticket.Applied.Should().NotBeNull();
+            pending.Applied.Should().NotBeNull();
         }
         );
     });
 
     [Fact]
-    public void Watch_OfWhoLooksBeforeLeadershipMoves_EndsWhenItDoes() => Race.Run(Times, () =>
+    public void LeaderToken_TakenBeforeALeaderChange_IsCancelled() => Race.Run(Times, () =>
     {
         var watch = new LeaderWatch();
         var leader = 1;
@@ -88,7 +88,7 @@ public sealed class HandOffTests
         {
             if (seen == 1)
             {
-                SpinWait.SpinUntil(() => token.IsCancellationRequested, Nodes.Until.Limit).Should().BeTrue("the old leader was seen under it");
+                SpinWait.SpinUntil(() => token.IsCancellationRequested, Nodes.Until.Limit).Should().BeTrue("the token was taken while the old leader was current");
             }
 
             watch.Dispose();
@@ -97,7 +97,7 @@ public sealed class HandOffTests
     });
 
     [Fact]
-    public async Task Round_JoinedByManyThreads_IsNeverOneThatHadBegun()
+    public async Task Round_JoinedByManyThreads_AlwaysStartsAfterTheCall()
     {
         var begun = 0;
         var round = new RequestCoalescer<int>(async () =>

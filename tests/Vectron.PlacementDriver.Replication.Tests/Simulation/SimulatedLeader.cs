@@ -31,17 +31,17 @@ internal sealed class SimulatedLeader(EventLoop loop, SimulatedProcess process, 
     /// <summary>Stops the loop. Returns false if it was already stopped.</summary>
     public bool Stop() => !Interlocked.Exchange(ref stopped, true);
 
-    private bool Goes => !stopped && raft.Term == term && process.IsAlive;
+    private bool IsActive => !stopped && raft.Term == term && process.IsAlive;
 
     private static TaskCompletionSource NewWake() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private async Task RunAsync()
     {
-        while (Goes)
+        while (IsActive)
         {
             // As in DotNext, a stalled disk on the leader also delays its heartbeats.
             await raft.Disk.FlushAsync(process, (int)raft.CommitIndex);
-            if (!Goes)
+            if (!IsActive)
             {
                 return;
             }
@@ -79,7 +79,7 @@ internal sealed class SimulatedLeader(EventLoop loop, SimulatedProcess process, 
             var result = await peers.Senders[node].SendAsync<BinaryLogEntry, BinaryLogEntry[]>(
                 term, entries, prev, raft.TermAt(prev), raft.CommitIndex, CancellationToken.None);
             follower.Answered = loop.Now;
-            if (Goes)
+            if (IsActive)
             {
                 Take(follower, prev + entries.Length, result);
             }

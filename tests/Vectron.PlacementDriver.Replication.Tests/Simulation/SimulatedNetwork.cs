@@ -32,7 +32,7 @@ internal sealed class SimulatedNetwork(EventLoop loop, Func<ulong, SimulatedNode
         return call.Answer;
     }
 
-    private TimeSpan Way() => loop.Chance(late) ? loop.Between(200, 1_500) : loop.Between(0.1, slowest.TotalMilliseconds);
+    private TimeSpan Latency() => loop.Chance(late) ? loop.Between(200, 1_500) : loop.Between(0.1, slowest.TotalMilliseconds);
 
     private static RpcException Failure(StatusCode code, string detail, Exception? cause = null) =>
         new(new Status(code, detail, cause));
@@ -53,7 +53,7 @@ internal sealed class SimulatedNetwork(EventLoop loop, Func<ulong, SimulatedNode
         {
             deadline = loop.Schedule(limit, from, "deadline", (long)to, () => GiveUp(StatusCode.DeadlineExceeded));
             registration = cancellationToken.UnsafeRegister(_ => GiveUp(StatusCode.Cancelled), null);
-            _ = loop.Schedule(network.Way(), null, what, Route, Arrive);
+            _ = loop.Schedule(network.Latency(), null, what, Route, Arrive);
         }
 
         private long Route => (long)((from.NodeId * 10) + to);
@@ -87,7 +87,7 @@ internal sealed class SimulatedNetwork(EventLoop loop, Func<ulong, SimulatedNode
             try
             {
                 var value = await served;
-                _ = loop.Schedule(network.Way(), from, "answered", Route, () => Deliver(() => answer.TrySetResult(value)));
+                _ = loop.Schedule(network.Latency(), from, "answered", Route, () => Deliver(() => answer.TrySetResult(value)));
             }
             catch (RpcException failure)
             {
@@ -114,7 +114,7 @@ internal sealed class SimulatedNetwork(EventLoop loop, Func<ulong, SimulatedNode
         }
 
         private void End(RpcException failure) =>
-            _ = loop.Schedule(network.Way(), from, "failed", Route, () => Deliver(() => answer.TrySetException(failure)));
+            _ = loop.Schedule(network.Latency(), from, "failed", Route, () => Deliver(() => answer.TrySetException(failure)));
 
         private void Deliver(Action complete)
         {
@@ -131,7 +131,7 @@ internal sealed class SimulatedNetwork(EventLoop loop, Func<ulong, SimulatedNode
             deadline?.Cancel();
             if (answer.TrySetException(Failure(code, "given up")))
             {
-                _ = loop.Schedule(network.Way(), null, "give up", Route, serving.Cancel);
+                _ = loop.Schedule(network.Latency(), null, "give up", Route, serving.Cancel);
             }
         }
     }

@@ -67,13 +67,13 @@ internal sealed class SimulatedNode : IConsensus
 
     public ReadIndex ReadIndex { get; }
 
-    public bool IsLeader => !Seen().LeadershipToken.IsCancellationRequested;
+    public bool IsLeader => !RaftAfterPreemption().LeadershipToken.IsCancellationRequested;
 
-    public long LeadershipTerm => Seen().LeadershipTerm;
+    public long LeadershipTerm => RaftAfterPreemption().LeadershipTerm;
 
-    public long Term => Seen().Term;
+    public long Term => RaftAfterPreemption().Term;
 
-    public IPeerCalls? LeaderCalls => Seen().LeaderId is var node && node == Process.NodeId ? null : peers.Calls.GetValueOrDefault(node);
+    public IPeerCalls? LeaderCalls => RaftAfterPreemption().LeaderId is var node && node == Process.NodeId ? null : peers.Calls.GetValueOrDefault(node);
 
     public CancellationToken Lifetime => lifetime.Token;
 
@@ -103,20 +103,20 @@ internal sealed class SimulatedNode : IConsensus
 
     public Task<ReplicationOutcome> ReplicateAsync(ReadOnlyMemory<byte> payload, long term, object? context, CancellationToken cancellationToken)
     {
-        _ = Seen();
+        _ = RaftAfterPreemption();
         return writer.ReplicateAsync(payload, term, context, cancellationToken);
     }
 
     public ValueTask<long?> ProveLeadershipAsync(TermWitness witness, CancellationToken cancellationToken)
     {
-        _ = Seen();
+        _ = RaftAfterPreemption();
         return proof.TakeCommitIndexAsync(witness, cancellationToken);
     }
 
     public ValueTask WaitForApplyAsync(long index, CancellationToken cancellationToken) =>
         new(Raft.WaitForApplyAsync((int)index, cancellationToken, asLeader: false));
 
-    private SimulatedRaft Seen()
+    private SimulatedRaft RaftAfterPreemption()
     {
         loop.Preempt(Process);
         return Raft;

@@ -78,7 +78,7 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
 
     public async ValueTask ReplicateAsync(BinaryLogEntry entry, CancellationToken cancellationToken)
     {
-        await NobodyIsDeadAsync();
+        await HangIfDeadAsync();
         if (leader is null)
         {
             throw new NotLeaderException();
@@ -106,7 +106,7 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
 
     public async ValueTask<bool> ReadEntriesAsync(long first, long last, AppendEntriesRequest request, CancellationToken cancellationToken)
     {
-        await NobodyIsDeadAsync();
+        await HangIfDeadAsync();
         var read = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _ = loop.Schedule(loop.Between(0, 0.2), process, "read", first, read.SetResult);
         await read.Task;
@@ -116,7 +116,7 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
 
     public async ValueTask CommitAsync(long index, CancellationToken cancellationToken)
     {
-        await NobodyIsDeadAsync();
+        await HangIfDeadAsync();
         if (disk.Flushed < index)
         {
             await disk.FlushAsync(process, commit);
@@ -146,7 +146,7 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
     public async ValueTask<Result<ReplicationStatus>> TakeEntriesAsync(
         PeerCaller caller, AppendEntriesRequest request, AppendOverlap overlap)
     {
-        await NobodyIsDeadAsync();
+        await HangIfDeadAsync();
         if (request.Term < disk.Term)
         {
             return Answer(HeartbeatResult.Rejected);
@@ -219,7 +219,7 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
     }
 
     // Blocks a dead process forever, so that it cannot touch the disk that its successor now uses.
-    private Task NobodyIsDeadAsync() => process.IsAlive ? Task.CompletedTask : new TaskCompletionSource().Task;
+    private Task HangIfDeadAsync() => process.IsAlive ? Task.CompletedTask : new TaskCompletionSource().Task;
 
     private Result<ReplicationStatus> Answer(HeartbeatResult result) => new()
     {

@@ -47,15 +47,15 @@ internal sealed class SimulationAudit(EventLoop loop)
         }
         else
         {
-            Require(known.Term == entry.Term && known.Data.Equals(data), $"node {node.Process.NodeId} applied another entry at {entry.Index} than others");
+            Require(known.Term == entry.Term && known.Data.Equals(data), $"node {node.Process.NodeId} applied a different entry at {entry.Index} than the other nodes");
         }
     }
 
     public void Acknowledged(Guid id, AppliedProposal applied, long floor, SimulatedNode node)
     {
         acknowledged.Add((id, applied));
-        Require(applied.Index > floor, $"a write at {applied.Index} came after an answer of {floor}");
-        Require(node.Placement.Current.AppliedIndex >= applied.Index, $"a write at {applied.Index} was answered before node {node.Process.NodeId} shows it");
+        Require(applied.Index > floor, $"a write at {applied.Index} was acknowledged after a client had seen index {floor}");
+        Require(node.Placement.Current.AppliedIndex >= applied.Index, $"a write at {applied.Index} was acknowledged before node {node.Process.NodeId} applied it");
         Floor = Math.Max(Floor, applied.Index);
     }
 
@@ -68,7 +68,7 @@ internal sealed class SimulationAudit(EventLoop loop)
     public void Read(long index, long floor, SimulatedNode node)
     {
         Reads++;
-        Require(index >= floor, $"node {node.Process.NodeId} answered a read with the state of {index} after an answer of {floor}");
+        Require(index >= floor, $"node {node.Process.NodeId} answered a read at index {index} after a client had seen index {floor}");
         Floor = Math.Max(Floor, index);
     }
 
@@ -81,7 +81,7 @@ internal sealed class SimulationAudit(EventLoop loop)
     }
 
     /// <summary>Whether every node has applied all committed entries.</summary>
-    public bool IsLevel(IReadOnlyCollection<SimulatedNode> nodes) =>
+    public bool AreInSync(IReadOnlyCollection<SimulatedNode> nodes) =>
         nodes.All(node => node.Raft.AppliedIndex == committed.Keys.LastOrDefault());
 
     /// <summary>
@@ -98,7 +98,7 @@ internal sealed class SimulationAudit(EventLoop loop)
 
         foreach (var id in refused)
         {
-            Require(!outcomes.ContainsKey(id), $"the write {id} was refused as not written, and was written");
+            Require(!outcomes.ContainsKey(id), $"the write {id} was refused but is in the log");
         }
 
         foreach (var node in nodes)

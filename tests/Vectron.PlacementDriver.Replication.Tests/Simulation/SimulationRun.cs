@@ -33,8 +33,8 @@ internal static class SimulationRun
 
         // Wait for earlier stalls and calls to end. After that, the cluster must serve again.
         await loop.Delay(TimeSpan.FromSeconds(5));
-        audit.Require(await clients[0].WriteSoonAsync(), "5 s after all was healed a write on each node in turn fails");
-        for (var waited = 0; waited < LongestCatchUp && !audit.IsLevel(cluster.Nodes); waited++)
+        audit.Require(await clients[0].WriteSoonAsync(), "writes still fail 5 s after the faults ended");
+        for (var waited = 0; waited < LongestCatchUp && !audit.AreInSync(cluster.Nodes); waited++)
         {
             await loop.Delay(TimeSpan.FromSeconds(1));
         }

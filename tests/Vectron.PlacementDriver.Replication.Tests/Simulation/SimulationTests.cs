@@ -13,16 +13,16 @@ public sealed class SimulationTests
     [Theory]
     [InlineData(3)]
     [InlineData(5)]
-    public Task Cluster_UnderHarmOfManyKinds_LosesNothingAndAnswersNothingStale(int nodes) => PlayAsync(nodes, Math.Min(Few, Seeds));
+    public Task Cluster_UnderRandomFaults_LosesNoWriteAndServesNoStaleRead(int nodes) => PlayAsync(nodes, Math.Min(Few, Seeds));
 
     [Theory]
     [InlineData(3)]
     [InlineData(5)]
     [Trait("Category", "Long")]
-    public Task Cluster_UnderHarmOfManyMoreSeeds_LosesNothingAndAnswersNothingStale(int nodes) => PlayAsync(nodes, Seeds);
+    public Task Cluster_UnderRandomFaultsOfMoreSeeds_LosesNoWriteAndServesNoStaleRead(int nodes) => PlayAsync(nodes, Seeds);
 
     [Fact]
-    public async Task Seed_PlayedAgain_TakesTheSameWay()
+    public async Task Seed_RunTwice_GivesTheSameTrace()
     {
         var played = await Task.WhenAll(SimulationProcess.PlayAsync(3, 1, 20), SimulationProcess.PlayAsync(3, 1, 20));
 

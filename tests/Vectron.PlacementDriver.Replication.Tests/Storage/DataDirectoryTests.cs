@@ -24,9 +24,9 @@ public sealed class DataDirectoryTests : IDisposable
     }
 
     [SkippableFact]
-    public void Open_WhereTheDiskRefusesTheLock_BlamesNobodyForHoldingIt()
+    public void Open_WhenTheLockCannotBeWritten_DoesNotReportItAsHeld()
     {
-        Skip.IfNot(OperatingSystem.IsLinux(), "needs a link that leads nowhere");
+        Skip.IfNot(OperatingSystem.IsLinux(), "needs a dangling symbolic link");
         _ = OpenAndClose(7, 1);
         var path = Path.Combine(folder.Path, "node-1", "lock");
         File.Delete(path);
@@ -89,7 +89,7 @@ public sealed class DataDirectoryTests : IDisposable
     }
 
     [Fact]
-    public void Open_BesideNodesThatRunHere_OrAgain_NamesNobody()
+    public void Open_BesideRunningNodesOrWithExistingData_ReportsNoNeighbours()
     {
         using var first = DataDirectory.Open(folder.Path, 7, 1);
         using (var second = DataDirectory.Open(folder.Path, 7, 2))

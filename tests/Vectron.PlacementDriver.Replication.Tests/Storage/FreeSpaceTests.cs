@@ -15,7 +15,7 @@ public sealed class FreeSpaceTests
     }
 
     [Fact]
-    public void Require_ExactlyTheReserve_GoesOn()
+    public void Require_ExactlyTheReserve_DoesNotThrow()
     {
         var space = new FreeSpace(Path.GetTempPath(), () => FreeSpace.Reserve);
 

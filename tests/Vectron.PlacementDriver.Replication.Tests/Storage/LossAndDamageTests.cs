@@ -64,7 +64,7 @@ public sealed class LossAndDamageTests
     [Theory]
     [InlineData("wal/checkpoint")]
     [InlineData("wal/state")]
-    public async Task Start_AfterACrashWhileTheLogWasMade_MakesItAnew(string file)
+    public async Task Start_AfterACrashWhileCreatingTheLog_RecreatesIt(string file)
     {
         await using var cluster = new TestCluster(1, OfFirstRelease);
         var node = cluster.Nodes[0];
@@ -72,7 +72,7 @@ public sealed class LossAndDamageTests
         File.WriteAllBytes(Path.Combine(node.Folder, file), []);
 
         await node.StartAsync();
-        await cluster.HasLeaderAsync();
+        await cluster.WaitForLeaderAsync();
 
         await cluster.PutAsync(1);
         node.State.Values.Should().HaveCount(1);
@@ -137,7 +137,7 @@ public sealed class LossAndDamageTests
 
         File.WriteAllBytes(path, content);
         await node.StartAsync();
-        await cluster.HasLeaderAsync();
+        await cluster.WaitForLeaderAsync();
 
         node.State.Values.Should().HaveCount(3);
     }

@@ -28,7 +28,7 @@ public sealed class NodeLogTests
     [Theory]
     [InlineData(FeatureLevels.First)]
     [InlineData(FeatureLevels.SegmentLog)]
-    public async Task Commit_ByManyAtOnce_IsOneAfterTheOtherAndEndsForEach(int featureLevel)
+    public async Task Commit_ByConcurrentCallers_CompletesForEach(int featureLevel)
     {
         await using var opened = await OpenedLog.OpenAsync(featureLevel: featureLevel);
         var state = opened.Log;

@@ -52,7 +52,7 @@ public sealed class RandomDamageTests(ITestOutputHelper output)
             catch (DataDirectoryException refusal)
             {
                 refusal.Message.Should().Contain(NameFor(damage), $"seed {seed + i}: {damage}")
-                    .And.MatchRegex("readmit the node|run the newer program", $"a refusal names a way out (seed {seed + i}: {damage})");
+                    .And.MatchRegex("readmit the node|run the newer program", $"the error must say how to recover (seed {seed + i}: {damage})");
                 refused++;
             }
             finally
@@ -62,7 +62,7 @@ public sealed class RandomDamageTests(ITestOutputHelper output)
         }
 
         output.WriteLine($"{count} damages from seed {seed}: {refused} refused by name, {started} started with the acknowledged state");
-        (refused > 0 && started > 0).Should().BeTrue("both must occur, or the damage is not what it seems");
+        (refused > 0 && started > 0).Should().BeTrue("the damage must cause both outcomes for the test to be meaningful");
     }
 
     // A damaged entry is detected by its hash, so the error names the log's folder instead of a page file.

@@ -28,7 +28,7 @@ public sealed class SnapshotRoomTests : IDisposable
     }
 
     [Fact]
-    public void Save_OfASmallState_TakesTheLastRoomToShrinkTheLog()
+    public void Save_OfASmallState_SucceedsOnAnAlmostFullDisk()
     {
         var store = Open(room: FreeSpace.Reserve + (3 * MiB));
 

@@ -18,7 +18,7 @@ public sealed class SnapshotTests
         await Until.True(() => !File.Exists(Path.Combine(node.Folder, "wal", "metadata", "0")));
 
         await node.RestartAsync();
-        await cluster.HasLeaderAsync();
+        await cluster.WaitForLeaderAsync();
 
         node.State.Restores.Should().Be(1);
         node.State.Hash.Should().Be(hash);
@@ -26,14 +26,14 @@ public sealed class SnapshotTests
     }
 
     [Fact]
-    public async Task Put_WhileASnapshotIsWritten_GoesOn()
+    public async Task Put_WhileASnapshotIsWritten_IsNotBlocked()
     {
         var stall = new Stall();
         await using var cluster = new TestCluster(1, options => options with { SnapshotInterval = 5 });
         var node = cluster.Nodes[0];
         node.State.BeforeWrite = stall.Wait;
         await node.StartAsync();
-        await cluster.HasLeaderAsync();
+        await cluster.WaitForLeaderAsync();
         await cluster.PutAsync(10);
         await stall.Entered;
 
@@ -46,7 +46,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
-    public async Task Snapshot_ThatCannotBeWritten_IsToldAndTriedAgain()
+    public async Task Snapshot_ThatCannotBeWritten_IsReportedAndRetried()
     {
         await using var cluster = new TestCluster(1, options => options with { SnapshotInterval = 5 });
         var node = cluster.Nodes[0];
@@ -54,7 +54,7 @@ public sealed class SnapshotTests
         node.Time = time;
         node.State.BeforeWrite = () => throw new IOException("no space left on device");
         await node.StartAsync();
-        await cluster.HasLeaderAsync();
+        await cluster.WaitForLeaderAsync();
         await cluster.PutAsync(10);
         await Until.True(() => node.Raft.StateMachine.SnapshotProblem.Contains("no space left on device", StringComparison.Ordinal));
         Directory.EnumerateFiles(node.Folder, "*", SearchOption.AllDirectories).Should().NotContain(path => path.EndsWith(DurableFile.UnfinishedSuffix));
@@ -68,7 +68,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
-    public async Task Snapshot_ThatTheLeaderCannotWrite_HasAnotherLead()
+    public async Task Snapshot_ThatTheLeaderCannotWrite_TransfersLeadership()
     {
         await using var cluster = await TestCluster.StartAsync(3, options => options with { SnapshotInterval = 20 });
         var harmed = cluster.Leader;
@@ -92,7 +92,7 @@ public sealed class SnapshotTests
         node.Time = time;
         node.State.OnApplied = _ => time.Skip(TimeSpan.FromSeconds(1));
         await node.StartAsync();
-        await cluster.HasLeaderAsync();
+        await cluster.WaitForLeaderAsync();
 
         await cluster.PutAsync(6);
 
@@ -100,20 +100,20 @@ public sealed class SnapshotTests
     }
 
     [Fact]
-    public async Task Put_InALargeClusterAtRest_LeadsToASnapshotSooner()
+    public async Task Put_InALargeIdleCluster_TriggersASnapshotSooner()
     {
         await using var cluster = new TestCluster(1, options => options with { SnapshotInterval = 10_000 });
         var node = cluster.Nodes[0];
         var time = new SkippingTime();
         node.Time = time;
         await node.StartAsync();
-        await cluster.HasLeaderAsync();
+        await cluster.WaitForLeaderAsync();
         await cluster.PutAsync(20, new string('k', 1 << 20));
         await Until.True(() => node.Raft.SnapshotIndex > 0);
         var first = node.Raft.SnapshotIndex;
         node.State.OnApplied = _ => time.Skip(TimeSpan.FromMilliseconds(200));
         await cluster.PutAsync(5);
-        node.Raft.SnapshotIndex.Should().Be(first, "they take a second to replay, and more may follow");
+        node.Raft.SnapshotIndex.Should().Be(first, "one second of replay time does not justify a snapshot yet");
 
         time.Skip(TimeSpan.FromMinutes(10));
         await cluster.PutAsync(1, "later");
@@ -146,25 +146,25 @@ public sealed class SnapshotTests
         await cluster.PutUntilAsync(() => cluster.Leader.Raft.SnapshotIndex >= 250);
 
         await late.StartAsync();
-        await cluster.IsLevelAsync();
+        await cluster.WaitUntilInSyncAsync();
 
         late.State.Restores.Should().BePositive();
         cluster.Nodes.Select(node => node.State.Hash).Distinct().Should().ContainSingle();
         await late.RestartAsync();
-        await cluster.IsLevelAsync();
+        await cluster.WaitUntilInSyncAsync();
         late.State.Values.Should().HaveSameCount(cluster.Leader.State.Values);
     }
 
     [Fact]
-    public async Task Restart_WithMemberListsInTheLog_KeepsThemFromTheState()
+    public async Task Restart_WithMemberListsInTheLog_DoesNotApplyThemToTheState()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         await cluster.PutAsync(5);
         var node = cluster.Followers.First();
-        await cluster.IsLevelAsync();
+        await cluster.WaitUntilInSyncAsync();
 
         await node.RestartAsync();
-        await cluster.IsLevelAsync();
+        await cluster.WaitUntilInSyncAsync();
 
         node.State.Applied.Should().HaveCount(5);
         node.Raft.Engine.Members.Should().HaveCount(3);

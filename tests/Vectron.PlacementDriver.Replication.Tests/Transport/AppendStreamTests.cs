@@ -34,7 +34,7 @@ public sealed class AppendStreamTests
     }
 
     [Fact]
-    public async Task Appends_ThatWait_AreTakenAsOneAndAnsweredEach()
+    public async Task Appends_ThatAreWaiting_AreMergedButAnsweredIndividually()
     {
         AppendEntriesRequest[] waiting =
         [
@@ -54,7 +54,7 @@ public sealed class AppendStreamTests
     }
 
     [Fact]
-    public async Task Append_ThatIsRefused_LeavesNoReadBehind()
+    public async Task Append_ThatIsRefused_LeavesNoPendingRead()
     {
         var requests = new Endless(Request(0, 1, "a"));
 
@@ -66,7 +66,7 @@ public sealed class AppendStreamTests
     }
 
     [Fact]
-    public async Task Appends_OfMoreThanARequestMayHaveElsewhere_GoOnOneStream()
+    public async Task Appends_BeyondTheRequestSizeLimit_ShareOneStream()
     {
         await using var follower = await LoneFollower.StartAsync();
         using var stream = Open(follower);
@@ -133,7 +133,7 @@ public sealed class AppendStreamTests
     }
 
     [Fact]
-    public async Task Append_AfterAnotherWasAnswered_HasItsWholeTime()
+    public async Task Append_AfterAnotherWasAnswered_GetsTheFullTimeout()
     {
         Stall[] stalls = [new(), new()];
         var flushes = 0;

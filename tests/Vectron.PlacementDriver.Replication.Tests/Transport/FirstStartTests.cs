@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Transport;
 public sealed class FirstStartTests
 {
     [Fact]
-    public async Task Start_WithOneMemberMissing_SaysWhomItWaitsForAndElectsNobody()
+    public async Task Start_WithOneMemberMissing_NamesItAndElectsNoLeader()
     {
         await using var cluster = new TestCluster(3);
         await cluster.Nodes[0].StartAsync();
@@ -18,12 +18,12 @@ public sealed class FirstStartTests
         cluster.Nodes.Take(2).Should().OnlyContain(node => node.Raft.Term == 0 && !node.Raft.Local.IsAdmitted && node.Raft.Leader == null);
 
         await cluster.Nodes[2].StartAsync();
-        await cluster.HasLeaderAsync();
+        await cluster.WaitForLeaderAsync();
         cluster.Nodes.Should().OnlyContain(node => node.Raft.Local.IsAdmitted);
     }
 
     [Fact]
-    public async Task Start_AfterEveryoneWasSeen_NeedsAMajorityOnly()
+    public async Task Restart_AfterTheFirstStart_NeedsOnlyAMajority()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         foreach (var node in cluster.Nodes)
@@ -33,7 +33,7 @@ public sealed class FirstStartTests
 
         await cluster.Nodes[0].StartAsync();
         await cluster.Nodes[1].StartAsync();
-        await cluster.HasLeaderAsync();
+        await cluster.WaitForLeaderAsync();
 
         (await cluster.Leader.PutAsync("a", "1")).Should().NotBeNull();
     }
@@ -55,7 +55,7 @@ public sealed class FirstStartTests
         var old = cluster.Leader;
         await other.StopAsync();
         await Until.True(() => !old.Raft.IsLeader);
-        (await old.PutAsync("lost", "1")).Should().BeNull("one of three is no majority");
+        (await old.PutAsync("lost", "1")).Should().BeNull("one of three is not a majority");
         wiped.Raft.Should().BeEquivalentTo(new { Term = 0L, LastIndex = 0L, Local = new { IsAdmitted = false } });
 
         await other.StartAsync();
@@ -63,8 +63,8 @@ public sealed class FirstStartTests
         using var limit = new CancellationTokenSource(Until.Limit);
         (await cluster.Leader.Raft.Membership.ReadmitAsync(wiped.Raft.Local.Identity, limit.Token)).Should().Be(MemberChangeOutcome.Done);
         (await cluster.Leader.Raft.Membership.ReadmitAsync(wiped.Raft.Local.Identity, limit.Token)).Should().Be(MemberChangeOutcome.Done, "it may be repeated");
-        await cluster.HasLeaderAsync();
-        await cluster.IsLevelAsync();
+        await cluster.WaitForLeaderAsync();
+        await cluster.WaitUntilInSyncAsync();
 
         await Until.True(() => cluster.Nodes.All(node => node.Raft.Engine.Members.Count == 3));
         wiped.Raft.Local.IsAdmitted.Should().BeTrue();
@@ -72,7 +72,7 @@ public sealed class FirstStartTests
     }
 
     [Fact]
-    public async Task FindProblem_OfEachAnswer_CountsOnlyEmptyMembersAndThoseWhoKnowThisNode()
+    public async Task FindProblem_AcceptsOnlyMembersThatAreEmptyOrKnowThisNode()
     {
         await using var follower = await LoneFollower.StartAsync();
         var local = follower.Node.Raft.Local;

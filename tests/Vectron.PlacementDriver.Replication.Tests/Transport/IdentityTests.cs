@@ -18,12 +18,12 @@ public sealed class IdentityTests
         await IsRefused(follower, caller with { To = 3 }, "node 2", "wants node 3");
         await IsRefused(follower, caller with { ToIncarnation = Guid.Empty }, "readmit node 2", caller.ToIncarnation.ToString("N"));
         await IsRefused(follower, caller with { MembersVersion = -1 }, "node 1", "not admitted");
-        follower.Node.Log.Says("readmit node 2").Should().BeTrue("the refusing side tells its operator too");
+        follower.Node.Log.Says("readmit node 2").Should().BeTrue("the refusing node logs the reason too");
         follower.Node.Raft.LastIndex.Should().Be(0);
     }
 
     [Fact]
-    public async Task Append_OfAnotherNodeThanTheCertificateProves_IsRefused()
+    public async Task Append_WithAnotherNodesCertificate_IsRefused()
     {
         await using var follower = await LoneFollower.StartAsync();
         follower.Node.ProvenCaller = 3;
@@ -76,7 +76,7 @@ public sealed class IdentityTests
     }
 
     [Fact]
-    public async Task ReadIndexAndPropose_BeforeTheyAreSet_AreUnavailable()
+    public async Task ReadIndexAndPropose_WithoutHandlers_AreUnavailable()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var (to, from) = (cluster.Nodes[0], cluster.Nodes[1]);

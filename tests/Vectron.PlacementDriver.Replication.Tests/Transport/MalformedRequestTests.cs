@@ -74,7 +74,7 @@ public sealed class MalformedRequestTests
     }
 
     [Fact]
-    public async Task InstallSnapshot_OutOfShape_SaysHowAndChangesNothing()
+    public async Task InstallSnapshot_WithAMalformedStream_SaysWhyAndChangesNothing()
     {
         await using var follower = await LoneFollower.StartAsync();
         var snapshot = follower.Snapshot(5, 1, "a", "1");

@@ -15,7 +15,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Transport;
 public sealed class PeerConnectionTests
 {
     [Fact]
-    public async Task Call_ToAPeerThatAnswersNothing_EndsByThePingAndNotByItsOwnDeadline()
+    public async Task Call_ToASilentPeer_IsEndedByTheKeepAlivePing()
     {
         await using var cluster = await TestCluster.StartAsync(1);
         using var blackHole = new TcpListener(IPAddress.Loopback, 0);
@@ -33,7 +33,7 @@ public sealed class PeerConnectionTests
     }
 
     [Fact]
-    public async Task Call_ToAPortThatNobodyListensOn_IsKnownToHaveReachedNobody()
+    public async Task Call_ToAClosedPort_IsKnownToBeUnsent()
     {
         await using var cluster = await TestCluster.StartAsync(1);
         var port = FreePorts.Take();
@@ -47,7 +47,7 @@ public sealed class PeerConnectionTests
     }
 
     [Fact]
-    public async Task Call_ToAPeerThatAcceptsNoConnectionInTime_IsKnownToHaveReachedNobody()
+    public async Task Call_WhoseConnectionTimesOut_IsKnownToBeUnsent()
     {
         await using var cluster = await TestCluster.StartAsync(1);
         using var full = new TcpListener(IPAddress.Loopback, 0);
@@ -66,7 +66,7 @@ public sealed class PeerConnectionTests
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Calls_ToAPeerWhoseConnectionsAreClosedAtOnce_NeverWaitForOneThatNobodyMakes()
+    public async Task Calls_ToAPeerThatClosesEveryConnection_NeverHang()
     {
         await using var cluster = await TestCluster.StartAsync(1);
         using var door = new TcpListener(IPAddress.Loopback, 0);
@@ -93,7 +93,7 @@ public sealed class PeerConnectionTests
     }
 
     [Fact]
-    public async Task Hello_GivenUpByTheCaller_EndsAsCancelledAndNotAsAFailure()
+    public async Task Hello_CancelledByTheCaller_ThrowsOperationCanceled()
     {
         await using var cluster = await TestCluster.StartAsync(1);
         using var blackHole = new TcpListener(IPAddress.Loopback, 0);
@@ -110,7 +110,7 @@ public sealed class PeerConnectionTests
     }
 
     [Fact]
-    public async Task AppendEntries_OfBytesThatChangeOnceTheCallHasBegun_SendsThoseThatWereGiven()
+    public async Task AppendEntries_WhenTheBufferChangesDuringTheCall_SendsTheOriginalBytes()
     {
         await using var follower = await LoneFollower.StartAsync();
         await using var leader = await TestCluster.StartAsync(1);
@@ -129,11 +129,11 @@ public sealed class PeerConnectionTests
     }
 
     [Fact]
-    public async Task Commit_BesideAFollowerThatHangs_DoesNotWaitForItInEachRound()
+    public async Task Commit_WithAHungFollower_DoesNotWaitForItInEachRound()
     {
         const int commits = 50;
         await using var cluster = await TestCluster.StartAsync(3);
-        await cluster.IsLevelAsync();
+        await cluster.WaitUntilInSyncAsync();
         var stall = new Stall();
         var calls = 0;
         cluster.Followers.First().Faults.Before = method =>

@@ -57,7 +57,7 @@ public sealed class SnapshotTransferTests
     }
 
     [Fact]
-    public async Task InstallSnapshot_WhileTheOneOfADeadLeaderIsOnItsWay_TakesItsPlace()
+    public async Task InstallSnapshot_DuringATransferFromADeadLeader_AbortsThatTransfer()
     {
         await using var follower = await LoneFollower.StartAsync();
         var snapshot = follower.Snapshot(5, 1, "a", "1");
@@ -75,7 +75,7 @@ public sealed class SnapshotTransferTests
     }
 
     [Fact]
-    public async Task Snapshot_ThatTakesLongerThanAnyChunkMay_Arrives()
+    public async Task Snapshot_SlowerThanTheChunkTimeoutInTotal_Arrives()
     {
         var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
         await using var follower = await LoneFollower.StartAsync();
@@ -90,7 +90,7 @@ public sealed class SnapshotTransferTests
     }
 
     [Fact]
-    public async Task Snapshot_OfWhichNothingMoves_IsGivenUp()
+    public async Task Snapshot_WithoutProgress_TimesOut()
     {
         var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
         await using var follower = await LoneFollower.StartAsync();
@@ -126,14 +126,14 @@ public sealed class SnapshotTransferTests
         leader.Raft.LeadershipTerm.Should().Be(term);
         leader.Raft.IsLeader.Should().BeTrue();
         stall.Release();
-        await cluster.IsLevelAsync();
+        await cluster.WaitUntilInSyncAsync();
 
         late.State.Restores.Should().BePositive();
         late.State.Values.Should().HaveSameCount(leader.State.Values);
     }
 
     [Fact]
-    public async Task Snapshot_DuringWhichTheLeaderTakesTheNextOne_IsOfUseToTheFollower()
+    public async Task Snapshot_WhileTheNextOneBecomesDue_LetsTheFollowerCatchUp()
     {
         await using var cluster = await TestCluster.StartAsync(3, options => options with { SnapshotInterval = 20 });
         var late = cluster.Followers.First();
@@ -150,7 +150,7 @@ public sealed class SnapshotTransferTests
         };
 
         await late.StartAsync();
-        await cluster.IsLevelAsync();
+        await cluster.WaitUntilInSyncAsync();
 
         transfers.Should().BeLessThan(4);
     }
@@ -171,7 +171,7 @@ public sealed class SnapshotTransferTests
     }
 
     [Fact]
-    public async Task CatchUp_OfMoreThanOneRequestHolds_ReachesTheFollower()
+    public async Task CatchUp_ThatNeedsSeveralRequests_ReachesTheFollower()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var late = cluster.Followers.First();
@@ -182,7 +182,7 @@ public sealed class SnapshotTransferTests
         }
 
         await late.StartAsync();
-        await cluster.IsLevelAsync();
+        await cluster.WaitUntilInSyncAsync();
 
         late.State.Values.Should().HaveCount(40);
     }

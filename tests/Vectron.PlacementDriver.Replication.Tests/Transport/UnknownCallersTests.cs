@@ -18,7 +18,7 @@ public sealed class UnknownCallersTests : IDisposable
     public void Dispose() => log.Dispose();
 
     [Fact]
-    public async Task Notice_OfAStrangerAtAnotherAddress_TellsWhereItIsOnceAMinute()
+    public async Task Notice_OfANodeFromAnotherCluster_LogsItsAddressOnceAMinute()
     {
         await using var cluster = await TestCluster.StartAsync(1);
         var callers = new UnknownCallers(cluster.Nodes[0].Raft.Local, time, log);

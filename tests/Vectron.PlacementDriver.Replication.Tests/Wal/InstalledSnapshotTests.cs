@@ -23,7 +23,7 @@ public sealed class InstalledSnapshotTests : IDisposable
     // The state is restored before the file is renamed. A folder with the target name makes the rename fail, like a
     // broken disk.
     [Fact]
-    public async Task Install_ThatCannotKeepTheFile_AppliesNoEntryToTheNewState()
+    public async Task Install_ThatCannotSaveTheFile_AppliesNoEntryToTheNewState()
     {
         await using var opened = await OpenedLog.OpenAsync(folder.Path);
         await AppendAsync(opened, 1);
@@ -39,13 +39,13 @@ public sealed class InstalledSnapshotTests : IDisposable
     }
 
     [Fact]
-    public async Task Install_Again_GoesOnFromTheSnapshot()
+    public async Task Install_RetriedAfterAFailure_ContinuesFromTheSnapshot()
     {
         await using var opened = await OpenedLog.OpenAsync(folder.Path);
         _ = Directory.CreateDirectory(Obstacle);
         var install = async () => await InstallAsync(opened);
         await install.Should().ThrowAsync<Exception>();
-        Directory.GetFiles(SnapshotPath).Should().BeEmpty("the leader sends it again and again");
+        Directory.GetFiles(SnapshotPath).Should().BeEmpty("leftovers would pile up while the leader retries");
         Directory.Delete(Obstacle);
 
         await install();

@@ -25,7 +25,7 @@ public sealed class LogRestartTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Open_Again_GoesOnInACopyUnlessTheLastWriteIsKnownToHaveSucceeded(bool isKnown)
+    public async Task Open_Again_CopiesTheLastSegmentUnlessItsLastWriteIsKnownToHaveSucceeded(bool isKnown)
     {
         byte[] before;
         await using (var opened = await OpenedLog.OpenAsync(folder.Path))

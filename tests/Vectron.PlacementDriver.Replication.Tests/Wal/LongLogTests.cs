@@ -57,7 +57,7 @@ public sealed class LongLogTests
         }
 
         await follower.StartAsync();
-        await cluster.IsLevelAsync();
+        await cluster.WaitUntilInSyncAsync();
 
         follower.State.Applied.Should().HaveCountGreaterThanOrEqualTo(Many);
     }

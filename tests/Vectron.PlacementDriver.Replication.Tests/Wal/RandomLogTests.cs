@@ -36,7 +36,7 @@ public sealed class RandomLogTests : IAsyncDisposable
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public async Task Log_AfterAnything_HasWhatItAcknowledged(int seed)
+    public async Task Log_AfterRandomOperations_KeepsWhatItAcknowledged(int seed)
     {
         random = new Random(seed);
         folders.Add(new TestFolder());

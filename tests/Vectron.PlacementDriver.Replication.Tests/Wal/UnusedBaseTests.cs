@@ -8,7 +8,7 @@ public sealed class UnusedBaseTests
 {
     // If a new DotNext version adds an interface member, it would silently use the base class's empty log.
     [Fact]
-    public void LogInterface_ReachesTheUnusedBaseClass_OnlyWhereNoLogIsInvolved()
+    public void LogInterface_InheritsOnlyMembersThatDoNotUseTheLog()
     {
         var inherited = typeof(IPersistentState).GetInterfaces().Append(typeof(IPersistentState))
             .Select(typeof(SegmentLog).GetInterfaceMap)
