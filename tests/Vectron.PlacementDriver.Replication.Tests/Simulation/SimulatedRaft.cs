@@ -202,7 +202,6 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
         leader.Start();
     }
 
-    /// <summary>Commits the entries up to this index.</summary>
     public void Commit(int index)
     {
         if (index > commit)
