@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Client;
 public sealed partial class PlacementDriverAdmin
 {
     // A long timeout, because every node decodes the whole state before the call returns.
-    private static readonly PlacementCallOptions Patient = new() { Timeout = TimeSpan.FromMinutes(10) };
+    private static readonly PlacementCallOptions LongTimeout = new() { Timeout = TimeSpan.FromMinutes(10) };
 
     // Enough bytes to read the version at the start of a backup.
     private const int StartBytes = 64;
@@ -66,7 +66,7 @@ public sealed partial class PlacementDriverAdmin
         var start = new byte[StartBytes];
         start = start[..await backup.ReadAtLeastAsync(start, start.Length, throwOnEndOfStream: false, cancellationToken).ConfigureAwait(false)];
         var begun = (await BeginRestoreAsync(
-            new BeginRestoreRequest { Reason = reason, Version = BackupHeader.ReadVersion(start) }, Patient, cancellationToken).ConfigureAwait(false)).Value;
+            new BeginRestoreRequest { Reason = reason, Version = BackupHeader.ReadVersion(start) }, LongTimeout, cancellationToken).ConfigureAwait(false)).Value;
         try
         {
             var parts = new CompressedParts(start, backup, begun.MostPartBytes);
@@ -109,7 +109,7 @@ public sealed partial class PlacementDriverAdmin
             CallKind.Report,
             static (node, message, options) => node.Backups.AddRestorePartAsync(message, options),
             request,
-            Patient,
+            LongTimeout,
             cancellationToken);
 
     private Task<PlacementAnswer<FinishRestoreResponse>> FinishRestoreAsync(
@@ -119,7 +119,7 @@ public sealed partial class PlacementDriverAdmin
             CallKind.Write,
             static (node, message, options) => node.Backups.FinishRestoreAsync(message, options),
             request,
-            Patient,
+            LongTimeout,
             cancellationToken);
 
     // Ignore failures here: the original failure matters, and the driver eventually abandons the restore by itself.

@@ -98,7 +98,7 @@ public sealed partial class PlacementDriverAdmin
         {
             cancellationToken.ThrowIfCancellationRequested();
             throw new PlacementDriverException(
-                PlacementDriverException.Format($"the backup from {node.Address} broke off", failure.StatusCode, failure.Status.Detail),
+                PlacementDriverException.Format($"the backup from {node.Address} was interrupted", failure.StatusCode, failure.Status.Detail),
                 failure.StatusCode,
                 failure.Status.Detail,
                 failure)

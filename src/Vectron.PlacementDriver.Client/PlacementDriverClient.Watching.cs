@@ -47,6 +47,6 @@ public sealed partial class PlacementDriverClient
             throw stream.OutOfTime(timeout);
         }
 
-        throw new InvalidOperationException("a watch never ends by itself");
+        throw new InvalidOperationException("the watch ended unexpectedly");
     }
 }

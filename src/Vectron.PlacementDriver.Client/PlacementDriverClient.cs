@@ -245,7 +245,7 @@ public sealed partial class PlacementDriverClient : IAsyncDisposable
         catch (ArgumentException wrong)
         {
             throw new InvalidDataException(
-                $"{answer.Node} answered wrong routes for '{collection}': {wrong.Message}", wrong);
+                $"{answer.Node} returned invalid routes for '{collection}': {wrong.Message}", wrong);
         }
     }
 

@@ -49,7 +49,7 @@ internal static class GatewaySample
             lookups += vectors.Length;
         }
 
-        Console.WriteLine($"{found} of {lookups} lookups found a worker that serves");
+        Console.WriteLine($"{found} of {lookups} lookups found a serving worker");
         return (lookups, watch.Elapsed.TotalSeconds);
     }
 

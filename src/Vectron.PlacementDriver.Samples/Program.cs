@@ -21,7 +21,7 @@ switch (args.FirstOrDefault())
         await OperatorSample.RunAsync(addresses, end.Token);
         break;
     default:
-        Console.Error.WriteLine("say gateway, worker or operator, and the driver's addresses");
+        Console.Error.WriteLine("usage: gateway|worker|operator [host:port,...]");
         return 2;
 }
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Vectron.PlacementDriver.Simulator.CommandLine;
 
-var root = new RootCommand("Simulated workers and gateways, and replays of recorded traffic, for the placement driver")
+var root = new RootCommand("Tests the placement driver with simulated workers and gateways, or with recorded traffic")
 {
     new SimulateCommand().Build(),
     new ServeCommand().Build(),

@@ -55,7 +55,7 @@ public sealed class RestoreWithWorkersTests : IDisposable
                 await ReplaceAsync(old, fresh);
                 Signals.Send(workers.Id, Signals.Continue);
             }
-            else if (line.StartsWith("now end the driver's freeze", StringComparison.Ordinal))
+            else if (line.StartsWith("now unfreeze the cluster", StringComparison.Ordinal))
             {
                 await Eventually.ResultAsync(
                     () => InProcess.RunAsync("freeze", "leave", "--yes", "--address", AddressOf(fresh)), run => run.ExitCode == 0);

@@ -13,22 +13,22 @@ public sealed class ConnectionFaultTests
     [InlineData(SocketError.TryAgain, "its host name cannot be resolved")]
     [InlineData(SocketError.ConnectionRefused, "nothing listens there: is the node running?")]
     [InlineData(SocketError.TimedOut, null)]
-    public void Describe_OfAFailedConnection_NamesTheCause(SocketError error, string? expected) =>
+    public void Describe_FailedConnection_NamesTheCause(SocketError error, string? expected) =>
         ConnectionFault.Describe(Failure(new HttpRequestException("connecting failed", new SocketException((int)error)))).Should().Be(expected);
 
     [Fact]
-    public void Describe_OfARefusedCertificate_GivesTheReasonAlone() =>
+    public void Describe_RejectedCertificate_ReturnsOnlyTheReason() =>
         ConnectionFault.Describe(Failure(new HttpRequestException("failed", new AuthenticationException("the driver's certificate is not accepted"))))
             .Should().Be("the driver's certificate is not accepted");
 
     [Fact]
-    public void Describe_OfAProxyWhoseNodeIsDown_DoesNotSpeakOfTls()
+    public void Describe_ProxyWhoseNodeIsDown_DoesNotMentionTls()
     {
         var closed = new HttpIOException(HttpRequestError.ResponseEnded, "The response ended prematurely while waiting for the next frame from the server.");
         var failure = Failure(new HttpRequestException(HttpRequestError.InvalidResponse, "no handshake", closed));
 
         ConnectionFault.Describe(failure).Should().Be("it closed the connection without an answer");
-        ConnectionFault.IsLasting(failure).Should().BeFalse("the call must be repeated: the node may come back");
+        ConnectionFault.IsLasting(failure).Should().BeFalse("the call must be retried, because the node may come back");
     }
 
     private static RpcException Failure(Exception cause) => new(new Status(StatusCode.Unavailable, "detail", cause));

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Client.Tests;
 public sealed class LeaderPointerTests
 {
     [Fact]
-    public async Task Call_NodePointsToALeaderThatNobodyNamed_LeaderAnswers()
+    public async Task Call_RedirectedToAnUnconfiguredLeader_LeaderAnswers()
     {
         await using var leader = await FakeDriverNode.StartAsync(_ => new ListCollectionsResponse { Collections = { "docs" } });
         await using var follower = await StartPointingToAsync(leader.Address);
@@ -22,7 +22,7 @@ public sealed class LeaderPointerTests
     [Theory]
     [InlineData(null)]
     [InlineData("not an address")]
-    public async Task Call_NodePointsToALeaderOutOfReach_OneThatWasNamedAnswers(string? pointer)
+    public async Task Call_RedirectedToAnUnreachableAddress_FallsBackToConfiguredNodes(string? pointer)
     {
         await using var leader = await FakeDriverNode.StartAsync(_ => new ListCollectionsResponse());
         await using var follower = await StartPointingToAsync(pointer ?? FakeDriverNode.ClosedAddress());
@@ -30,12 +30,12 @@ public sealed class LeaderPointerTests
 
         var answer = await client.ListCollectionsAsync(new ListCollectionsRequest());
 
-        answer.Node.Should().Be(leader.Address, "a cluster's own names for its nodes may mean nothing to its clients");
+        answer.Node.Should().Be(leader.Address, "clients may be unable to reach the addresses that nodes advertise");
     }
 
     private static Task<FakeDriverNode> StartPointingToAsync(string leader) => FakeDriverNode.StartAsync(
         (_, _) => throw new RpcException(
-            new Status(StatusCode.FailedPrecondition, "another leads"), new Metadata { { "vectron-leader", leader } }));
+            new Status(StatusCode.FailedPrecondition, "not the leader"), new Metadata { { "vectron-leader", leader } }));
 
     private static PlacementDriverClient New(params string[] addresses) =>
         new(new PlacementDriverClientOptions { Addresses = [.. addresses] });

@@ -36,7 +36,7 @@ public sealed class PlacementDriverClientOptionsTests
     [InlineData("http://10.0.0.1:6001")]
     [InlineData("https://pd.example:443/")]
     [InlineData("[::1]:6001")]
-    public async Task NewClient_GoodAddress_IsTaken(string address)
+    public async Task NewClient_ValidAddress_IsAccepted(string address)
     {
         var create = () => new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [address] });
 

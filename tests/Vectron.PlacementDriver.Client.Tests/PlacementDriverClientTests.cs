@@ -25,7 +25,7 @@ public sealed class PlacementDriverClientTests
     [Theory]
     [InlineData(StatusCode.Unavailable)]
     [InlineData(StatusCode.Internal)]
-    public async Task Call_NodeCannotServe_NextNodeAnswersAndIsKept(StatusCode status)
+    public async Task Call_NodeUnavailable_SwitchesToNextNodeAndStaysThere(StatusCode status)
     {
         await using var failing = await FakeDriverNode.StartRefusingAsync(status);
         await using var serving = await FakeDriverNode.StartAsync(_ => new ListCollectionsResponse());
@@ -40,7 +40,7 @@ public sealed class PlacementDriverClientTests
     }
 
     [Fact]
-    public async Task Write_NodeFails_RepeatedUnderTheSameKey()
+    public async Task Write_NodeFails_RetriedWithTheSameKey()
     {
         var keys = new ConcurrentQueue<string?>();
         FakeDriverNode.Handler answerOnRepetition = (_, context) =>
@@ -57,11 +57,11 @@ public sealed class PlacementDriverClientTests
         await client.CreateCollectionAsync(Creation);
 
         keys.Should().HaveCount(3).And.NotContainNulls();
-        keys.Distinct().Should().HaveCount(2, "each call has a key of its own, its repetition the same");
+        keys.Distinct().Should().HaveCount(2, "each call has its own key, and a retry reuses it");
     }
 
     [Fact]
-    public async Task Write_WithoutKeyNodeFails_NotRepeatedAndMayHaveHappened()
+    public async Task Write_WithoutKeyAndNodeFails_NotRetriedAndMayHaveHappened()
     {
         await using var failing = await FakeDriverNode.StartRefusingAsync(StatusCode.Unavailable);
         await using var serving = await FakeDriverNode.StartAsync(_ => new CreateCollectionResponse { Success = true });
@@ -76,7 +76,7 @@ public sealed class PlacementDriverClientTests
     }
 
     [Fact]
-    public async Task Write_WithoutKeyNobodyListens_NextNodeAnswers()
+    public async Task Write_WithoutKeyAndConnectionRefused_NextNodeAnswers()
     {
         await using var serving = await FakeDriverNode.StartAsync(_ => new CreateCollectionResponse { Success = true });
         await using var client = NewClient(FakeDriverNode.ClosedAddress(), serving.Address);
@@ -89,7 +89,7 @@ public sealed class PlacementDriverClientTests
     [Theory]
     [InlineData(false, 2)]
     [InlineData(true, 1)]
-    public async Task Write_WithoutKeyNodeSaysUnavailable_RepeatedOnlyIfNothingWasWritten(bool unknown, int attempts)
+    public async Task Write_WithoutKeyAndUnavailable_RetriedOnlyIfNothingWasWritten(bool unknown, int attempts)
     {
         var calls = 0;
         await using var node = await FakeDriverNode.StartAsync((_, context) =>
@@ -139,7 +139,7 @@ public sealed class PlacementDriverClientTests
     }
 
     [Fact]
-    public async Task Heartbeat_NodeFails_RepeatedWithoutKey()
+    public async Task Heartbeat_NodeFails_RetriedWithoutKey()
     {
         var headers = new ConcurrentQueue<string?>();
         await using var node = await FakeDriverNode.StartAsync((_, context) =>
@@ -158,7 +158,7 @@ public sealed class PlacementDriverClientTests
     }
 
     [Fact]
-    public async Task Call_Refused_NotRepeatedAndSaysWhy()
+    public async Task Call_Refused_ThrowsTheReasonWithoutRetrying()
     {
         await using var node = await FakeDriverNode.StartRefusingAsync(StatusCode.NotFound, "collection 'x' not found");
         await using var client = NewClient(node.Address, FakeDriverNode.ClosedAddress());
@@ -238,7 +238,7 @@ public sealed class PlacementDriverClientTests
     }
 
     [Fact]
-    public async Task Read_LocalConsistency_IsAskedForAndTrailersSurface()
+    public async Task Read_LocalConsistency_SendsHeaderAndReturnsTrailers()
     {
         string? consistency = null;
         await using var node = await FakeDriverNode.StartAsync((_, context) =>
@@ -264,11 +264,11 @@ public sealed class PlacementDriverClientTests
     private static async Task<Google.Protobuf.IMessage> HangAsync(Google.Protobuf.IMessage _, ServerCallContext context)
     {
         await Task.Delay(Timeout.InfiniteTimeSpan, context.CancellationToken);
-        throw new InvalidOperationException("the wait has no end");
+        throw new InvalidOperationException("an infinite delay cannot complete");
     }
 
     [Fact]
-    public async Task Call_ThatMayTakeLongerThanOthers_IsNotBegunAgain()
+    public async Task Call_SlowWithLongerAttemptTimeout_IsNotRetried()
     {
         await using var node = await FakeDriverNode.StartAsync(async (_, context) =>
         {

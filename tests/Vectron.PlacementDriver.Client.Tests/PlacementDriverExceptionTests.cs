@@ -7,6 +7,6 @@ public sealed class PlacementDriverExceptionTests
     [Theory]
     [InlineData("", "the call failed: DeadlineExceeded")]
     [InlineData("no leader", "the call failed: DeadlineExceeded: no leader")]
-    public void Format_LeavesNoEmptyDetail(string detail, string expected) =>
+    public void Format_AppendsDetailOnlyIfPresent(string detail, string expected) =>
         PlacementDriverException.Format("the call failed", StatusCode.DeadlineExceeded, detail).Should().Be(expected);
 }

@@ -10,7 +10,7 @@ public sealed class RestoreCheckTests
     [InlineData(2, 0, false)]
     [InlineData(1, 0, true)]
     [InlineData(2, 1, true)]
-    public async Task CanRestore_IntoTheFirstRelease_OnlyWhatItReads(int version, uint level, bool expected)
+    public async Task CanRestore_ClusterOnFirstRelease_AcceptsOnlyVersion1(int version, uint level, bool expected)
     {
         await using var node = await FakeDriverNode.StartAsync(request => request is BeginRestoreRequest
             ? new BeginRestoreResponse { ClusterNumber = 7 }

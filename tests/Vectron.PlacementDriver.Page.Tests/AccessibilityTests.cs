@@ -19,17 +19,17 @@ public sealed class AccessibilityTests(StillScenes scenes) : IClassFixture<Still
     [SkippableTheory]
     [InlineData("overview")]
     [InlineData("shards/5")]
-    public Task View_OnADeskInTheLight_HasNoViolation(string view) => JudgeAsync(view, ColorScheme.Light, 1400);
+    public Task View_DesktopLightMode_HasNoViolation(string view) => JudgeAsync(view, ColorScheme.Light, 1400);
 
     [SkippableTheory]
     [MemberData(nameof(Views))]
     [Trait("Category", "Long")]
-    public Task EveryView_OnADeskInTheLight_HasNoViolation(string view) => JudgeAsync(view, ColorScheme.Light, 1400);
+    public Task EveryView_DesktopLightMode_HasNoViolation(string view) => JudgeAsync(view, ColorScheme.Light, 1400);
 
     [SkippableTheory]
     [MemberData(nameof(Views))]
     [Trait("Category", "Long")]
-    public Task EveryView_OnAPhoneInTheDark_HasNoViolation(string view) => JudgeAsync(view, ColorScheme.Dark, 390);
+    public Task EveryView_PhoneDarkMode_HasNoViolation(string view) => JudgeAsync(view, ColorScheme.Dark, 390);
 
     private static string Describe(AxeResultItem violation) =>
         $"{violation.Id}: {violation.Help}: {string.Join(" | ", violation.Nodes.Take(3).Select(node => $"{node.Html} ({string.Join(", ", node.Any.Concat(node.All).Select(check => check.Message))})"))}";

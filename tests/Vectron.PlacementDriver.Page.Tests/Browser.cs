@@ -43,7 +43,7 @@ public sealed class Browser : IAsyncLifetime
 
     /// <summary>Skips the test if no browser is installed.</summary>
     public static void Require() =>
-        Skip.If(Program is null, "no Chromium is installed (Debian's package chromium has it; CHROMIUM names another)");
+        Skip.If(Program is null, "Chromium is not installed: install Debian's chromium package, or set CHROMIUM to its path");
 
     /// <summary>Opens a new, isolated browser context.</summary>
     public Task<IBrowserContext> OpenAsync(int width, int height, ColorScheme scheme) =>

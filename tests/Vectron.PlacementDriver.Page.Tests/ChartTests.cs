@@ -33,7 +33,7 @@ public sealed class ChartTests(Browser browser)
     }
 
     [SkippableFact]
-    public async Task Chart_OfTicksThatComeTogether_ShowsNoLeap()
+    public async Task Chart_TicksArriveTogether_ShowsNoSpike()
     {
         Browser.Require();
         await using var scene = await PageScene.OpenAsync(browser, time: time);
@@ -44,12 +44,12 @@ public sealed class ChartTests(Browser browser)
 
         var rates = await RatesAsync(scene);
         rates.Should().HaveCount(2);
-        rates[0].Should().Be(0, "the first state is no change");
+        rates[0].Should().Be(0, "the first sample has no earlier one to compare with");
         rates[1].Should().BeApproximately(100, 5);
     }
 
     [SkippableFact]
-    public async Task Overview_WhenLeft_ThrowsNothing()
+    public async Task Overview_NavigatingAway_CausesNoScriptError()
     {
         Browser.Require();
         await using var scene = await PageScene.OpenAsync(browser);
@@ -64,7 +64,7 @@ public sealed class ChartTests(Browser browser)
         await scene.Page.EvaluateAsync("() => new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))");
         await scene.Page.GoBackAsync();
         await Assertions.Expect(charts).ToHaveCountAsync(2);
-        scene.Complaints.Should().BeEmpty();
+        scene.BrowserErrors.Should().BeEmpty();
     }
 
     private static Task<double[]> RatesAsync(PageScene scene) =>

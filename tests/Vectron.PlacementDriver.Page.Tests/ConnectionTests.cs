@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Page.Tests;
 public sealed class ConnectionTests(Browser browser)
 {
     [SkippableFact]
-    public async Task Node_ThatSendsNothing_IsNotReportedLostUntilItCloses()
+    public async Task Node_Silent_IsReportedAsLostOnlyAfterTheConnectionCloses()
     {
         Browser.Require();
 

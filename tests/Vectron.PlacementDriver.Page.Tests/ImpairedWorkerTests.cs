@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Page.Tests;
 public sealed class ImpairedWorkerTests(Browser browser)
 {
     [SkippableFact]
-    public async Task Workers_ThatHang_AreNamed()
+    public async Task Worker_WithHungReplica_IsFlagged()
     {
         Browser.Require();
         await using var scene = await PageScene.OpenAsync(browser);
@@ -22,7 +22,7 @@ public sealed class ImpairedWorkerTests(Browser browser)
     }
 
     [SkippableFact]
-    public async Task Workers_ThatKnowALaterState_AreNamed()
+    public async Task Worker_ReportingANewerState_IsFlagged()
     {
         Browser.Require();
         await using var scene = await PageScene.OpenAsync(browser);
@@ -35,7 +35,7 @@ public sealed class ImpairedWorkerTests(Browser browser)
     /// <summary>Uses a search-only worker, because its assignment list contains every shard in the cluster.</summary>
     [SkippableFact]
     [Trait("Category", "Long")]
-    public async Task Workers_WhoseListsAreTooLong_AreNamed()
+    public async Task Worker_WithOversizedAssignmentList_IsFlagged()
     {
         Browser.Require();
         await using var scene = await PageScene.OpenAsync(browser);
@@ -61,6 +61,6 @@ public sealed class ImpairedWorkerTests(Browser browser)
         await Assertions.Expect(scene.Page.Locator(".row", new() { HasText = state })).ToHaveCountAsync(1);
         await scene.GoAsync("overview");
         await Assertions.Expect(scene.Page.GetByRole(AriaRole.List, new() { Name = "Problems" })).ToContainTextAsync(problem);
-        scene.Complaints.Should().BeEmpty();
+        scene.BrowserErrors.Should().BeEmpty();
     }
 }

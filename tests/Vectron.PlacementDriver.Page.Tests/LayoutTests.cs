@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Page.Tests;
 public sealed class LayoutTests(Browser browser, StillScenes scenes) : IClassFixture<StillScenes>
 {
     [SkippableFact]
-    public async Task Moves_WhatTheyWaitFor_IsThereInFull()
+    public async Task Moves_LongestWaitReason_IsNotCutOff()
     {
         Browser.Require();
         await using var scene = await PageScene.OpenAsync(browser, width: 1200, height: 860);
@@ -28,7 +28,7 @@ public sealed class LayoutTests(Browser browser, StillScenes scenes) : IClassFix
     }
 
     [SkippableFact]
-    public async Task Map_OfAShardWithFourReplicas_NamesThemAll()
+    public async Task Map_ShardWithFourReplicas_ShowsAllOfThem()
     {
         Browser.Require();
         await using var scene = await PageScene.OpenAsync(browser, workers: 12, width: 1200, height: 860);
@@ -49,7 +49,7 @@ public sealed class LayoutTests(Browser browser, StillScenes scenes) : IClassFix
 
     [SkippableTheory]
     [MemberData(nameof(PageTests.Views), MemberType = typeof(PageTests))]
-    public async Task View_WhoseFieldsAreEmpty_ShowsTheirHintsInFull(string view)
+    public async Task View_InputPlaceholders_AreNotCutOff(string view)
     {
         Browser.Require();
         var scene = await scenes.OfAsync(width: 1400);
@@ -66,7 +66,7 @@ public sealed class LayoutTests(Browser browser, StillScenes scenes) : IClassFix
     }
 
     [SkippableFact]
-    public async Task Overview_OfFewNodes_LeavesNoEmptyColumn()
+    public async Task Overview_WithFewNodes_LeavesNoEmptyColumn()
     {
         Browser.Require();
         await using var scene = await PageScene.OpenAsync(browser);

@@ -22,10 +22,10 @@ internal sealed class PageScene : IAsyncDisposable
         {
             if (message.Type is "error" or "warning")
             {
-                Complaints.Enqueue($"{message.Type}: {message.Text}");
+                BrowserErrors.Enqueue($"{message.Type}: {message.Text}");
             }
         };
-        page.PageError += (_, error) => Complaints.Enqueue(error);
+        page.PageError += (_, error) => BrowserErrors.Enqueue(error);
         page.Request += (_, request) => Requested.Enqueue(new Uri(request.Url));
     }
 
@@ -38,7 +38,7 @@ internal sealed class PageScene : IAsyncDisposable
     /// <summary>
     /// The browser's console errors, warnings and uncaught exceptions, such as content security policy violations.
     /// </summary>
-    public ConcurrentQueue<string> Complaints { get; } = [];
+    public ConcurrentQueue<string> BrowserErrors { get; } = [];
 
     /// <summary>The URLs that the page requested.</summary>
     public ConcurrentQueue<Uri> Requested { get; } = [];

@@ -15,7 +15,7 @@ public sealed class PageTests(Browser browser, StillScenes scenes, ITestOutputHe
     public static TheoryData<string> Views => ["overview", "shards", "moves", "workers", "collections", "nodes", "activity"];
 
     [SkippableFact]
-    public async Task Overview_OfAClusterThatIsWell_SaysSoAndFollowsItLive()
+    public async Task Overview_HealthyCluster_ShowsHealthyAndUpdatesLive()
     {
         Browser.Require();
         await using var scene = await PageScene.OpenAsync(browser);
@@ -29,12 +29,12 @@ public sealed class PageTests(Browser browser, StillScenes scenes, ITestOutputHe
 
         await Assertions.Expect(Tile(scene, "Shards")).ToContainTextAsync("48");
         await Assertions.Expect(scene.Page.Locator(".entries")).ToContainTextAsync("collection live: created with 16 shards of 3 replicas");
-        scene.Complaints.Should().BeEmpty();
-        scene.Requested.Should().OnlyContain(url => url.Authority == scene.Server.Http.Authority, "nothing comes from elsewhere");
+        scene.BrowserErrors.Should().BeEmpty();
+        scene.Requested.Should().OnlyContain(url => url.Authority == scene.Server.Http.Authority, "the page loads nothing from other hosts");
     }
 
     [SkippableFact]
-    public async Task Overview_WhenWorkersFallSilent_NamesTheProblemsAndRecovers()
+    public async Task Overview_WorkersGoSilentAndReturn_ShowsAndClearsProblems()
     {
         Browser.Require();
         await using var scene = await PageScene.OpenAsync(browser);
@@ -68,15 +68,15 @@ public sealed class PageTests(Browser browser, StillScenes scenes, ITestOutputHe
         await Assertions.Expect(dialog).ToContainTextAsync("All 3 replicas that were asked for are alive.");
         await Assertions.Expect(dialog).ToContainTextAsync(shard.PlacementReason);
         await Assertions.Expect(dialog).ToContainTextAsync($"{shard.Range.Start:x16}");
-        scene.Page.Url.Should().EndWith("#/shards/5", "a link to it can be passed on");
+        scene.Page.Url.Should().EndWith("#/shards/5", "the URL can be shared");
 
         scene.Judge(shard.Replicas[1], healthy: false);
         await Assertions.Expect(dialog).ToContainTextAsync("2 of 3 replicas are alive, a majority");
-        scene.Complaints.Should().BeEmpty();
+        scene.BrowserErrors.Should().BeEmpty();
     }
 
     [SkippableFact]
-    public async Task Shard_AskedWhyItIsNotOnAWorker_AnswersWithEachDecider()
+    public async Task Shard_ExplainForAnotherWorker_ShowsEachDecider()
     {
         Browser.Require();
         await using var scene = await PageScene.OpenAsync(browser);
@@ -98,7 +98,7 @@ public sealed class PageTests(Browser browser, StillScenes scenes, ITestOutputHe
     }
 
     [SkippableFact]
-    public async Task Moves_OfAWorkerThatIsDrained_ShowHowFarTheyAreAndWhatTheyWaitFor()
+    public async Task Moves_DuringADrain_ShowProgressAndWaitReasons()
     {
         Browser.Require();
         await using var scene = await PageScene.OpenAsync(browser);
@@ -127,11 +127,11 @@ public sealed class PageTests(Browser browser, StillScenes scenes, ITestOutputHe
         await Assertions.Expect(scene.Page.Locator(".entries")).ToContainTextAsync("drain of shard");
         await scene.GoAsync("overview");
         await Assertions.Expect(Tile(scene, "Moves")).ToContainTextAsync("on the way");
-        scene.Complaints.Should().BeEmpty();
+        scene.BrowserErrors.Should().BeEmpty();
     }
 
     [SkippableFact]
-    public async Task Overview_OfAClusterThatIsHeldBack_SaysWhatAndWhy()
+    public async Task Overview_PausedOrFrozenCluster_ShowsTheReason()
     {
         Browser.Require();
         await using var scene = await PageScene.OpenAsync(browser);
@@ -148,7 +148,7 @@ public sealed class PageTests(Browser browser, StillScenes scenes, ITestOutputHe
     }
 
     [SkippableFact]
-    public async Task Map_ByKeyboard_IsWalkedOpenedAndClosed()
+    public async Task Map_Keyboard_NavigatesAndOpensAndClosesDetails()
     {
         Browser.Require();
         await using var scene = await PageScene.OpenAsync(browser);
@@ -171,7 +171,7 @@ public sealed class PageTests(Browser browser, StillScenes scenes, ITestOutputHe
     }
 
     [SkippableFact]
-    public async Task Workers_SearchedAndSorted_ShowWhatWasAskedFor()
+    public async Task Workers_SortAndFilter_UpdateTheRows()
     {
         Browser.Require();
         await using var scene = await PageScene.OpenAsync(browser, workers: 12);
@@ -190,7 +190,7 @@ public sealed class PageTests(Browser browser, StillScenes scenes, ITestOutputHe
     }
 
     [SkippableFact]
-    public async Task Page_WhenTheNodeGoesAway_SaysWhatItShowsAndSinceWhen()
+    public async Task Page_NodeStops_ShowsConnectionLostAndKeepsTheData()
     {
         Browser.Require();
         await using var scene = await PageScene.OpenAsync(browser);
@@ -214,34 +214,34 @@ public sealed class PageTests(Browser browser, StillScenes scenes, ITestOutputHe
     }
 
     [SkippableFact]
-    public async Task Colours_Chosen_StayChosen()
+    public async Task Colours_AfterReload_KeepTheChosenTheme()
     {
         Browser.Require();
         await using var scene = await PageScene.OpenAsync(browser);
         await scene.GoAsync("overview");
-        var light = await GroundAsync(scene);
+        var light = await BackgroundColorAsync(scene);
 
         await scene.Page.GetByRole(AriaRole.Button, new() { Name = "Colours" }).ClickAsync();
         await scene.Page.GetByRole(AriaRole.Button, new() { Name = "Colours" }).ClickAsync();
-        var dark = await GroundAsync(scene);
+        var dark = await BackgroundColorAsync(scene);
         await scene.Page.ReloadAsync();
 
         dark.Should().NotBe(light);
-        (await GroundAsync(scene)).Should().Be(dark);
+        (await BackgroundColorAsync(scene)).Should().Be(dark);
     }
 
     [SkippableFact]
     [Trait("Category", "Long")]
-    public async Task Page_OfAThousandWorkersAndTenThousandShards_KeepsFewElementsAndReachesTheLast()
+    public async Task Page_LargeCluster_RendersOnlyVisibleItemsAndScrollsToTheEnd()
     {
         Browser.Require();
         await using var scene = await PageScene.OpenAsync(browser, workers: 1000, collections: 625);
         var watch = Stopwatch.StartNew();
         await scene.GoAsync("shards");
         await Assertions.Expect(scene.Page.Locator("#shard-1")).ToBeVisibleAsync();
-        output.WriteLine($"10,000 shards and 1,000 workers: the map stands after {watch.ElapsedMilliseconds} ms");
+        output.WriteLine($"10,000 shards and 1,000 workers: the map appears after {watch.ElapsedMilliseconds} ms");
 
-        (await scene.Page.Locator(".cell").CountAsync()).Should().BeLessThan(800, "only what is in sight exists");
+        (await scene.Page.Locator(".cell").CountAsync()).Should().BeLessThan(800, "only visible cells are rendered");
         var map = scene.Page.GetByLabel("Map of the shards over the key space");
         watch.Restart();
         await map.PressAsync("End");
@@ -257,11 +257,11 @@ public sealed class PageTests(Browser browser, StillScenes scenes, ITestOutputHe
         var redraw = await scene.Page.EvaluateAsync<double>(
             "async () => { const { model } = await import('./model.js'); const { store } = await import('./store.js');" +
             " const began = performance.now(); for (let i = 0; i < 10; i++) { store.version++; model(); } return (performance.now() - began) / 10; }");
-        output.WriteLine($"deriving everything from a change: {redraw:0.0} ms");
+        output.WriteLine($"rebuilding the model after a change: {redraw:0.0} ms");
     }
 
     private static ILocator Tile(PageScene scene, string title) => scene.Page.Locator(".tile", new() { HasText = title });
 
-    private static Task<string> GroundAsync(PageScene scene) =>
+    private static Task<string> BackgroundColorAsync(PageScene scene) =>
         scene.Page.EvaluateAsync<string>("getComputedStyle(document.body).backgroundColor");
 }

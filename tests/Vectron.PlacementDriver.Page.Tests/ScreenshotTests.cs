@@ -16,10 +16,10 @@ public sealed class ScreenshotTests(Browser browser)
     [InlineData("overview", "overview")]
     [InlineData("shards/21", "shards")]
     [InlineData("moves", "moves")]
-    public async Task View_OfARunningCluster_IsKeptInLightAndDark(string view, string name)
+    public async Task View_OfARunningCluster_IsCapturedInLightAndDarkMode(string view, string name)
     {
         Browser.Require();
-        Skip.If(Folder is null, "VECTRON_SCREENSHOTS names no folder for the pictures");
+        Skip.If(Folder is null, "VECTRON_SCREENSHOTS is not set");
         foreach (var scheme in (ColorScheme[])[ColorScheme.Light, ColorScheme.Dark])
         {
             await using var context = await browser.OpenAsync(1200, 860, scheme);

@@ -20,7 +20,7 @@ public sealed class KeyRangeTests
     }
 
     [Fact]
-    public void SplitWhole_Sixteen_GivesTheRangesOfTheContract() =>
+    public void SplitWhole_Sixteen_GivesTheKnownRanges() =>
         KeyRange.SplitWhole(16)[1].Should().Be(new KeyRange(1152921504606846976, 2305843009213693951));
 
     [Theory]
@@ -34,6 +34,6 @@ public sealed class KeyRangeTests
     [InlineData(10, true)]
     [InlineData(20, true)]
     [InlineData(21, false)]
-    public void Contains_Hash_TellsWhetherItLiesBetweenTheBounds(ulong hash, bool expected) =>
+    public void Contains_IncludesBothBounds(ulong hash, bool expected) =>
         new KeyRange(10, 20).Contains(hash).Should().Be(expected);
 }

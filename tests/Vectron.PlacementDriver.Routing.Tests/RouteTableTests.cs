@@ -30,7 +30,7 @@ public sealed class RouteTableTests
     }
 
     [Fact]
-    public void Create_AnyOrder_ListsShardsByRangeAndKnowsTheLowestId()
+    public void Create_AnyOrder_SortsShardsByRangeAndFindsTheLowestId()
     {
         var ranges = KeyRange.SplitWhole(3);
 

@@ -3,19 +3,19 @@ namespace Vectron.PlacementDriver.Testing;
 /// <summary>Polls for a condition in real time.</summary>
 public static class Eventually
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(2);
 
     /// <summary>Waits until the condition is true.</summary>
     /// <exception cref="TimeoutException">The condition did not become true within 30 s.</exception>
     public static async Task TrueAsync(Func<bool> condition)
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeout = new CancellationTokenSource(Limit);
         while (!condition())
         {
-            if (patience.IsCancellationRequested)
+            if (timeout.IsCancellationRequested)
             {
-                throw new TimeoutException($"not true within {Patience.TotalSeconds} s");
+                throw new TimeoutException($"not true within {Limit.TotalSeconds} s");
             }
 
             await Task.Delay(Pause, CancellationToken.None).ConfigureAwait(false);

@@ -15,7 +15,7 @@ internal static class ClientOptionsValidator
         var problems = Problems(options).ToArray();
         if (problems.Length > 0)
         {
-            throw new ArgumentException($"wrong client options: {string.Join("; ", problems)}", nameof(options));
+            throw new ArgumentException($"invalid client options: {string.Join("; ", problems)}", nameof(options));
         }
     }
 
@@ -26,7 +26,7 @@ internal static class ClientOptionsValidator
     {
         if (options.Addresses.IsDefaultOrEmpty)
         {
-            yield return $"{nameof(options.Addresses)} is empty, at least one host:port is needed";
+            yield return $"{nameof(options.Addresses)} is empty, but at least one host:port is needed";
             yield break;
         }
 
@@ -36,11 +36,11 @@ internal static class ClientOptionsValidator
             if (!NodeAddress.TryParse(address, options.Security is not null, out var uri))
             {
                 yield return
-                    $"{nameof(options.Addresses)} has '{address}', allowed is host:port or http(s)://host:port";
+                    $"{nameof(options.Addresses)} has '{address}', must be host:port or http(s)://host:port";
             }
             else if (options.Security is not null && uri.Scheme != Uri.UriSchemeHttps)
             {
-                yield return $"{nameof(options.Addresses)} has '{address}' in plain text, but there is {nameof(options.Security)}";
+                yield return $"{nameof(options.Addresses)} has '{address}' without TLS, but {nameof(options.Security)} is set";
             }
             else if (!seen.Add(uri))
             {
@@ -53,7 +53,7 @@ internal static class ClientOptionsValidator
     {
         if (options.Security is { } security && (security.CertificateFile is null) != (security.KeyFile is null))
         {
-            yield return $"{nameof(security.CertificateFile)} and {nameof(security.KeyFile)} go together";
+            yield return $"{nameof(security.CertificateFile)} and {nameof(security.KeyFile)} must be set together";
         }
     }
 
@@ -68,20 +68,20 @@ internal static class ClientOptionsValidator
         {
             if (value <= TimeSpan.Zero || value > LongestCall)
             {
-                yield return $"{name} is {value}, allowed is above 0 up to {LongestCall}";
+                yield return $"{name} is {value}, must be above 0 and at most {LongestCall}";
             }
         }
 
         if (options.InitialBackoff < ShortestBackoff || options.InitialBackoff > LongestCall)
         {
             yield return $"{nameof(options.InitialBackoff)} is {options.InitialBackoff}, "
-                + $"allowed is {ShortestBackoff} to {LongestCall}";
+                + $"must be {ShortestBackoff} to {LongestCall}";
         }
 
         if (options.MaxBackoff < options.InitialBackoff || options.MaxBackoff > LongestCall)
         {
             yield return $"{nameof(options.MaxBackoff)} is {options.MaxBackoff}, "
-                + $"allowed is {nameof(options.InitialBackoff)} to {LongestCall}";
+                + $"must be {nameof(options.InitialBackoff)} to {LongestCall}";
         }
 
         if (options.KeepAlivePingDelay < ShortestPing || options.KeepAlivePingTimeout < ShortestPing)

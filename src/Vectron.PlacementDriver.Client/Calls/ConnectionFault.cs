@@ -17,23 +17,23 @@ internal static class ConnectionFault
     public static string? Describe(RpcException failure) =>
         IsUnknownHost(failure) ? "its host name cannot be resolved"
         : IsRefused(failure) ? "nothing listens there: is the node running?"
-        : MeetsPlainText(failure) ? "it answers in plain text, and this client speaks TLS"
-        : Ends(failure, InadequateSecurity) ? "it speaks TLS, and this client speaks plain text"
-        : MeetsHttp1(failure) ? "it does not speak HTTP/2 there: is this its gRPC address?"
+        : ServerIsPlainText(failure) ? "it answers in plain text, and this client speaks TLS"
+        : HasHttp2Error(failure, InadequateSecurity) ? "it speaks TLS, and this client speaks plain text"
+        : ServerIsHttp1(failure) ? "it does not speak HTTP/2 there: is this its gRPC address?"
         : EndsWithoutAnswer(failure) ? "it closed the connection without an answer"
-        : RefusalIn(failure);
+        : CertificateRejection(failure);
 
     /// <summary>
     /// Whether the failure is permanent: only one side uses TLS, or this client rejects the node's certificate.
     /// </summary>
     public static bool IsLasting(RpcException failure) =>
-        MeetsPlainText(failure) || Ends(failure, InadequateSecurity) || RefusalIn(failure) is not null;
+        ServerIsPlainText(failure) || HasHttp2Error(failure, InadequateSecurity) || CertificateRejection(failure) is not null;
 
     // A listener without TLS does not answer with a handshake, so SslStream finds no valid frame.
-    private static bool MeetsPlainText(RpcException failure) => Causes(failure).Any(
+    private static bool ServerIsPlainText(RpcException failure) => Causes(failure).Any(
         cause => cause is AuthenticationException && cause.Message.Contains("frame", StringComparison.Ordinal));
 
-    private static bool MeetsHttp1(RpcException failure) => Ends(failure, Http11Required) || Causes(failure).Any(
+    private static bool ServerIsHttp1(RpcException failure) => HasHttp2Error(failure, Http11Required) || Causes(failure).Any(
         cause => cause.Message.Contains("no application protocol", StringComparison.Ordinal));
 
     // This also happens when a node is shutting down, or when a proxy's backend node is down.
@@ -41,10 +41,10 @@ internal static class ConnectionFault
         failure.Status.DebugException is HttpRequestException { HttpRequestError: HttpRequestError.InvalidResponse or HttpRequestError.ResponseEnded };
 
     // Returns the reason why this client rejected the node's certificate, without the wrapping exceptions' messages.
-    private static string? RefusalIn(RpcException failure) =>
+    private static string? CertificateRejection(RpcException failure) =>
         Causes(failure).FirstOrDefault(cause => cause is AuthenticationException { InnerException: null })?.Message;
 
-    private static bool Ends(RpcException failure, long errorCode) =>
+    private static bool HasHttp2Error(RpcException failure, long errorCode) =>
         Causes(failure).Any(cause => cause is HttpProtocolException http && http.ErrorCode == errorCode);
 
     private static bool IsUnknownHost(RpcException failure) => Causes(failure).Any(cause => cause

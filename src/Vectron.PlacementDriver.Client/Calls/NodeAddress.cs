@@ -13,7 +13,7 @@ internal static class NodeAddress
     public static Uri ToUri(string address, bool secure) =>
         TryParse(address, secure, out var uri)
             ? uri
-            : throw new ArgumentException($"'{address}' is no address", nameof(address));
+            : throw new ArgumentException($"'{address}' is not a valid address", nameof(address));
 
     public static bool TryParse(string? address, bool secure, [NotNullWhen(true)] out Uri? uri)
     {

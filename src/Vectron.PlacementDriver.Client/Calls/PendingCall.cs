@@ -30,12 +30,12 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
         // Keep the most informative failure for the error message. An earlier failure is not replaced by the call's own
         // timeout (CANCELLED or DEADLINE_EXCEEDED) or by a redirect to the leader. A node's answer is not replaced by a
         // later connection failure.
-        var hides = failure.StatusCode == StatusCode.Cancelled
+        var keepEarlier = failure.StatusCode == StatusCode.Cancelled
             || (failure.StatusCode == StatusCode.DeadlineExceeded && lastFailure is not null)
             || (NeverArrived(failure) && lastFailure is { Status.Detail.Length: > 0 } said && !NeverArrived(said))
             || Leader is not null;
-        lastFailure = hides ? lastFailure : failure;
-        if (!IsOfNode(failure))
+        lastFailure = keepEarlier ? lastFailure : failure;
+        if (!IsNodeFailure(failure))
         {
             return false;
         }
@@ -54,13 +54,13 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
     /// </summary>
     public bool MayBeRepeated(Exception? failure) =>
         failure is RpcException rpc
-        && IsOfNode(rpc)
+        && IsNodeFailure(rpc)
         && unusable.Count < nodes
         && (kind != CallKind.Write || idempotencyKey.Length > 0 || NothingWritten(rpc));
 
     public PlacementDriverException GivenUp() => Describe(
-        lastFailure is null || IsOfNode(lastFailure)
-            ? $"{method} failed at {lastNode?.Address} and may not be repeated"
+        lastFailure is null || IsNodeFailure(lastFailure)
+            ? $"{method} failed at {lastNode?.Address} and cannot be retried"
             : $"{method} was refused by {lastNode?.Address}");
 
     public PlacementDriverException OutOfTime(TimeSpan timeout) =>
@@ -68,7 +68,7 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
 
     // Whether the failure is specific to this node. Any other status is the driver's decision, and every node would
     // return it. CANCELLED counts only if the transport caused it, not the caller.
-    private bool IsOfNode(RpcException failure) =>
+    private bool IsNodeFailure(RpcException failure) =>
         failure.StatusCode is StatusCode.Unavailable or StatusCode.Internal or StatusCode.DeadlineExceeded
         || (failure.StatusCode == StatusCode.Cancelled && !caller.IsCancellationRequested)
         || ConnectionFault.IsLasting(failure)

@@ -38,18 +38,18 @@ internal sealed class SecureConnections(ClientSecurity security, TimeProvider ti
     /// <exception cref="ArgumentException">A file cannot be used; the message names it.</exception>
     public void Check()
     {
-        using var chain = Usable(Trusting, $"{security.CaFile} does not hold certificates in PEM form");
+        using var chain = ReadOrThrow(CreateTrustChain, $"{security.CaFile} does not hold certificates in PEM form");
         if (chain.ChainPolicy.CustomTrustStore.Count == 0)
         {
             throw new ArgumentException($"{security.CaFile} holds no certificate in PEM form");
         }
 
-        _ = Usable(Certificate, $"{security.KeyFile} does not hold the unencrypted private key of {security.CertificateFile}");
-        _ = security.TokenFile is null ? "" : Usable(Token, $"{security.TokenFile} is no token");
+        _ = ReadOrThrow(Certificate, $"{security.KeyFile} does not hold the unencrypted private key of {security.CertificateFile}");
+        _ = security.TokenFile is null ? "" : ReadOrThrow(Token, $"{security.TokenFile} does not hold a valid token");
     }
 
     // I/O errors already name the file. Parse errors do not, so they get a prefix that names it.
-    private static T Usable<T>(Func<T> read, string otherwise)
+    private static T ReadOrThrow<T>(Func<T> read, string otherwise)
     {
         try
         {
@@ -116,7 +116,7 @@ internal sealed class SecureConnections(ClientSecurity security, TimeProvider ti
             throw new AuthenticationException($"the driver's certificate \"{driver.Subject}\" is not for the host name that was dialled");
         }
 
-        using var own = Trusting();
+        using var own = CreateTrustChain();
         if (chain is not null)
         {
             own.ChainPolicy.ExtraStore.AddRange(chain.ChainPolicy.ExtraStore);
@@ -128,7 +128,7 @@ internal sealed class SecureConnections(ClientSecurity security, TimeProvider ti
                 $"the driver's certificate \"{driver.Subject}\" is not accepted: {string.Join("; ", own.ChainStatus.Select(status => status.StatusInformation.Trim()))}");
     }
 
-    private X509Chain Trusting()
+    private X509Chain CreateTrustChain()
     {
         var chain = new X509Chain();
         chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;

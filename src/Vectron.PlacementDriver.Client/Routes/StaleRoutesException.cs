@@ -5,8 +5,8 @@ public sealed class StaleRoutesException : Exception
 {
     internal StaleRoutesException(TimeSpan? staleness, TimeSpan limit)
         : base(staleness is { } age
-            ? $"the routes were last confirmed {age.TotalSeconds:0.#} s ago, at most {limit.TotalSeconds:0.#} s are allowed: no node of the driver answers, or none is up to date"
-            : "no node of the driver has answered yet: there are no routes")
+            ? $"the routes were last confirmed {age.TotalSeconds:0.#} s ago, but the limit is {limit.TotalSeconds:0.#} s: no driver node is reachable and up to date"
+            : "there are no routes, because no driver node has answered yet")
     {
         Staleness = staleness;
     }

@@ -16,8 +16,8 @@ internal sealed class WatchPlace(WatchRequest first)
         var follows = response.Step switch
         {
             WatchStep.Picture => response.First || (inPicture && response.Revision == Request.AfterRevision),
-            WatchStep.Changes => !inPicture && response.FromRevision == Request.AfterRevision && IsOfCluster(response),
-            _ => !inPicture && response.Revision >= Request.AfterRevision && IsOfCluster(response),
+            WatchStep.Changes => !inPicture && response.FromRevision == Request.AfterRevision && IsSameCluster(response),
+            _ => !inPicture && response.Revision >= Request.AfterRevision && IsSameCluster(response),
         };
         inPicture = response.Step == WatchStep.Picture && !response.Last;
         Request = Request.Clone();
@@ -35,5 +35,5 @@ internal sealed class WatchPlace(WatchRequest first)
         }
     }
 
-    private bool IsOfCluster(WatchResponse response) => response.ClusterUid == Request.ClusterUid;
+    private bool IsSameCluster(WatchResponse response) => response.ClusterUid == Request.ClusterUid;
 }

@@ -10,7 +10,7 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
 {
     // The driver's own default when a request sets no interval.
     private const int DefaultIntervalMs = 1_000;
-    private const int MissedMarks = 3;
+    private const int MaxMissedProgressReports = 3;
 
     private RpcException? lastFailure;
     private string lastNode = "";
@@ -23,7 +23,7 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
     {
         var place = new WatchPlace(request);
         var interval = TimeSpan.FromMilliseconds(request.ProgressIntervalMs > 0 ? request.ProgressIntervalMs : DefaultIntervalMs);
-        longestSilence = options.AttemptTimeout + (MissedMarks * interval);
+        longestSilence = options.AttemptTimeout + (MaxMissedProgressReports * interval);
         var pause = options.InitialBackoff;
         while (true)
         {
@@ -56,7 +56,7 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
         var status = lastFailure?.StatusCode ?? StatusCode.DeadlineExceeded;
         var detail = lastFailure?.Status.Detail ?? "";
         return new PlacementDriverException(
-            PlacementDriverException.Format($"Watch got no picture within {timeout.TotalSeconds:0.###} s and {attempts} attempt(s)", status, detail),
+            PlacementDriverException.Format($"Watch got no snapshot within {timeout.TotalSeconds:0.###} s and {attempts} attempt(s)", status, detail),
             status,
             detail,
             lastFailure)
@@ -76,7 +76,7 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
         {
             return await call.ResponseStream.MoveNext(silence.Token).ConfigureAwait(false) ? call.ResponseStream.Current : null;
         }
-        catch (RpcException failure) when (MayPass(failure))
+        catch (RpcException failure) when (IsTransient(failure))
         {
             cancellationToken.ThrowIfCancellationRequested();
             lastFailure = failure.StatusCode == StatusCode.Cancelled ? lastFailure : failure;
@@ -100,6 +100,6 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
         }
     }
 
-    private static bool MayPass(RpcException failure) => failure.StatusCode is StatusCode.Unavailable or StatusCode.Internal
+    private static bool IsTransient(RpcException failure) => failure.StatusCode is StatusCode.Unavailable or StatusCode.Internal
         or StatusCode.DeadlineExceeded or StatusCode.Cancelled or StatusCode.Unknown;
 }

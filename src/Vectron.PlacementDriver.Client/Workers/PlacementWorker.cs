@@ -42,16 +42,16 @@ public sealed class PlacementWorker
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         await RegisterAsync(cancellationToken).ConfigureAwait(false);
-        using var news = new SemaphoreSlim(0);
+        using var changed = new SemaphoreSlim(0);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var watching = WatchAsync(news, ending.Token);
+        var watching = WatchAsync(changed, ending.Token);
         try
         {
             while (true)
             {
                 var began = client.Time.GetTimestamp();
                 await BeatAsync(cancellationToken).ConfigureAwait(false);
-                await RestAsync(interval - client.Time.GetElapsedTime(began), news, cancellationToken).ConfigureAwait(false);
+                await WaitForNextBeatAsync(interval - client.Time.GetElapsedTime(began), changed, cancellationToken).ConfigureAwait(false);
             }
         }
         finally
@@ -125,30 +125,30 @@ public sealed class PlacementWorker
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
 #pragma warning restore CA1031
         {
-            callbacks.Refused($"applying the assignments failed, they come again with the next beat: {failure.Message}");
+            callbacks.Refused($"applying the assignments failed and will be retried after the next heartbeat: {failure.Message}");
         }
     }
 
-    private async Task RestAsync(TimeSpan rest, SemaphoreSlim news, CancellationToken cancellationToken)
+    private async Task WaitForNextBeatAsync(TimeSpan rest, SemaphoreSlim changed, CancellationToken cancellationToken)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var waiting = news.WaitAsync(either.Token);
+        var waiting = changed.WaitAsync(either.Token);
         await Task.WhenAny(waiting, Task.Delay(rest > TimeSpan.Zero ? rest : TimeSpan.Zero, client.Time, either.Token)).ConfigureAwait(false);
         await either.CancelAsync().ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
     }
 
     // The watch only triggers an early heartbeat. Its content is not used.
-    private async Task WatchAsync(SemaphoreSlim news, CancellationToken cancellationToken)
+    private async Task WatchAsync(SemaphoreSlim changed, CancellationToken cancellationToken)
     {
         try
         {
             var request = new WatchRequest { Kind = WatchKind.Assignments, WorkerId = WorkerId };
             await foreach (var response in client.WatchAsync(request, cancellationToken).ConfigureAwait(false))
             {
-                if (response.Step == WatchStep.Changes && news.CurrentCount == 0)
+                if (response.Step == WatchStep.Changes && changed.CurrentCount == 0)
                 {
-                    news.Release();
+                    changed.Release();
                 }
             }
         }

@@ -24,7 +24,7 @@ internal sealed class ClusterCheck(SimulatedCluster cluster, IDriver driver)
     {
         if (next == names.Length)
         {
-            completed(tally.Sum(end));
+            completed(tally.ToResult(end));
             return;
         }
 
@@ -36,7 +36,7 @@ internal sealed class ClusterCheck(SimulatedCluster cluster, IDriver driver)
             }
             else
             {
-                tally.Fault($"collection '{names[next]}' cannot be seen: {answer.Status} {answer.Detail}");
+                tally.Fault($"collection '{names[next]}' cannot be read: {answer.Status} {answer.Detail}");
             }
 
             Run(end, names, next + 1, tally, completed);
@@ -61,7 +61,7 @@ internal sealed class ClusterCheck(SimulatedCluster cluster, IDriver driver)
         var listed = string.Join(", ", shard.Replicas.Order());
         if (shard.Replicas.Count != wanted)
         {
-            return $"has replicas [{listed}], wanted are {wanted}";
+            return $"has replicas [{listed}], expected {wanted}";
         }
 
         if (shard.Replicas.FirstOrDefault(id => !tally.IsUsable(id)) is > 0 and var unusable)
@@ -132,7 +132,7 @@ internal sealed class ClusterCheck(SimulatedCluster cluster, IDriver driver)
             }
         }
 
-        public ClusterCheckResult Sum(ScenarioEnd end)
+        public ClusterCheckResult ToResult(ScenarioEnd end)
         {
             var (fewest, most) = usable.Count == 0
                 ? (0, 0)
@@ -141,7 +141,7 @@ internal sealed class ClusterCheck(SimulatedCluster cluster, IDriver driver)
             {
                 Fault(string.Create(
                     CultureInfo.InvariantCulture,
-                    $"usable workers hold {fewest} to {most} replicas, at most {end.Spread} apart are wanted"));
+                    $"usable workers hold {fewest} to {most} replicas, but the allowed difference is {end.Spread}"));
             }
 
             ImmutableArray<string> shown = faultCount > faults.Count

@@ -18,5 +18,5 @@ internal interface IDriver
     /// <summary>Applies a fault to the driver, or asks the user to do so.</summary>
     /// <param name="fault">The fault.</param>
     /// <param name="duration">How long the driver is down, if the fault causes an outage.</param>
-    void Befall(DriverFault fault, TimeSpan duration);
+    void InjectFault(DriverFault fault, TimeSpan duration);
 }

@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Simulator.Cluster;
 internal sealed class Network(
     IDriver driver, Timeline timeline, ContractInspector inspector, Random random, NetworkQuality quality)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
 
     // The default message size limit of gRPC clients. The real workers and gateways use this default.
     private const int LargestAnswer = 4 << 20;
@@ -25,7 +25,7 @@ internal sealed class Network(
     {
         if (isCut() || IsLost())
         {
-            timeline.After(Patience, () => answered(DriverAnswer.None));
+            timeline.After(CallTimeout, () => answered(DriverAnswer.None));
             return;
         }
 
@@ -33,7 +33,7 @@ internal sealed class Network(
         {
             if (isCut() || IsLost())
             {
-                timeline.After(Patience, () => answered(DriverAnswer.None));
+                timeline.After(CallTimeout, () => answered(DriverAnswer.None));
                 return;
             }
 
@@ -48,7 +48,7 @@ internal sealed class Network(
     }
 
     /// <summary>Applies a fault to the driver.</summary>
-    public void Befall(DriverFault fault, TimeSpan duration) => driver.Befall(fault, duration);
+    public void InjectFault(DriverFault fault, TimeSpan duration) => driver.InjectFault(fault, duration);
 
     /// <summary>Changes one of the driver's settings.</summary>
     public void Set(string setting, long value) => driver.Set(setting, value);

@@ -20,13 +20,13 @@ internal sealed class RemoteDriver(PlacementDriverClient client, Action<string> 
     public void Send(IMessage request, Action<DriverAnswer> answered) => _ = SendAsync(request, answered);
 
     /// <inheritdoc/>
-    public void Befall(DriverFault fault, TimeSpan duration) => ask(fault switch
+    public void InjectFault(DriverFault fault, TimeSpan duration) => ask(fault switch
     {
         DriverFault.LeaderKilled => $"now kill the driver's leader, and start it again after {duration.TotalSeconds:0} s",
         DriverFault.Backup => "now take a backup of the driver",
         DriverFault.Restore => $"now destroy the driver, and after {duration.TotalSeconds:0} s restore the backup into a new one at the same addresses",
-        DriverFault.LeaveFreeze => "now end the driver's freeze",
-        _ => "now put the driver's backup in place without declaring it",
+        DriverFault.LeaveFreeze => "now unfreeze the cluster",
+        _ => "now replace the driver's data with the backup, without declaring a restore",
     });
 
     /// <inheritdoc/>
@@ -60,6 +60,6 @@ internal sealed class RemoteDriver(PlacementDriverClient client, Action<string> 
         DeleteCollectionRequest delete => (await client.DeleteCollectionAsync(delete)).Value,
         GetCollectionStatusRequest status =>
             (await client.GetCollectionStatusAsync(status)).Value,
-        _ => throw new ArgumentException($"{request.Descriptor.Name} is no call of a scenario", nameof(request)),
+        _ => throw new ArgumentException($"{request.Descriptor.Name} is not supported in scenarios", nameof(request)),
     };
 }

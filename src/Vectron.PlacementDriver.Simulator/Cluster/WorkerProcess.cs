@@ -10,11 +10,11 @@ internal sealed class WorkerProcess(
     private static readonly TimeSpan RegisterPause = TimeSpan.FromSeconds(1);
 
     // At startup, the real worker tries all driver addresses for this long in total. Then it exits, and its supervisor restarts it.
-    private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RegistrationTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan SupervisorPause = TimeSpan.FromSeconds(10);
 
     // Incremented by each start and kill, so that pending callbacks of an earlier process are ignored.
-    private int life;
+    private int generation;
 
     /// <summary>
     /// The worker's 1-based number in the scenario. It may differ from the id that the driver assigns.
@@ -54,7 +54,7 @@ internal sealed class WorkerProcess(
 
         IsUp = true;
         Beats = 0;
-        life++;
+        generation++;
         Later(delay, () => Register(timeline.Elapsed));
     }
 
@@ -62,7 +62,7 @@ internal sealed class WorkerProcess(
     public void Kill()
     {
         IsUp = false;
-        life++;
+        generation++;
         worker.Stop();
     }
 
@@ -70,10 +70,10 @@ internal sealed class WorkerProcess(
 
     private void Register(TimeSpan started)
     {
-        var born = life;
+        var startedIn = generation;
         network.Send(Source, worker.Registration(timeline.GetUtcNow()), () => IsCutOff, answer =>
         {
-            if (born != life)
+            if (startedIn != generation)
             {
                 return;
             }
@@ -86,7 +86,7 @@ internal sealed class WorkerProcess(
             }
 
             reportProblems(this);
-            if (timeline.Elapsed + RegisterPause - started < StartPatience)
+            if (timeline.Elapsed + RegisterPause - started < RegistrationTimeout)
             {
                 Later(RegisterPause, () => Register(started));
             }
@@ -99,11 +99,11 @@ internal sealed class WorkerProcess(
 
     private void SendBeat()
     {
-        var born = life;
+        var startedIn = generation;
         var sent = timeline.Elapsed;
         network.Send(Source, worker.NextBeat(timeline.GetUtcNow()), () => IsCutOff, answer =>
         {
-            if (born != life)
+            if (startedIn != generation)
             {
                 return;
             }
@@ -134,10 +134,10 @@ internal sealed class WorkerProcess(
 
     private void Later(TimeSpan delay, Action what)
     {
-        var born = life;
+        var startedIn = generation;
         timeline.After(delay, () =>
         {
-            if (born == life)
+            if (startedIn == generation)
             {
                 what();
             }

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Simulator.Cluster;
 /// </summary>
 internal sealed class WrittenVectors(Random random)
 {
-    private const int Most = 10_000;
+    private const int MaxKeys = 10_000;
 
     private readonly Dictionary<string, List<ulong>> keys = new(StringComparer.Ordinal);
 
@@ -18,13 +18,13 @@ internal sealed class WrittenVectors(Random random)
             keys[collection] = known = [];
         }
 
-        if (known.Count < Most)
+        if (known.Count < MaxKeys)
         {
             known.Add(key);
         }
         else
         {
-            known[random.Next(Most)] = key;
+            known[random.Next(MaxKeys)] = key;
         }
     }
 

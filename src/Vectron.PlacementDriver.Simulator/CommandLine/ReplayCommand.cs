@@ -24,12 +24,12 @@ internal sealed class ReplayCommand
         DefaultValueFactory = _ => 1,
     };
 
-    private readonly Option<bool> fast = new("--fast") { Description = "As fast as the answers come" };
+    private readonly Option<bool> fast = new("--fast") { Description = "Send calls without pauses" };
 
     private readonly Option<string> route = new("--route")
     {
-        Description = "first: one node until it fails, like workers and gateways; round-robin: call by call; "
-            + "each: writes in turn, reads to every node",
+        Description = "first: one node until it fails, like workers and gateways; round-robin: the next node for each call; "
+            + "each: writes round-robin, reads to every node",
         DefaultValueFactory = _ => "first",
     };
 
@@ -57,7 +57,7 @@ internal sealed class ReplayCommand
         {
             if (result.GetValueOrDefault<double>() is not > 0 or > 1000)
             {
-                result.AddError("--speed must be above 0, at most 1000");
+                result.AddError("--speed must be above 0 and at most 1000");
             }
         });
         lookups.Validators.Add(result =>
@@ -114,7 +114,7 @@ internal sealed class ReplayCommand
     private static string? Problem(ReplayOptions options) =>
         SharedOptions.ProblemOf(options.Addresses)
         ?? options.UnimplementedAllowed.Where(name => PlacementMethod.Find(name) is null)
-            .Select(name => $"--allow-unimplemented has '{name}', which is no RPC").FirstOrDefault();
+            .Select(name => $"--allow-unimplemented has '{name}', which is not an RPC").FirstOrDefault();
 
     private static async Task<ReplayReport> PlayAsync(
         ReplayOptions options, ImmutableArray<TraceCall> calls, CancellationToken cancellationToken)

@@ -24,7 +24,7 @@ internal static class ReplaySummary
         var seconds = report.Duration.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture);
         var result = report.Breaches.IsEmpty ? "no broken contract" : $"{report.Breaches.Length} broken contract(s)";
         Terminal.Results.MarkupLineInterpolated(
-            $"{report.Played} recorded calls in {seconds} s, {report.Repetitions} repeated: {result}");
+            $"{report.Played} recorded calls in {seconds} s, {report.Repetitions} retried: {result}");
     }
 
     private static void PrintCalls(ReplayReport report)
@@ -39,7 +39,7 @@ internal static class ReplaySummary
         Terminal.Results.Write(table);
         foreach (var node in report.SilentNodes)
         {
-            Terminal.Results.MarkupLineInterpolated($"[yellow]{node} did not serve at the end[/]");
+            Terminal.Results.MarkupLineInterpolated($"[yellow]{node} was unavailable at the end[/]");
         }
     }
 

@@ -21,11 +21,11 @@ internal static class ScenarioSummary
         SummaryWriter.PrintFigures(Figures(report), "0.#");
         foreach (var problem in report.Problems)
         {
-            Terminal.Results.MarkupLineInterpolated($"[red]wrong order:[/] {problem}");
+            Terminal.Results.MarkupLineInterpolated($"[red]invalid instruction:[/] {problem}");
         }
 
         SummaryWriter.PrintBreaches(report.Breaches);
-        SummaryWriter.PrintResult(report.Missed, "every shard is whole, replicas lie evenly, no needed data was deleted");
+        SummaryWriter.PrintResult(report.Missed, "every shard is fully replicated, replicas are balanced, no needed data was deleted");
     }
 
     /// <summary>The report's figures by name. A value is null if the event never happened.</summary>

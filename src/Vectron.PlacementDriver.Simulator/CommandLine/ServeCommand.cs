@@ -25,10 +25,10 @@ internal sealed class ServeCommand
     private readonly Option<int> workers = Number("--workers", "Simulated workers", 3, 1, 100);
     private readonly Option<int> searchOnly = Number("--search-only", "Search-only workers, which join after the writes", 0, 0, 100);
     private readonly Option<int> vectors = Number("--vectors", "Vectors to write", 8000, 0, 1_000_000);
-    private readonly Option<int> dimension = Number("--dimension", "Components of a vector", 16, 1, 4096);
+    private readonly Option<int> dimension = Number("--dimension", "Vector dimension", 16, 1, 4096);
     private readonly Option<string> duration = Time("--duration", "How long to serve", "10m");
     private readonly Option<string> collection = new("--collection") { Description = "The collection to create", DefaultValueFactory = _ => "docs" };
-    private readonly Option<string> kind = new("--kind") { Description = "The program that the workers run", DefaultValueFactory = _ => "today" };
+    private readonly Option<string> kind = new("--kind") { Description = "The kind of worker to simulate", DefaultValueFactory = _ => "today" };
     private readonly Option<bool> outage = new("--outage") { Description = "Stop the last worker while the second half of the vectors is written" };
 
     /// <summary>Builds the command.</summary>
@@ -68,7 +68,7 @@ internal sealed class ServeCommand
             // simulate.
             if (await CountWorkersAsync(addresses, cancellationToken) is > 0 and var known)
             {
-                return Refuse($"the driver already has {known} worker(s); serve needs one that is empty");
+                return Refuse($"the driver already has {known} worker(s); serve needs an empty driver");
             }
 
             await using var live = new LiveWorkers(addresses) { Beat = TimeSpan.FromSeconds(1) };

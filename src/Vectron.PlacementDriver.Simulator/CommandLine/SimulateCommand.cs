@@ -17,10 +17,10 @@ internal sealed class SimulateCommand
     private readonly Option<int> workers = Number("--workers", "Simulated workers", 3, 1, 30_000);
     private readonly Option<int> collections = Number("--collections", "Collections to create", 1, 0, 20_000);
     private readonly Option<int> shards = Number("--shards-expected", "Shards per collection", 16, 1, 4096);
-    private readonly Option<int> dimension = Number("--dimension", "Components of a vector", 128, 1, 65_536);
+    private readonly Option<int> dimension = Number("--dimension", "Vector dimension", 128, 1, 65_536);
     private readonly Option<int> seed = Number(
         "--seed",
-        "Chooses names, vectors and leaders; take another one for another run with the same driver",
+        "Random seed for names, vectors and leaders; use a new one for each run against the same driver",
         1,
         0,
         int.MaxValue);
@@ -28,22 +28,22 @@ internal sealed class SimulateCommand
     private readonly Option<int> gateways = Number("--gateways", "Simulated gateways", 1, 1, 1000);
 
     private readonly Option<int> lookups =
-        Number("--lookups-per-second", "Lookups of all gateways together", 50, 0, 100_000);
+        Number("--lookups-per-second", "Total lookup rate of all gateways", 50, 0, 100_000);
 
     private readonly Option<string> duration = Time("--duration", "How long to run", "60s");
     private readonly Option<string> beat = Time("--beat", "Time between a worker's heartbeats", "5s");
-    private readonly Option<string?> kill = Moment("--kill-worker-at", "When one worker dies for good");
-    private readonly Option<string?> restart = Moment("--restart-workers-at", "When every worker's process restarts");
+    private readonly Option<string?> kill = Moment("--kill-worker-at", "When to kill one worker permanently");
+    private readonly Option<string?> restart = Moment("--restart-workers-at", "When to restart all workers");
 
     private readonly Option<string?> scenario = new("--scenario")
     {
-        Description = "Play this file instead, in real time; only --address, --seed and --output count beside it",
+        Description = "Play a scenario file in real time; options other than --address, --seed and --output are ignored",
     };
 
     /// <summary>Builds the command.</summary>
     public Command Build()
     {
-        var command = new Command("simulate", "Run simulated workers and gateways with a driver and check every answer")
+        var command = new Command("simulate", "Run simulated workers and gateways against a driver and check every answer")
         {
             address, workers, collections, shards, dimension, duration, seed, beat, gateways, lookups, kill, restart,
             scenario, output,
@@ -109,14 +109,14 @@ internal sealed class SimulateCommand
 
         try
         {
-            var story = ScenarioFile.Read(file);
+            var loaded = ScenarioFile.Read(file);
             if (parsed.GetResult(seed) is { Implicit: false })
             {
-                story = story with { Seed = parsed.GetValue(seed) };
+                loaded = loaded with { Seed = parsed.GetValue(seed) };
             }
 
             var report = await LiveScenario
-                .PlayAsync(story, addresses, TimeProvider.System, Console.Error.WriteLine, cancellationToken);
+                .PlayAsync(loaded, addresses, TimeProvider.System, Console.Error.WriteLine, cancellationToken);
             ScenarioSummary.Print(report, parsed.GetValue(output) == JsonOutput);
             return report.Missed.IsEmpty ? SimulatorExitCode.Passed : SimulatorExitCode.Failed;
         }

@@ -72,11 +72,11 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
     /// <summary>
     /// Records a silent restore. The driver's state is now older, so it may not know its latest epochs.
     /// </summary>
-    public void DriverIsPutBack()
+    public void RecordSilentRestore()
     {
         lock (gate)
         {
-            Cluster.DriverWasPutBack = true;
+            Cluster.WasSilentlyRestored = true;
         }
     }
 
@@ -95,12 +95,12 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
         }
     }
 
-    /// <summary>See <see cref="ObservedCluster.Doubts"/>.</summary>
-    public ImmutableSortedSet<string> Doubts(HeartbeatRequest beat, HeartbeatResponse answer)
+    /// <summary>See <see cref="ObservedCluster.CollectionsToVerify"/>.</summary>
+    public ImmutableSortedSet<string> CollectionsToVerify(HeartbeatRequest beat, HeartbeatResponse answer)
     {
         lock (gate)
         {
-            return Assignments(answer) is { } list ? Cluster.Doubts(beat, list) : [];
+            return Assignments(answer) is { } list ? Cluster.CollectionsToVerify(beat, list) : [];
         }
     }
 

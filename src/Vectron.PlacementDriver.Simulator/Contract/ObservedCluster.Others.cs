@@ -24,7 +24,7 @@ internal sealed partial class ObservedCluster
     /// Returns the collections whose shards unexpectedly appear in an assignment list or are missing from it. Ask the
     /// driver about them before checking the list.
     /// </summary>
-    public ImmutableSortedSet<string> Doubts(HeartbeatRequest beat, ReceivedAssignments list)
+    public ImmutableSortedSet<string> CollectionsToVerify(HeartbeatRequest beat, ReceivedAssignments list)
     {
         if (list.Items.IsEmpty)
         {

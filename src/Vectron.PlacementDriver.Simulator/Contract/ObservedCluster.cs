@@ -26,7 +26,7 @@ internal sealed partial class ObservedCluster
     public HashSet<ulong> Reshaped { get; } = [];
 
     /// <summary>Whether the driver's state was silently replaced by an older one.</summary>
-    public bool DriverWasPutBack { get; set; }
+    public bool WasSilentlyRestored { get; set; }
 
     /// <summary>Reads a worker id: decimal, without sign, space or leading zero.</summary>
     public static bool TryParseId(string text, out ulong id) =>

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// </remarks>
 internal sealed class GroupFloor
 {
-    private static readonly TimeSpan Calm = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan QuietPeriod = TimeSpan.FromMinutes(5);
 
     private DateTimeOffset lastChange;
 
@@ -33,9 +33,9 @@ internal sealed class GroupFloor
             return DateTimeOffset.MaxValue;
         }
 
-        if (now - lastChange < Calm)
+        if (now - lastChange < QuietPeriod)
         {
-            return lastChange + Calm;
+            return lastChange + QuietPeriod;
         }
 
         Whole = Math.Min(whole, odd);

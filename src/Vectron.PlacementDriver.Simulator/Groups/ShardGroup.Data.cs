@@ -87,7 +87,7 @@ internal sealed partial class ShardGroup
 
     // Whether a stopped replica's complete copy is irreplaceable. The worker may come back with all its data, but a new
     // member would only get a snapshot without vectors.
-    private bool IsLastingCopy(ulong id) => log.Count >= SnapshotEvery
+    private bool IsIrreplaceableCopy(ulong id) => log.Count >= SnapshotEvery
         && replicas.GetValueOrDefault(id) is { Running: false, Complete: true, Gaps.IsEmpty: true }
         && !replicas[Leader].SendsVectors;
 
@@ -108,7 +108,7 @@ internal sealed partial class ShardGroup
     }
 
     // Catches a replica up with the leader. A restarted member continues where it stopped, and a new one starts empty.
-    private void BringInStep(GroupReplica replica)
+    private void CatchUp(GroupReplica replica)
     {
         var leader = replicas[Leader];
         var snapshot = log.Count / SnapshotEvery * SnapshotEvery;

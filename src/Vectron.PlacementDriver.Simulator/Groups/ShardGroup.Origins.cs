@@ -10,14 +10,14 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// </summary>
 internal sealed partial class ShardGroup
 {
-    private readonly Dictionary<ShardGroup, int> taken = [];
+    private readonly Dictionary<ShardGroup, int> copiedEntries = [];
     private readonly List<ShardGroup> successors = [];
     private ImmutableArray<ShardGroup> origins = [];
     private KeyRange range;
     private DateTimeOffset? copiedAt;
     private int ownWrites;
     private bool wasDropped;
-    private bool wasGivenUp;
+    private bool wasAbandoned;
 
     /// <summary>The epoch at which the group stopped accepting writes; 0 while it accepts them.</summary>
     public ulong SealedEpoch { get; private set; }
@@ -26,7 +26,7 @@ internal sealed partial class ShardGroup
     /// Whether the group's data can be deleted safely. This is true if the group is sealed and its successors have all
     /// its data, or if it holds only copies of data that its origins still have.
     /// </summary>
-    public bool IsSpare => wasGivenUp
+    public bool IsRedundant => wasAbandoned
         || IsSuperseded
         || (!origins.IsEmpty && ownWrites == 0 && origins.All(origin => !origin.wasDropped));
 
@@ -55,7 +55,7 @@ internal sealed partial class ShardGroup
         (origins, range) = (from, keyRange);
         foreach (var origin in from)
         {
-            taken[origin] = 0;
+            copiedEntries[origin] = 0;
             origin.successors.Add(this);
         }
     }
@@ -92,10 +92,10 @@ internal sealed partial class ShardGroup
         }
 
         wasDropped |= IsSuperseded;
-        wasGivenUp |= !wasDropped && IsSpare;
+        wasAbandoned |= !wasDropped && IsRedundant;
     }
 
-    private bool HasAllOf(ShardGroup origin) => taken.TryGetValue(origin, out var entries) && entries == origin.log.Count && copiedAt is not null;
+    private bool HasAllOf(ShardGroup origin) => copiedEntries.TryGetValue(origin, out var entries) && entries == origin.log.Count && copiedAt is not null;
 
     private void Follow(DateTimeOffset now)
     {
@@ -107,12 +107,12 @@ internal sealed partial class ShardGroup
         copiedAt ??= now + timings.CatchUp;
         foreach (var origin in origins.Where(origin => now >= copiedAt && origin.CanCommit))
         {
-            foreach (var entry in origin.log.Skip(taken[origin]).Where(entry => range.Contains(entry.Key)))
+            foreach (var entry in origin.log.Skip(copiedEntries[origin]).Where(entry => range.Contains(entry.Key)))
             {
                 Append(entry);
             }
 
-            taken[origin] = origin.log.Count;
+            copiedEntries[origin] = origin.log.Count;
         }
     }
 }

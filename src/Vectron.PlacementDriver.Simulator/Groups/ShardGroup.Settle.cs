@@ -14,13 +14,13 @@ internal sealed partial class ShardGroup
         nextDue = DateTimeOffset.MaxValue;
         SettleLeader(now);
         SettleData(now);
-        Due(floor.Settle(Members.Count, memberIds.Count(IsWhole), now));
+        ScheduleAt(floor.Settle(Members.Count, memberIds.Count(IsWhole), now));
     }
 
-    private void Due(DateTimeOffset moment) => nextDue = moment < nextDue ? moment : nextDue;
+    private void ScheduleAt(DateTimeOffset moment) => nextDue = moment < nextDue ? moment : nextDue;
 
     // Re-evaluates the group immediately, after a change that may affect it.
-    private void SettleAnew(DateTimeOffset now)
+    private void SettleNow(DateTimeOffset now)
     {
         nextDue = now;
         Settle(now);
@@ -47,7 +47,7 @@ internal sealed partial class ShardGroup
         if (candidates.Length == 0)
         {
             electionEnds = null;
-            Forget();
+            ClearKnownLeader();
             return;
         }
 
@@ -60,7 +60,7 @@ internal sealed partial class ShardGroup
         }
         else
         {
-            Due(electionEnds.Value);
+            ScheduleAt(electionEnds.Value);
         }
     }
 
@@ -77,12 +77,12 @@ internal sealed partial class ShardGroup
             {
                 replica.CompleteAt ??= now + timings.CatchUp;
                 replica.Complete = now >= replica.CompleteAt;
-                Due(replica.Complete ? DateTimeOffset.MaxValue : replica.CompleteAt.Value);
+                ScheduleAt(replica.Complete ? DateTimeOffset.MaxValue : replica.CompleteAt.Value);
             }
 
             if (replica is { Complete: true, InStep: false } && Leader != 0)
             {
-                BringInStep(replica);
+                CatchUp(replica);
             }
 
             replica.WasComplete |= replica.Complete;
@@ -93,7 +93,7 @@ internal sealed partial class ShardGroup
 
     // Clears the known leader when no election is possible. During a normal election, members still report the old
     // leader.
-    private void Forget()
+    private void ClearKnownLeader()
     {
         foreach (var replica in replicas.Values)
         {
@@ -107,7 +107,7 @@ internal sealed partial class ShardGroup
         Leader = id;
         if (!replicas[id].InStep)
         {
-            BringInStep(replicas[id]);
+            CatchUp(replicas[id]);
         }
 
         nextDue = now;
@@ -117,6 +117,6 @@ internal sealed partial class ShardGroup
     {
         ConfigChangeId++;
         floor.Changed(now);
-        SettleAnew(now);
+        SettleNow(now);
     }
 }

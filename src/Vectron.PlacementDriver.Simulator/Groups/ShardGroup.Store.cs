@@ -18,12 +18,12 @@ internal sealed partial class ShardGroup
     /// <summary>
     /// Whether a worker lacks vectors that a running member has, so that the member would give better search results.
     /// </summary>
-    public bool IsOutdone(ulong id) => log.Count > 0 && !IsWhole(id) && memberIds.Any(IsWhole);
+    public bool HasWorseCopy(ulong id) => log.Count > 0 && !IsWhole(id) && memberIds.Any(IsWhole);
 
     /// <summary>
     /// Whether a worker is an initial member that is still catching up, because it started late or with an empty disk.
     /// </summary>
-    public bool IsLateFounder(ulong id) => Initial.ContainsKey(id) && replicas.GetValueOrDefault(id) is { Complete: false };
+    public bool IsLateInitialMember(ulong id) => Initial.ContainsKey(id) && replicas.GetValueOrDefault(id) is { Complete: false };
 
     /// <summary>
     /// Replaces a stopped replica's store with a copy of a stopped donor's store. The store becomes empty if the donor

@@ -16,7 +16,7 @@ internal sealed partial class ShardGroup(
     private readonly Dictionary<ulong, GroupReplica> replicas = [];
     private readonly SortedSet<ulong> formerIds = [];
     private readonly GroupFloor floor = new();
-    private readonly SortedDictionary<ulong, DateTimeOffset> toldAt = [];
+    private readonly SortedDictionary<ulong, DateTimeOffset> epochFirstSeenAt = [];
     private ulong[] memberIds = [.. initial.Keys]; // Much faster to iterate than Members.
     private DateTimeOffset? electionEnds;
     private DateTimeOffset nextDue;
@@ -77,7 +77,7 @@ internal sealed partial class ShardGroup(
         var replica = ReplicaOf(id);
         if (LeaderReported && replica.WasComplete)
         {
-            return StartOutcome.FoundedBefore;
+            return StartOutcome.AlreadyBootstrapped;
         }
 
         replica.Complete |= LastIndex == 0;
@@ -93,7 +93,7 @@ internal sealed partial class ShardGroup(
         {
             replica.Running = true;
             replica.StartedAt = now;
-            SettleAnew(now);
+            SettleNow(now);
         }
     }
 
@@ -113,7 +113,7 @@ internal sealed partial class ShardGroup(
         replica.LeaderSeen = 0;
         replica.CompleteAt = null;
         floor.Fault(memberIds.Count(IsWhole));
-        SettleAnew(now);
+        SettleNow(now);
     }
 
     /// <summary>Records that a replica's disk is lost.</summary>
@@ -125,7 +125,7 @@ internal sealed partial class ShardGroup(
             replica.InStep = false;
             (replica.Applied, replica.LogStart, replica.Gaps) = (0, 0, []);
             floor.Fault(memberIds.Count(IsWhole));
-            SettleAnew(now);
+            SettleNow(now);
         }
     }
 
@@ -133,7 +133,7 @@ internal sealed partial class ShardGroup(
     public ulong LeaderSeenBy(ulong id) => replicas.GetValueOrDefault(id)?.LeaderSeen ?? 0;
 
     /// <summary>Records when a worker first read an assignment list with an epoch.</summary>
-    public void Told(ulong epoch, DateTimeOffset now) => toldAt.TryAdd(epoch, now);
+    public void RecordEpochSeen(ulong epoch, DateTimeOffset now) => epochFirstSeenAt.TryAdd(epoch, now);
 
     /// <summary>
     /// Adds a voter. Fails if there is no quorum, if the id belongs to a former member, or if another member has the
@@ -151,12 +151,12 @@ internal sealed partial class ShardGroup(
     {
         if (formerIds.Contains(id))
         {
-            return new(false, $"shard {shardId} was to get back its former member {id} at {address}");
+            return new(false, $"shard {shardId} was asked to re-add its former member {id} at {address}");
         }
 
         if (Members.Any(member => member.Key != id && member.Value == address))
         {
-            return new(false, $"shard {shardId} was to get member {id} at {address}, where it has another");
+            return new(false, $"shard {shardId} was asked to add member {id} at {address}, which another member uses");
         }
 
         if (!CanCommit || Members.ContainsKey(id))
@@ -164,7 +164,7 @@ internal sealed partial class ShardGroup(
             return new(false);
         }
 
-        var asked = toldAt.GetValueOrDefault(epoch, now);
+        var asked = epochFirstSeenAt.GetValueOrDefault(epoch, now);
         var down = memberIds.FirstOrDefault(member => WasKnownDown(member, asked));
         Members = Members.Add(id, address);
         Changed(now);
@@ -182,14 +182,14 @@ internal sealed partial class ShardGroup(
             return new(false);
         }
 
-        var asked = toldAt.GetValueOrDefault(epoch, now);
+        var asked = epochFirstSeenAt.GetValueOrDefault(epoch, now);
         var wasWhole = IsWhole(id) && replicas[id].StartedAt <= asked;
         formerIds.Add(id);
         Members = Members.Remove(id);
         var left = memberIds.Count(member => CountedAsWhole(member, asked));
         var problem = wasWhole && left < floor.Whole
             ? $"shard {shardId} lost its replica {id} and has {left} complete ones left, it had {floor.Whole}"
-            : left < Initial.Count && IsLastingCopy(id) ? $"shard {shardId} gave up the complete copy on the disk of {id}, which no new member can get" : null;
+            : left < Initial.Count && IsIrreplaceableCopy(id) ? $"shard {shardId} removed worker {id}, whose complete copy cannot be sent to a new member" : null;
         floor.Fault(memberIds.Count(IsWhole));
         Changed(now);
         return new(true, problem);

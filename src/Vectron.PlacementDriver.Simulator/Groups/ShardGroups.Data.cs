@@ -28,11 +28,11 @@ internal sealed partial class ShardGroups
     /// <inheritdoc cref="ShardGroup.CanServe"/>
     public bool CanServe(ulong shardId, ulong id) => With(shardId, (group, _) => group.CanServe(id));
 
-    /// <inheritdoc cref="ShardGroup.IsOutdone"/>
-    public bool IsOutdone(ulong shardId, ulong id) => With(shardId, (group, _) => group.IsOutdone(id));
+    /// <inheritdoc cref="ShardGroup.HasWorseCopy"/>
+    public bool HasWorseCopy(ulong shardId, ulong id) => With(shardId, (group, _) => group.HasWorseCopy(id));
 
-    /// <inheritdoc cref="ShardGroup.IsLateFounder"/>
-    public bool IsLateFounder(ulong shardId, ulong id) => With(shardId, (group, _) => group.IsLateFounder(id));
+    /// <inheritdoc cref="ShardGroup.IsLateInitialMember"/>
+    public bool IsLateInitialMember(ulong shardId, ulong id) => With(shardId, (group, _) => group.IsLateInitialMember(id));
 
     /// <inheritdoc cref="ShardGroup.StoreOf"/>
     public StoredVector[] StoreOf(ulong shardId, ulong id) => With(shardId, (group, _) => group.StoreOf(id)) ?? [];

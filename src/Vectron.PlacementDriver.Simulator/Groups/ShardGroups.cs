@@ -27,7 +27,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
             lock (gate)
             {
                 return [.. groups
-                    .Where(group => !deleted.Contains(group.Key) && group.Value is { Formed: true, HasLostData: true, IsSpare: false })
+                    .Where(group => !deleted.Contains(group.Key) && group.Value is { Formed: true, HasLostData: true, IsRedundant: false })
                     .Select(group => group.Key)
                     .Order()];
             }
@@ -42,7 +42,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
         {
             if (!initialMembers.ContainsKey(id))
             {
-                return StartOutcome.NoFounder;
+                return StartOutcome.NotAnInitialMember;
             }
 
             if (!groups.TryGetValue(shardId, out var group))
@@ -57,7 +57,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
 
             return group.Initial.SequenceEqual(initialMembers)
                 ? group.Found(id, time.GetUtcNow())
-                : StartOutcome.OtherFounders;
+                : StartOutcome.DifferentInitialMembers;
         }
     }
 
@@ -102,7 +102,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
 
     /// <summary>Whether a worker's copy of a shard is still needed: its group has formed, and the worker is a member.</summary>
     public bool IsNeeded(ulong shardId, ulong id) =>
-        With(shardId, (group, _) => group.Formed && group.Members.ContainsKey(id) && !group.IsSpare && !deleted.Contains(shardId));
+        With(shardId, (group, _) => group.Formed && group.Members.ContainsKey(id) && !group.IsRedundant && !deleted.Contains(shardId));
 
     /// <summary>
     /// Records that a collection is being deleted, so its data is no longer needed. This applies to the given shards
@@ -155,7 +155,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     }
 
     /// <summary>Records when a worker first read an assignment list with a shard at an epoch.</summary>
-    public void Told(ulong shardId, ulong epoch) => With(shardId, (group, now) => group.Told(epoch, now));
+    public void RecordEpochSeen(ulong shardId, ulong epoch) => With(shardId, (group, now) => group.RecordEpochSeen(epoch, now));
 
     /// <summary>
     /// Adds a member through the leader. The epoch identifies the assignment list that requests it; 0 means now.

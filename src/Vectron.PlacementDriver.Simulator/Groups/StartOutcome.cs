@@ -7,13 +7,13 @@ internal enum StartOutcome
     Running,
 
     /// <summary>Refused permanently, because the group was bootstrapped with different members.</summary>
-    OtherFounders,
+    DifferentInitialMembers,
 
     /// <summary>Refused, because the worker is not one of the initial members.</summary>
-    NoFounder,
+    NotAnInitialMember,
 
     /// <summary>
     /// Refused, because the replica had data in this group before. After a second bootstrap it could vote twice.
     /// </summary>
-    FoundedBefore,
+    AlreadyBootstrapped,
 }

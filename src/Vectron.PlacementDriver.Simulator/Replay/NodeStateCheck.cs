@@ -14,7 +14,7 @@ internal static class NodeStateCheck
         {
             yield return new ContractBreach(
                 "state-index",
-                "Nodes at rest come to the same log index.",
+                "Idle nodes reach the same log index.",
                 string.Join(", ", answered.Select(state => $"{state.HttpAddress} at {state.Index}")),
                 "at the end");
         }

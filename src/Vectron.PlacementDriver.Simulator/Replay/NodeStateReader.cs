@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Simulator.Replay;
 /// <summary>Polls the nodes for their state index and hash until all reachable nodes are at the same index.</summary>
 internal sealed class NodeStateReader(HttpClient http, TimeProvider time)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
     /// <summary>Reads every node's state.</summary>
@@ -21,7 +21,7 @@ internal sealed class NodeStateReader(HttpClient http, TimeProvider time)
         {
             var states = await Task.WhenAll(addresses.Select(address => ReadAsync(address, cancellationToken)));
             var indexes = states.Where(state => state.Problem.Length == 0).Select(state => state.Index).Distinct();
-            if (indexes.Count() <= 1 || time.GetElapsedTime(start) > Patience)
+            if (indexes.Count() <= 1 || time.GetElapsedTime(start) > SettleTimeout)
             {
                 return [.. states];
             }

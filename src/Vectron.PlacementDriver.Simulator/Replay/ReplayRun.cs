@@ -51,7 +51,7 @@ internal sealed class ReplayRun(ReplayOptions options, TimeProvider time)
         {
             throw new UsedDriverException(
                 $"the driver already has {workers?.Workers.Count ?? 0} workers and "
-                + $"{collections?.Collections.Count ?? 0} collections; a recording needs one that is empty");
+                + $"{collections?.Collections.Count ?? 0} collections; a replay needs an empty driver");
         }
 
         async Task<T?> AskAsync<T>(string method, Google.Protobuf.IMessage request)

@@ -15,23 +15,23 @@ internal static class LiveScenario
     /// <param name="scenario">The scenario.</param>
     /// <param name="addresses">The driver's nodes.</param>
     /// <param name="time">The clock.</param>
-    /// <param name="tell">Receives the events, line by line.</param>
+    /// <param name="log">Receives the events, line by line.</param>
     /// <param name="cancellationToken">Ends the run as failed.</param>
     /// <exception cref="UsedDriverException">The driver already knows workers.</exception>
     public static async Task<ScenarioReport> PlayAsync(
         Scenario scenario,
         ImmutableArray<string> addresses,
         TimeProvider time,
-        Action<string> tell,
+        Action<string> log,
         CancellationToken cancellationToken)
     {
         await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = addresses }, time);
         await RefuseUsedDriverAsync(client, cancellationToken);
-        var driver = new RemoteDriver(client, tell);
+        var driver = new RemoteDriver(client, log);
         var timeline = new Timeline(time.GetUtcNow());
         var quality = NetworkQuality.Perfect with { LossPerMille = scenario.LossPerMille };
         var run = new ScenarioRun(scenario, timeline, driver, quality);
-        await RunAsync(run, timeline, driver, time, tell, cancellationToken);
+        await RunAsync(run, timeline, driver, time, log, cancellationToken);
         return run.Report!;
     }
 
@@ -52,7 +52,7 @@ internal static class LiveScenario
 
         if (known > 0)
         {
-            throw new UsedDriverException($"the driver already has {known} worker(s); a scenario needs one that is empty");
+            throw new UsedDriverException($"the driver already has {known} worker(s); a scenario needs an empty driver");
         }
     }
 
@@ -61,11 +61,11 @@ internal static class LiveScenario
         Timeline timeline,
         RemoteDriver driver,
         TimeProvider time,
-        Action<string> tell,
+        Action<string> log,
         CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
-        var told = 0;
+        var logged = 0;
         while (run.Report is null)
         {
             var wait = (timeline.Next ?? LongestWait) - time.GetElapsedTime(start);
@@ -80,14 +80,14 @@ internal static class LiveScenario
                 answered();
             }
 
-            for (; told < run.Cluster.Narration.Count; told++)
+            for (; logged < run.Cluster.Narration.Count; logged++)
             {
-                tell(run.Cluster.Narration[told]);
+                log(run.Cluster.Narration[logged]);
             }
 
             if (cancellationToken.IsCancellationRequested)
             {
-                run.Fail("stopped before its end");
+                run.Fail("cancelled before the end");
             }
         }
     }

@@ -21,7 +21,7 @@ internal sealed record ScenarioReport
     public required TimeSpan Duration { get; init; }
 
     /// <summary>When the initial collections were ready and the steps began; zero if that never happened.</summary>
-    public required TimeSpan Stood { get; init; }
+    public required TimeSpan ReadyAt { get; init; }
 
     /// <summary>Simulated time from the last step until the cluster reached its required final state; null if it never did.</summary>
     public required TimeSpan? Healed { get; init; }

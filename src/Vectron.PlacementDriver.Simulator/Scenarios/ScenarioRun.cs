@@ -11,16 +11,16 @@ namespace Vectron.PlacementDriver.Simulator.Scenarios;
 /// </summary>
 internal sealed class ScenarioRun
 {
-    private static readonly TimeSpan LookPause = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Beat = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan LongestBeginning = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan StartupTimeout = TimeSpan.FromMinutes(10);
 
     private readonly Scenario scenario;
     private readonly Timeline timeline;
     private readonly ClusterCheck check;
     private readonly StepPlayer player;
     private ImmutableSortedDictionary<int, int> before = ImmutableSortedDictionary<int, int>.Empty;
-    private TimeSpan? stood;
+    private TimeSpan? readyAt;
     private TimeSpan? healed;
     private int addedBefore;
     private int addedWhenHealed;
@@ -49,7 +49,7 @@ internal sealed class ScenarioRun
     private IEnumerable<WorkerProcess> First =>
         Cluster.Processes.Where(process => process.Number <= scenario.Workers || process.Worker.Profile.IsSearchOnly);
 
-    private TimeSpan StepsEnd => (stood ?? TimeSpan.Zero) + scenario.LastStep;
+    private TimeSpan StepsEnd => (readyAt ?? TimeSpan.Zero) + scenario.LastStep;
 
     private void Begin()
     {
@@ -66,7 +66,7 @@ internal sealed class ScenarioRun
     {
         if (First.Any(process => process.Beats == 0))
         {
-            Again(AwaitWorkers);
+            RetryStartup(AwaitWorkers);
             return;
         }
 
@@ -82,7 +82,7 @@ internal sealed class ScenarioRun
     {
         if (Cluster.Collections.Count < scenario.Collections || !result.Faults.IsEmpty)
         {
-            Again(AwaitCollections, result);
+            RetryStartup(AwaitCollections, result);
             return;
         }
 
@@ -103,10 +103,10 @@ internal sealed class ScenarioRun
 
     private void PlaySteps(ClusterCheckResult result)
     {
-        stood = timeline.Elapsed;
+        readyAt = timeline.Elapsed;
         before = result.Replicas;
         addedBefore = Cluster.Tally.Added;
-        Cluster.Log(string.Create(CultureInfo.InvariantCulture, $"{result.Shards} shards stand"));
+        Cluster.Log(string.Create(CultureInfo.InvariantCulture, $"{result.Shards} shards are ready"));
         foreach (var step in scenario.Steps)
         {
             for (var i = 0; i < step.Times; i++)
@@ -116,14 +116,14 @@ internal sealed class ScenarioRun
         }
 
         Cluster.Gateway.Run();
-        Look();
+        Poll();
     }
 
-    private void Again(Action what, ClusterCheckResult? result = null)
+    private void RetryStartup(Action what, ClusterCheckResult? result = null)
     {
-        if (timeline.Elapsed > LongestBeginning)
+        if (timeline.Elapsed > StartupTimeout)
         {
-            Finish([.. result?.Faults ?? [], "the first workers and collections never stood"], result);
+            Finish([.. result?.Faults ?? [], "the initial workers and collections never became ready"], result);
         }
         else if (Report is null)
         {
@@ -131,14 +131,14 @@ internal sealed class ScenarioRun
         }
     }
 
-    private void Look()
+    private void Poll()
     {
         if (Report is not null)
         {
             return;
         }
 
-        if (Unforgivable() is { } why)
+        if (FindSafetyViolation() is { } why)
         {
             Fail(why);
             return;
@@ -146,7 +146,7 @@ internal sealed class ScenarioRun
 
         if (timeline.Elapsed <= StepsEnd)
         {
-            timeline.After(LookPause, Look);
+            timeline.After(PollInterval, Poll);
             return;
         }
 
@@ -177,11 +177,11 @@ internal sealed class ScenarioRun
         }
         else if (timeline.Elapsed > StepsEnd + scenario.End.Within)
         {
-            End(result.Faults.IsEmpty ? ["replicas went on moving"] : result.Faults, result);
+            End(result.Faults.IsEmpty ? ["replicas kept moving"] : result.Faults, result);
         }
         else
         {
-            timeline.After(LookPause, Look);
+            timeline.After(PollInterval, Poll);
         }
     }
 
@@ -189,21 +189,21 @@ internal sealed class ScenarioRun
     private void End(ImmutableArray<string> missed, ClusterCheckResult result) => Cluster.Gateway.ReadAll((missing, all) => Finish(
         missing == 0
             ? missed
-            : missed.Add(string.Create(CultureInfo.InvariantCulture, $"{missing} of {all} acknowledged vectors cannot be read in the end")),
+            : missed.Add(string.Create(CultureInfo.InvariantCulture, $"{missing} of {all} acknowledged vectors cannot be read at the end")),
         result,
         broke: missing > 0));
 
     private string? FindWrongCount(ClusterCheckResult result) =>
         result.Shards < scenario.End.LeastShards || result.Shards > scenario.End.MostShards
-            ? string.Create(CultureInfo.InvariantCulture, $"there are {result.Shards} shards, wanted are {scenario.End.LeastShards} to {scenario.End.MostShards}")
+            ? string.Create(CultureInfo.InvariantCulture, $"there are {result.Shards} shards, expected {scenario.End.LeastShards} to {scenario.End.MostShards}")
             : null;
 
-    private string? Unforgivable() => Cluster switch
+    private string? FindSafetyViolation() => Cluster switch
     {
         { Tally.NeededDeleted: > 0 } => "a worker deleted data that was still needed",
-        { Tally.DoubleBootstraps: > 0 } => "a shard group was to be founded twice",
-        _ when Cluster.Gateway.Requests.Of(RequestOutcome.WrongAnswer) > 0 => "a vector that was written was not found where the driver routes to",
-        { Problems.Count: > 0 } => "the driver asked for what it should not",
+        { Tally.DoubleBootstraps: > 0 } => "the driver asked to bootstrap a shard group twice",
+        _ when Cluster.Gateway.Requests.Of(RequestOutcome.WrongAnswer) > 0 => "a written vector was not found on the worker that the driver routed to",
+        { Problems.Count: > 0 } => "the driver gave a worker an invalid instruction",
         { Inspector.Count: > 0 } => "the driver broke its contract",
         _ when Cluster.Groups.Lost is [var first, ..] => string.Create(
             CultureInfo.InvariantCulture, $"shard {first} has lost vectors: no member of its group holds them"),
@@ -221,14 +221,14 @@ internal sealed class ScenarioRun
         if (scenario.End.Moves is { } most && moves > most)
         {
             missed = missed.Add(string.Create(
-                CultureInfo.InvariantCulture, $"{moves} replicas were made anew, at most {most} are wanted"));
+                CultureInfo.InvariantCulture, $"{moves} replicas were added, expected at most {most}"));
         }
 
         if (missed.IsEmpty && scenario.End.Refusals is { } refusals && Cluster.Refusals != refusals)
         {
             missed = [string.Create(
                 CultureInfo.InvariantCulture,
-                $"{Cluster.Refusals} requests were refused as impossible, expected were {refusals}")];
+                $"{Cluster.Refusals} requests were refused as impossible, expected {refusals}")];
         }
 
         Report = new ScenarioReport
@@ -237,7 +237,7 @@ internal sealed class ScenarioRun
             Missed = missed,
             Broke = broke,
             Duration = timeline.Elapsed,
-            Stood = stood ?? TimeSpan.Zero,
+            ReadyAt = readyAt ?? TimeSpan.Zero,
             Healed = missed.IsEmpty && healed is { } since ? TimeSpan.FromTicks(Math.Max(0, (since - StepsEnd).Ticks)) : null,
             Shards = result?.Shards ?? 0,
             Moves = moves,

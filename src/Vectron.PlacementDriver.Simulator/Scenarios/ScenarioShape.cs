@@ -67,7 +67,7 @@ internal static class ScenarioShape
         { Kind: JsonTypeInfoKind.Enumerable } => "an array",
         { Type.IsEnum: true } => $"one of {string.Join(", ", Enum.GetNames(info.Type).Select(JsonNamingPolicy.SnakeCaseLower.ConvertName))}",
         _ when info.Type == typeof(TimeSpan) => DurationJson.Expected,
-        _ when info.Type == typeof(string) => "a text in quotes",
+        _ when info.Type == typeof(string) => "a string",
         _ when info.Type == typeof(bool) => "true or false",
         _ => $"a whole number, at most {(info.Type == typeof(long) ? long.MaxValue : int.MaxValue)}",
     };

@@ -41,7 +41,7 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
                 restarts[^1].Next();
                 break;
             case StepKind.Driver:
-                Befall(step);
+                InjectFault(step);
                 break;
             default:
                 foreach (var number in cluster.Scenario.Select(step.Workers))
@@ -145,18 +145,18 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
                 Ask(new RemoveWorkerRequest { WorkerId = IdOf(process) });
                 break;
             default:
-                throw new InvalidOperationException($"{step.Do} is about no worker");
+                throw new InvalidOperationException($"{step.Do} does not apply to workers");
         }
     }
 
-    private void Befall(ScenarioStep step)
+    private void InjectFault(ScenarioStep step)
     {
         if (step.Fault == DriverFault.SilentRestore)
         {
-            cluster.Inspector.DriverIsPutBack();
+            cluster.Inspector.RecordSilentRestore();
         }
 
-        cluster.Network.Befall(step.Fault, step.For);
+        cluster.Network.InjectFault(step.Fault, step.For);
     }
 
     private void CutOff(WorkerProcess process, bool isCutOff)
@@ -212,7 +212,7 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
         {
             if (!isDone(answer))
             {
-                cluster.Log($"{request.Descriptor.Name} again after {answer.Status}: {answer.Detail}");
+                cluster.Log($"{request.Descriptor.Name} is retried after {answer.Status}: {answer.Detail}");
                 cluster.Timeline.After(RetryPause, () => Ask(request, isDone));
             }
         });

@@ -23,7 +23,7 @@ internal static class WorkerSelection
         };
         return chosen.IsEmpty || chosen[0] < 1 || chosen[^1] > all.Count()
             ? throw new FormatException(
-                $"workers is '{text}', must name some of 1 to {all.Count()}, a zone, all or spare")
+                $"workers is '{text}', must be numbers from 1 to {all.Count()}, a zone, all or spare")
             : chosen;
     }
 

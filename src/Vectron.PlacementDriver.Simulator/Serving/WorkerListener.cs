@@ -19,7 +19,7 @@ internal sealed class WorkerListener(WebApplication app) : IAsyncDisposable
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(
             kestrel => kestrel.Listen(IPAddress.Loopback, 0, listener => listener.Protocols = HttpProtocols.Http2));
-        builder.Services.AddSingleton(endpoint).AddSingleton<IHostLifetime, OwnersLifetime>().AddGrpc();
+        builder.Services.AddSingleton(endpoint).AddSingleton<IHostLifetime, NoSignalsLifetime>().AddGrpc();
         var app = builder.Build();
         app.MapGrpcService<WorkerEndpoint>();
         await app.StartAsync(cancellationToken);
@@ -30,7 +30,7 @@ internal sealed class WorkerListener(WebApplication app) : IAsyncDisposable
     public ValueTask DisposeAsync() => app.DisposeAsync();
 
     // Replaces the default host lifetime, which would handle signals for the whole process.
-    private sealed class OwnersLifetime : IHostLifetime
+    private sealed class NoSignalsLifetime : IHostLifetime
     {
         public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

@@ -20,7 +20,7 @@ internal sealed class CollectionInquiry(DriverCalls calls, ContractInspector ins
     public async Task<bool> SettleAsync(HeartbeatRequest beat, HeartbeatResponse answer, CancellationToken cancellationToken)
     {
         var asked = new HashSet<string>(StringComparer.Ordinal);
-        while (inspector.Doubts(beat, answer).FirstOrDefault(asked.Add) is { } name)
+        while (inspector.CollectionsToVerify(beat, answer).FirstOrDefault(asked.Add) is { } name)
         {
             if (await AskAsync(name, answer, cancellationToken) is { Exists: null })
             {

@@ -148,7 +148,7 @@ internal sealed class GatewayLoop(
             && now.Shards.Any(shard => before.Shards.Any(known => known.Id == shard.Id)))
         {
             inspector.Report(new ContractBreach(
-                "lookup", "GetWorker finds every collection that exists.", "NOT_FOUND for a collection that existed all the time", collection));
+                "lookup", "GetWorker finds every collection that exists.", "NOT_FOUND for a collection that existed throughout the call", collection));
         }
     }
 }

@@ -22,7 +22,7 @@ internal static class RouteCheck
         return answer.GrpcAddress.Length > 0
             && (owner.ReplicaAddresses.Contains(answer.GrpcAddress) || owner.LeaderAddress == answer.GrpcAddress)
             ? null
-            : $"'{vectorId}' was sent to {answer.GrpcAddress}, shard {owner.Id} is led by '{owner.LeaderAddress}' and lives on "
+            : $"'{vectorId}' was sent to {answer.GrpcAddress}, shard {owner.Id} is led by '{owner.LeaderAddress}' and has replicas on "
                 + string.Join(", ", owner.ReplicaAddresses);
     }
 }

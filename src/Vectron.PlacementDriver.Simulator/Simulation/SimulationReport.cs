@@ -43,7 +43,7 @@ internal sealed record SimulationReport
             var expected = (Options.Collections - CollectionsDeleted) * Options.ShardsExpected;
             Expect(Counters.Registered >= Options.Workers, $"only {Counters.Registered} workers registered");
             Expect(Counters.Collections == Options.Collections, $"only {Counters.Collections} collections created");
-            Expect(Shards == expected, $"there are {Shards} shards, expected were {expected}");
+            Expect(Shards == expected, $"there are {Shards} shards, expected {expected}");
             Expect(ShardsLed == Shards, $"only {ShardsLed} of {Shards} shards have a leader");
             Expect(Counters.Lookups > 0 || Options.LookupsPerSecond == 0, "no lookup was answered");
             Expect(Counters.Wrong == 0, $"{Counters.Wrong} lookups were answered wrongly");

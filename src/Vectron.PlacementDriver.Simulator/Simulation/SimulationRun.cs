@@ -141,7 +141,7 @@ internal sealed class SimulationRun : IAsyncDisposable
         if (response.Workers.Count(worker => worker.Healthy) is > 0 and var others)
         {
             throw new UsedDriverException(
-                $"the driver has {others} live worker(s) of its own: shards placed on them would wait for real data");
+                $"the driver has {others} live worker(s) of its own: simulated workers cannot form shard groups with them");
         }
     }
 

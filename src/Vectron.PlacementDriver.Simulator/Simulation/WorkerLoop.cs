@@ -104,7 +104,7 @@ internal sealed class WorkerLoop(
         {
             inspector.Report(new ContractBreach(
                 "worker-orders",
-                "No order makes a worker lose data that counts, or start a group that cannot be.",
+                "The driver never tells a worker to delete needed data or to bootstrap an invalid group.",
                 problem,
                 worker.Profile.RaftAddress));
         }

@@ -45,7 +45,7 @@ internal sealed partial class SimulatedWorker
             if (Host(item))
             {
                 Connect(item);
-                groups.Told(item.ShardId, item.Epoch);
+                groups.RecordEpochSeen(item.ShardId, item.Epoch);
                 groups.TakeOver(item.ShardId, item.Origins, item.Range);
                 groups.Seal(item.ShardId, Id, item.Epoch, item.Sealed);
                 toReconcile.Enqueue(item);
@@ -61,7 +61,7 @@ internal sealed partial class SimulatedWorker
             if (groups.IsNeeded(shardId, Id))
             {
                 tally.CountNeededDeleted();
-                problems.Add($"worker {Id} was told to delete shard {shardId} while its group still counts on it");
+                problems.Add($"worker {Id} was told to delete shard {shardId} while its group still needs it");
             }
 
             groups.Dropped(shardId, Id);
@@ -87,7 +87,7 @@ internal sealed partial class SimulatedWorker
         var outcome = Start(item);
         if (outcome != StartOutcome.Running)
         {
-            problems.Add($"worker {Id} was told to found shard {item.ShardId} {Describe(outcome)}");
+            problems.Add($"worker {Id} was told to bootstrap shard {item.ShardId} {Describe(outcome)}");
             tally.CountDoubleBootstrap();
             return false;
         }
@@ -110,18 +110,18 @@ internal sealed partial class SimulatedWorker
 
     private static string Describe(StartOutcome outcome) => outcome switch
     {
-        StartOutcome.NoFounder => "without being an initial member",
-        StartOutcome.FoundedBefore => "again, after it had lost its data of that shard",
+        StartOutcome.NotAnInitialMember => "without being an initial member",
+        StartOutcome.AlreadyBootstrapped => "again, after it lost its data for that shard",
         _ => "with other members than before",
     };
 
     private StartOutcome Start(Assignment item)
     {
-        if (disk.Directories.TryGetValue(item.ShardId, out var founders))
+        if (disk.Directories.TryGetValue(item.ShardId, out var initialMembers))
         {
-            if (Profile.KnowsNewerFields && item.Bootstrap && !founders.SequenceEqual(item.InitialMembers))
+            if (Profile.KnowsNewerFields && item.Bootstrap && !initialMembers.SequenceEqual(item.InitialMembers))
             {
-                return StartOutcome.OtherFounders;
+                return StartOutcome.DifferentInitialMembers;
             }
 
             groups.Start(item.ShardId, Id);

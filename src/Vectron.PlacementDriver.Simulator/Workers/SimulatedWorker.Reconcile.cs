@@ -17,7 +17,7 @@ internal sealed partial class SimulatedWorker
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
 
     private readonly Queue<Assignment> toReconcile = [];
-    private readonly HashSet<ulong> givenUp = [];
+    private readonly HashSet<ulong> failedTargets = [];
     private PendingChange? change;
 
     /// <summary>Carries out as many of the pending changes as are possible now.</summary>
@@ -30,7 +30,7 @@ internal sealed partial class SimulatedWorker
             if (change is null)
             {
                 toReconcile.Dequeue();
-                givenUp.Clear();
+                failedTargets.Clear();
                 continue;
             }
 
@@ -47,7 +47,7 @@ internal sealed partial class SimulatedWorker
 
             // Give up. The next assignment list will request the change again.
             tally.CountFailedChange();
-            givenUp.Add(change.Target);
+            failedTargets.Add(change.Target);
             change = null;
         }
 
@@ -63,22 +63,22 @@ internal sealed partial class SimulatedWorker
 
         if (!item.Replicas.Contains(Id))
         {
-            var heir = item.Replicas.FirstOrDefault(id => group.Members.ContainsKey(id) && !givenUp.Contains(id));
-            return heir == 0 ? null : Pending(PendingChangeKind.Transfer, heir, "");
+            var newLeader = item.Replicas.FirstOrDefault(id => group.Members.ContainsKey(id) && !failedTargets.Contains(id));
+            return newLeader == 0 ? null : Pending(PendingChangeKind.Transfer, newLeader, "");
         }
 
         foreach (var missing in item.Replicas)
         {
             // Without an address, the addition is skipped.
             if (!group.Members.ContainsKey(missing)
-                && !givenUp.Contains(missing)
+                && !failedTargets.Contains(missing)
                 && item.InitialMembers.TryGetValue(missing, out var address))
             {
                 return Pending(PendingChangeKind.Add, missing, address);
             }
         }
 
-        var extra = group.Members.Keys.FirstOrDefault(id => !item.Replicas.Contains(id) && !givenUp.Contains(id));
+        var extra = group.Members.Keys.FirstOrDefault(id => !item.Replicas.Contains(id) && !failedTargets.Contains(id));
         return extra == 0 ? null : Pending(PendingChangeKind.Remove, extra, "");
 
         PendingChange Pending(PendingChangeKind kind, ulong target, string address) =>

@@ -34,11 +34,11 @@ internal sealed partial class SimulatedWorker
 
     /// <summary>Searches the worker's own copy of one shard. No leader is needed.</summary>
     public RequestOutcome Search(ulong shardId, ulong epoch) => Refusal(shardId, epoch)
-        ?? (SearchesAllOf(shardId) ? RequestOutcome.Served : groups.IsLateFounder(shardId, Id) ? RequestOutcome.Behind : RequestOutcome.Incomplete);
+        ?? (SearchesAllOf(shardId) ? RequestOutcome.Served : groups.IsLateInitialMember(shardId, Id) ? RequestOutcome.Behind : RequestOutcome.Incomplete);
 
     /// <summary>Whether a search of this worker's copy finds everything that any running replica would find.</summary>
     public bool SearchesAllOf(ulong shardId) =>
-        running.TryGetValue(shardId, out var replica) ? replica.CopiesFrom == 0 || !groups.IsOutdone(shardId, Id) : groups.Entries(shardId) == 0;
+        running.TryGetValue(shardId, out var replica) ? replica.CopiesFrom == 0 || !groups.HasWorseCopy(shardId, Id) : groups.Entries(shardId) == 0;
 
     /// <summary>
     /// The searchable vectors of a shard. Null if the worker does not run the shard, or is search-only and not yet

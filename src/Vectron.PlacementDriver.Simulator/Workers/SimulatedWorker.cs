@@ -40,7 +40,7 @@ internal sealed partial class SimulatedWorker(
     public IEnumerable<ulong> RunningShards => running.Keys;
 
     /// <summary>Creates the registration request, which is the worker's first call after a start.</summary>
-    public RegisterWorkerRequest Registration(DateTimeOffset now) => Speak(new RegisterWorkerRequest
+    public RegisterWorkerRequest Registration(DateTimeOffset now) => ForThisKind(new RegisterWorkerRequest
     {
         GrpcAddress = Profile.GrpcAddress,
         RaftAddress = Profile.RaftAddress,
@@ -64,7 +64,7 @@ internal sealed partial class SimulatedWorker(
 
         if (disk.OwnerId != 0 && disk.OwnerId != id)
         {
-            problems.Add($"worker {disk.OwnerId} at {Profile.RaftAddress} was given the id {id}: it panics on its disk");
+            problems.Add($"worker {disk.OwnerId} at {Profile.RaftAddress} was given the id {id}: a real worker would panic, because its disk has the old id");
             return false;
         }
 
@@ -158,7 +158,7 @@ internal sealed partial class SimulatedWorker(
         return taken;
     }
 
-    private RegisterWorkerRequest Speak(RegisterWorkerRequest request) => Profile.KnowsNewerFields ? request : SpecifiedFields.Of(request);
+    private RegisterWorkerRequest ForThisKind(RegisterWorkerRequest request) => Profile.KnowsNewerFields ? request : SpecifiedFields.Of(request);
 
     private void ReportMembership(HeartbeatRequest beat, DateTimeOffset now)
     {

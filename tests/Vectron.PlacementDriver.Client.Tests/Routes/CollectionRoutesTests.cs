@@ -31,7 +31,7 @@ public sealed class CollectionRoutesTests
     }
 
     [Fact]
-    public async Task GetRoutes_GoodAnswer_CarriesLeaderAndEpoch()
+    public async Task GetRoutes_ValidAnswer_IncludesLeaderAndEpoch()
     {
         await using var node = await FakeDriverNode.StartAsync(_ => Status(KeyRange.SplitWhole(2)));
         await using var client = NewClient(node);

@@ -10,25 +10,25 @@ public sealed class RoutingTableBuilderTests
     private ClusterPicture picture = ClusterPicture.Empty;
 
     [Fact]
-    public void Find_PrefersTheLeaderAndThenAReplicaThatServes()
+    public void Find_PrefersTheLeaderThenAServingReplica()
     {
         var table = Take(WatchStep.Picture, 1, Cluster());
-        Address(table).Should().Be("w2:1", "it leads");
+        Address(table).Should().Be("w2:1", "worker 2 is the leader");
 
         table = Take(WatchStep.Changes, 2, new StateView { Workers = { Worker(2, serving: false) } });
         Address(table).Should().Be("w1:1", "the leader is down");
 
         table = Take(WatchStep.Changes, 3, new StateView { Workers = { Worker(1, serving: false), Worker(3, serving: false) } });
-        Address(table).Should().BeEmpty("nobody serves");
+        Address(table).Should().BeEmpty("no replica is serving");
         table.Revision.Should().Be(3);
     }
 
     [Fact]
-    public void Find_OfAnUnknownCollection_FindsNothing() =>
+    public void Find_UnknownCollection_ReturnsFalse() =>
         Take(WatchStep.Picture, 1, Cluster()).TryFind("nothing", "v", out _).Should().BeFalse();
 
     [Fact]
-    public void Take_ACollectionThatWasDeletedAndMadeAgain_HasTheNewShards()
+    public void Update_CollectionDeletedAndRecreated_HasTheNewShards()
     {
         Take(WatchStep.Picture, 1, Cluster());
 
@@ -42,7 +42,7 @@ public sealed class RoutingTableBuilderTests
     }
 
     [Fact]
-    public void Take_AConfirmation_KeepsTheRoutesAndMovesTheRevision()
+    public void Update_ProgressMessage_KeepsRoutesAndAdvancesRevision()
     {
         var before = Take(WatchStep.Picture, 1, Cluster());
 

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Client.Tests.Watching;
 public sealed class WatchPlaceTests
 {
     [Fact]
-    public void Request_AfterAPictureAndChanges_GoesOnFromTheLastRevision()
+    public void Request_AfterSnapshotAndChanges_ResumesFromTheLastRevision()
     {
         var place = new WatchPlace(new WatchRequest { Collection = "docs" });
 
@@ -22,9 +22,9 @@ public sealed class WatchPlaceTests
     [Theory]
     [InlineData(4, 6)]
     [InlineData(6, 7)]
-    public void Take_ChangesThatDoNotFollow_AsksForAPicture(long from, long to)
+    public void Changes_WithAGapOrOverlap_RequestASnapshot(long from, long to)
     {
-        var place = AtFive();
+        var place = AtRevisionFive();
 
         place.Take(Changes(from, to)).Should().BeFalse();
 
@@ -32,9 +32,9 @@ public sealed class WatchPlaceTests
     }
 
     [Fact]
-    public void Take_ProgressThatGoesBack_AsksForAPicture()
+    public void Progress_WithAnOlderRevision_RequestsASnapshot()
     {
-        var place = AtFive();
+        var place = AtRevisionFive();
 
         place.Take(Progress(4)).Should().BeFalse();
 
@@ -42,18 +42,18 @@ public sealed class WatchPlaceTests
     }
 
     [Fact]
-    public void Take_ChangesOfAnotherCluster_AsksForAPicture()
+    public void Changes_FromAnotherCluster_RequestASnapshot()
     {
         var other = Changes(5, 6);
         other.ClusterUid = "another";
 
-        AtFive().Take(other).Should().BeFalse();
+        AtRevisionFive().Take(other).Should().BeFalse();
     }
 
     [Fact]
-    public void BreakOff_InThePicture_AsksForAPictureAgain()
+    public void BreakOff_DuringASnapshot_RequestsANewSnapshot()
     {
-        var place = AtFive();
+        var place = AtRevisionFive();
         place.Take(Picture(8, first: true, last: false)).Should().BeTrue();
 
         place.BreakOff();
@@ -62,16 +62,16 @@ public sealed class WatchPlaceTests
     }
 
     [Fact]
-    public void BreakOff_BetweenMessages_KeepsThePlace()
+    public void BreakOff_BetweenMessages_KeepsTheRevision()
     {
-        var place = AtFive();
+        var place = AtRevisionFive();
 
         place.BreakOff();
 
         place.Request.AfterRevision.Should().Be(5);
     }
 
-    private static WatchPlace AtFive()
+    private static WatchPlace AtRevisionFive()
     {
         var place = new WatchPlace(new WatchRequest());
         place.Take(Picture(5, first: true, last: true)).Should().BeTrue();

@@ -19,7 +19,7 @@ public sealed class PlacementWorkerTests
     private readonly ConcurrentQueue<string> beats = [];
 
     [Fact]
-    public async Task Run_AppliesEachNewListOnceAndNeitherEmptyNorOlderOnes()
+    public async Task Run_AppliesEachNewListOnceAndSkipsEmptyOrOlderOnes()
     {
         var answers = new Queue<HeartbeatResponse>(
         [

@@ -114,7 +114,7 @@ public sealed class CommittedLogTests
         history.Select(call => (call.Outcome, call.Answer, call.Position)).Should().Equal(
             (Outcome.Ok, "deleted", 2), (Outcome.Ok, "created", 0), (Outcome.Ok, "exists", 1), (Outcome.Failed, "", null), (Outcome.Failed, "", null));
         settled.Should().Be(4);
-        contradictions.Should().ContainSingle().Which.Should().Contain($"told as not written, and the log holds it at index {index}");
+        contradictions.Should().ContainSingle().Which.Should().Contain($"reported as not written, but the log holds it at index {index}");
         log.Settle([Failed(1, 2, "create", "a").Keyed("create/1")]).Contradictions.Should().ContainSingle()
             .Which.Should().EndWith("before its snapshot");
     }

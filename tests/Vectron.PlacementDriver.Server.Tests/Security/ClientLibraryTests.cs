@@ -117,7 +117,7 @@ public sealed class ClientLibraryTests(SecureServer server) : IClassFixture<Secu
     [Theory]
     [InlineData("ca", "missing.pem", "missing.pem")]
     [InlineData("token", "missing.token", "missing.token")]
-    [InlineData("certificate", "missing.pem", "CertificateFile and KeyFile go together")]
+    [InlineData("certificate", "missing.pem", "CertificateFile and KeyFile must be set together")]
     public void Client_WithUnusableFiles_IsRefusedAndNamesThem(string what, string path, string expected)
     {
         var security = new ClientSecurity
@@ -136,7 +136,7 @@ public sealed class ClientLibraryTests(SecureServer server) : IClassFixture<Secu
         {
             Addresses = ["http://localhost:6001"],
             Security = new ClientSecurity { CaFile = server.Authority.File },
-        })).Should().Throw<ArgumentException>().WithMessage("*'http://localhost:6001' in plain text, but there is Security*");
+        })).Should().Throw<ArgumentException>().WithMessage("*'http://localhost:6001' without TLS, but Security is set*");
 
     private PlacementDriverClient Connect(ClientSecurity security) => new(new PlacementDriverClientOptions
     {

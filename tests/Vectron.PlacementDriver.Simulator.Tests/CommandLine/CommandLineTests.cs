@@ -29,7 +29,7 @@ public sealed class CommandLineTests
     [InlineData("serve --workers 2 --outage")]
     [InlineData("replay no-such-file.jsonl.gz")]
     [InlineData("replay f --allow-unimplemented Nonsense")]
-    public async Task Invoke_InputThatCannotBeUsed_EndsWith2(string line) =>
+    public async Task Invoke_UnusableInput_ExitsWithCode2(string line) =>
         (await Root().Parse(line).InvokeAsync()).Should().Be(SimulatorExitCode.WrongUsage);
 
     private static RootCommand Root() => new() { new SimulateCommand().Build(), new ServeCommand().Build(), new ReplayCommand().Build() };

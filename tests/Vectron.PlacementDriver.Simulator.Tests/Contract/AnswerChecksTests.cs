@@ -89,7 +89,7 @@ public sealed class AnswerChecksTests
     }
 
     [Fact]
-    public void Status_CreationRepeatedAfterFailover_MayExistAlready()
+    public void Status_CreationRetriedAfterFailover_MayReturnAlreadyExists()
     {
         var scene = ContractScene.WithWorkers();
 
@@ -101,7 +101,7 @@ public sealed class AnswerChecksTests
     }
 
     [Fact]
-    public void Status_UnavailableForGood_Broken()
+    public void Status_UnavailableAfterAllRetries_Broken()
     {
         var scene = ContractScene.WithWorkers();
 
@@ -133,7 +133,7 @@ public sealed class AnswerChecksTests
     }
 
     [Fact]
-    public void ShardIds_OtherThanRecorded_Broken()
+    public void ShardIds_DifferFromRecording_Broken()
     {
         var scene = ContractScene.WithLedDocs();
         var recorded = ContractScene.Status();
@@ -148,7 +148,7 @@ public sealed class AnswerChecksTests
     [InlineData("")]
     [InlineData("docs,docs")]
     [InlineData("docs,ghosts")]
-    public void CollectionList_MissingTwiceOrExtra_Broken(string names)
+    public void CollectionList_MissingDuplicateOrExtraName_Broken(string names)
     {
         var scene = ContractScene.WithLedDocs();
 
@@ -200,7 +200,7 @@ public sealed class AnswerChecksTests
     }
 
     [Fact]
-    public void WorkerHealth_DeadWorkerHealthy_Broken()
+    public void WorkerHealth_DeadWorkerShownHealthy_Broken()
     {
         var scene = ContractScene.WithLedDocs();
         scene.Now += TimeSpan.FromSeconds(70);
@@ -211,7 +211,7 @@ public sealed class AnswerChecksTests
     }
 
     [Fact]
-    public void WorkerHealth_LiveWorkerUnhealthy_Broken()
+    public void WorkerHealth_LiveWorkerShownUnhealthy_Broken()
     {
         var scene = ContractScene.WithLedDocs();
         var workers = ContractScene.Workers();

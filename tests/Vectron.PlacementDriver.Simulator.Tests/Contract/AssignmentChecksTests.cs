@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Contract;
 public sealed class AssignmentChecksTests
 {
     [Fact]
-    public void GoodConversation_AllLists_NothingBroken() => ContractScene.WithLedDocs().Breaches.Should().BeEmpty();
+    public void ValidLists_NothingBroken() => ContractScene.WithLedDocs().Breaches.Should().BeEmpty();
 
     [Theory]
     [InlineData("{}")]
@@ -139,7 +139,7 @@ public sealed class AssignmentChecksTests
     }
 
     [Fact]
-    public void FrozenUntilLed_OtherReplicasBeforeALeader_Broken()
+    public void FrozenUntilLed_ReplicasChangeBeforeALeaderIsReported_Broken()
     {
         var scene = ContractScene.WithDocs();
         var docs = ContractScene.Docs(epoch: 2);
@@ -208,7 +208,7 @@ public sealed class AssignmentChecksTests
     }
 
     [Fact]
-    public void AssignmentsEpoch_GoesBackAfterTheDriverWasPutBack_AllowedWithAnEmptyListOnly()
+    public void AssignmentsEpoch_DecreasesAfterSilentRestore_AllowedOnlyWithAnEmptyList()
     {
         var scene = ContractScene.WithDocs();
         scene.Beat(1, ContractScene.Docs(), epoch: 5);

@@ -8,7 +8,7 @@ public sealed class CollectionStatusCheckTests
     [InlineData("ready without leader")]
     [InlineData("leader forgotten")]
     [InlineData("address of another worker")]
-    [InlineData("address of a stranger")]
+    [InlineData("address of an unknown worker")]
     [InlineData("no address")]
     [InlineData("replica twice")]
     [InlineData("other distance")]
@@ -33,7 +33,7 @@ public sealed class CollectionStatusCheckTests
             case "address of another worker":
                 shard.ReplicaGrpcAddresses[0] = "g2:1";
                 break;
-            case "address of a stranger":
+            case "address of an unknown worker":
                 shard.ReplicaGrpcAddresses[2] = "g9:1";
                 break;
             case "no address":

@@ -162,7 +162,7 @@ internal sealed class ContractScene
     public bool Gone(int? version = null) => inspector.Gone(version ?? inspector.VersionOf("docs"), "docs", null, _ => { });
 
     /// <summary>Returns the collections that the driver must be asked about before this list is checked.</summary>
-    public IEnumerable<string> Doubts(int worker, JsonArray list) => inspector.Doubts(
+    public IEnumerable<string> CollectionsToVerify(int worker, JsonArray list) => inspector.CollectionsToVerify(
         new HeartbeatRequest { WorkerId = worker.ToString(CultureInfo.InvariantCulture) },
         new HeartbeatResponse { Ok = true, Message = list.ToJsonString() });
 
@@ -199,7 +199,7 @@ internal sealed class ContractScene
             At = Now,
         });
 
-    public void PutBack() => inspector.DriverIsPutBack();
+    public void PutBack() => inspector.RecordSilentRestore();
 
     private void Examine(Exchange exchange) => inspector.Examine(exchange);
 }

@@ -10,7 +10,7 @@ public sealed class LookupChecksTests
     [InlineData("right", "g1:1", false, 1ul, true)]
     [InlineData("wrong shard", "g1:1", true, 1ul, false)]
     [InlineData("no replica", "g9:1", false, 1ul, false)]
-    public void Lookup_ShardAndAddress_AreHeldAgainstTheRanges(
+    public void Lookup_ShardAndAddress_AreCheckedAgainstTheRoutes(
         string vector, string address, bool otherShard, ulong epoch, bool good)
     {
         var scene = ContractScene.WithLedDocs();
@@ -43,7 +43,7 @@ public sealed class LookupChecksTests
     }
 
     [Fact]
-    public void Lookup_WithoutVector_IsTheLowestShard()
+    public void Lookup_WithoutVectorReturnsAHigherShard_Broken()
     {
         var scene = ContractScene.WithLedDocs();
 

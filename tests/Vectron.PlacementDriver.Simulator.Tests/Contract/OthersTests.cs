@@ -7,20 +7,20 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Contract;
 public sealed class OthersTests
 {
     [Fact]
-    public void Doubts_OfACollectionThatNobodyCreated_AreSettledByTheDriversWord()
+    public void UnknownCollection_ConfirmedByTheDriver_IsAccepted()
     {
         var scene = ContractScene.WithWorkers();
 
-        scene.Doubts(1, ContractScene.Docs()).Should().Equal("docs");
+        scene.CollectionsToVerify(1, ContractScene.Docs()).Should().Equal("docs");
         scene.Found().Should().BeTrue();
 
-        scene.Doubts(1, ContractScene.Docs()).Should().BeEmpty();
+        scene.CollectionsToVerify(1, ContractScene.Docs()).Should().BeEmpty();
         scene.Beat(1, ContractScene.Docs());
         scene.Breaches.Should().BeEmpty();
     }
 
     [Fact]
-    public void List_OfACollectionThatNobodyCreated_UnlessTheDriverIsAsked_IsBroken()
+    public void UnknownCollection_NotConfirmedByTheDriver_IsABreach()
     {
         var scene = ContractScene.WithWorkers();
 
@@ -30,24 +30,24 @@ public sealed class OthersTests
     }
 
     [Fact]
-    public void Doubts_OfAKnownCollection_AreNone() =>
-        ContractScene.WithLedDocs().Doubts(1, ContractScene.Docs(bootstrap: false, leader: 1)).Should().BeEmpty();
+    public void KnownCollection_NeedsNoConfirmation() =>
+        ContractScene.WithLedDocs().CollectionsToVerify(1, ContractScene.Docs(bootstrap: false, leader: 1)).Should().BeEmpty();
 
     [Fact]
-    public void Drop_OfAShard_IsDoubtfulUntilItsCollectionIsKnownToBeGone()
+    public void MissingShard_NeedsConfirmationUntilItsCollectionIsKnownToBeDeleted()
     {
         var scene = ContractScene.WithLedDocs();
         var one = ContractScene.Docs(bootstrap: false, leader: 1);
         one.RemoveAt(1);
 
-        scene.Doubts(1, one).Should().Equal("docs");
+        scene.CollectionsToVerify(1, one).Should().Equal("docs");
         scene.Gone();
 
-        scene.Doubts(1, one).Should().BeEmpty();
+        scene.CollectionsToVerify(1, one).Should().BeEmpty();
     }
 
     [Fact]
-    public void Drop_OfAShardOfACollectionThatExists_IsBrokenStill()
+    public void MissingShard_OfAnExistingCollection_IsABreach()
     {
         var scene = ContractScene.WithLedDocs();
         var one = ContractScene.Docs(bootstrap: false, leader: 1);
@@ -60,7 +60,7 @@ public sealed class OthersTests
     }
 
     [Fact]
-    public void BeatSentAfterACollectionWasGone_ShowsItsShardsAtAHigherEpoch()
+    public void HeartbeatSentAfterDeletion_MustGetAHigherShardEpoch()
     {
         var scene = ContractScene.WithLedDocs();
         var before = scene.Retirements;
@@ -75,13 +75,13 @@ public sealed class OthersTests
     }
 
     [Fact]
-    public void Word_ThatWasAskedForBeforeAnother_IsNotBelieved()
+    public void OutdatedAnswerAboutACollection_IsIgnored()
     {
         var scene = ContractScene.WithWorkers();
         scene.Found();
 
         scene.Gone(version: 0).Should().BeFalse();
 
-        scene.Doubts(1, ContractScene.Docs()).Should().BeEmpty();
+        scene.CollectionsToVerify(1, ContractScene.Docs()).Should().BeEmpty();
     }
 }

@@ -15,14 +15,14 @@ public sealed class LifelikeGroupsTests
     public LifelikeGroupsTests()
     {
         groups = new ShardGroups(1, time, GroupTimings.Lifelike);
-        var founders = ImmutableSortedDictionary.CreateRange(
+        var initialMembers = ImmutableSortedDictionary.CreateRange(
             Enumerable.Range(1, 3).Select(id => KeyValuePair.Create((ulong)id, $"r{id}:1")));
-        foreach (var id in founders.Keys)
+        foreach (var id in initialMembers.Keys)
         {
-            groups.Bootstrap(1, "docs", id, founders);
+            groups.Bootstrap(1, "docs", id, initialMembers);
         }
 
-        Pass(seconds: 5);
+        Advance(seconds: 5);
     }
 
     private ulong Leader => groups.View(1)!.Leader;
@@ -30,7 +30,7 @@ public sealed class LifelikeGroupsTests
     private ulong[] Others => [.. new ulong[] { 1, 2, 3 }.Where(id => id != Leader)];
 
     [Fact]
-    public void Leader_Stops_AnotherLeadsAfterAWhileInWhichTheOldOneIsNamed()
+    public void Leader_Stops_FollowersReportItUntilANewOneIsElected()
     {
         var old = Leader;
         var other = Others[0];
@@ -38,38 +38,38 @@ public sealed class LifelikeGroupsTests
         groups.Stop(1, old);
 
         Leader.Should().Be(0);
-        groups.LeaderSeenBy(1, other).Should().Be(old, "nobody has noticed yet");
-        Pass(seconds: 4);
+        groups.LeaderSeenBy(1, other).Should().Be(old, "the follower has not noticed yet");
+        Advance(seconds: 4);
         Leader.Should().NotBe(0).And.NotBe(old);
         groups.LeaderSeenBy(1, other).Should().Be(Leader);
     }
 
     [Fact]
-    public void TryAdd_OfAJoiner_HoldsTheDataOnlyLater()
+    public void TryAdd_NewMember_HasTheDataOnlyAfterCatchingUp()
     {
         groups.TryWrite(1).Should().BeTrue();
         groups.Start(1, 4);
-        groups.LeaderSeenBy(1, 4).Should().Be(0, "it waits and does not campaign");
+        groups.LeaderSeenBy(1, 4).Should().Be(0, "a joining replica does not start an election");
 
         groups.TryAdd(1, Leader, 4, "r4:1").Done.Should().BeTrue();
 
         groups.IndexOf(1, 4).Should().Be(0);
         groups.Health(1)!.Value.Should().Be(new GroupHealth(Leader, Members: 4, Live: 3, Copies: 3));
-        Pass(seconds: 15);
+        Advance(seconds: 15);
         groups.IndexOf(1, 4).Should().Be(1);
         groups.Health(1)!.Value.Live.Should().Be(4);
     }
 
     [Fact]
-    public void TryAdd_WhileAMemberIsDownAndOneCatchesUp_NothingCanBeWritten()
+    public void TryAdd_WhileAMemberIsDown_BlocksWritesUntilTheNewMemberCatchesUp()
     {
         groups.Stop(1, Others[0]);
         groups.Start(1, 4);
 
         groups.TryAdd(1, Leader, 4, "r4:1").Done.Should().BeTrue();
 
-        groups.TryWrite(1).Should().BeFalse("two of four confirm");
-        Pass(seconds: 15);
+        groups.TryWrite(1).Should().BeFalse("only two of four members can confirm a write");
+        Advance(seconds: 15);
         groups.TryWrite(1).Should().BeTrue();
     }
 
@@ -77,7 +77,7 @@ public sealed class LifelikeGroupsTests
     public void TryAdd_LongAfterAMemberDied_IsAProblem()
     {
         groups.Stop(1, Others[0]);
-        Pass(seconds: 120);
+        Advance(seconds: 120);
 
         var change = groups.TryAdd(1, Leader, 4, "r4:1");
 
@@ -86,17 +86,17 @@ public sealed class LifelikeGroupsTests
     }
 
     [Fact]
-    public void TryAdd_LongAfterAMemberDied_AskedForBefore_IsRight()
+    public void TryAdd_RequestedBeforeAMemberDied_IsAllowed()
     {
-        groups.Told(1, epoch: 2);
+        groups.RecordEpochSeen(1, epoch: 2);
         groups.Stop(1, Others[0]);
-        Pass(seconds: 120);
+        Advance(seconds: 120);
 
         groups.TryAdd(1, Leader, 4, "r4:1", epoch: 2).Should().Be(new GroupChange(true));
     }
 
     [Fact]
-    public void TryAdd_OfAFormerMember_IsRefusedByIdAndTakenAtItsAddress()
+    public void TryAdd_FormerMember_IdIsRefusedButAddressCanBeReused()
     {
         groups.TryTransfer(1, Leader, 1);
         groups.TryRemove(1, 1, 2).Done.Should().BeTrue();
@@ -110,18 +110,18 @@ public sealed class LifelikeGroupsTests
     }
 
     [Fact]
-    public void TryAdd_AtTheAddressOfAPresentMember_IsRefusedAndAProblem()
+    public void TryAdd_AtACurrentMembersAddress_IsRefusedAndReported()
     {
         var change = groups.TryAdd(1, Leader, 9, "r2:1");
 
         change.Done.Should().BeFalse();
-        change.Problem.Should().Contain("where it has another");
+        change.Problem.Should().Contain("which another member uses");
     }
 
     [Fact]
-    public void TryRemove_OfALiveReplicaWithoutASuccessor_IsAProblem()
+    public void TryRemove_LiveReplicaWithoutAReplacement_IsAProblem()
     {
-        Pass(seconds: 360);
+        Advance(seconds: 360);
 
         var change = groups.TryRemove(1, Leader, Others[0]);
 
@@ -129,48 +129,48 @@ public sealed class LifelikeGroupsTests
     }
 
     [Fact]
-    public void TryRemove_AfterItsSuccessorCaughtUp_IsRight()
+    public void TryRemove_AfterTheReplacementCaughtUp_IsAllowed()
     {
-        Pass(seconds: 360);
+        Advance(seconds: 360);
         groups.Start(1, 4);
         groups.TryAdd(1, Leader, 4, "r4:1");
-        Pass(seconds: 15);
+        Advance(seconds: 15);
 
         groups.TryRemove(1, Leader, Others[0]).Should().Be(new GroupChange(true));
     }
 
     [Fact]
-    public void TryRemove_WhileAMemberStartedOnAnEmptyDisk_IsAProblemOnlyIfAskedForAfterwards()
+    public void TryRemove_AfterAnotherMemberWasWiped_IsAProblemOnlyIfRequestedAfterTheWipe()
     {
-        Pass(seconds: 360);
+        Advance(seconds: 360);
         groups.Start(1, 4);
         groups.TryAdd(1, Leader, 4, "r4:1");
-        Pass(seconds: 15);
-        groups.Told(1, epoch: 3);
-        Pass(seconds: 1);
+        Advance(seconds: 15);
+        groups.RecordEpochSeen(1, epoch: 3);
+        Advance(seconds: 1);
         var wiped = Others[0];
         groups.Stop(1, wiped);
         groups.Lose(1, wiped);
         groups.Start(1, wiped);
-        Pass(seconds: 1);
-        groups.Told(1, epoch: 4);
+        Advance(seconds: 1);
+        groups.RecordEpochSeen(1, epoch: 4);
 
         groups.TryRemove(1, Leader, 4, epoch: 3).Should().Be(new GroupChange(true));
         groups.TryRemove(1, Leader, Others[1], epoch: 4).Problem.Should().Contain("lost its replica");
     }
 
     [Fact]
-    public void TryRemove_OfADeadReplica_IsRight()
+    public void TryRemove_DeadReplica_IsAllowed()
     {
-        Pass(seconds: 360);
+        Advance(seconds: 360);
         groups.Stop(1, Others[0]);
-        Pass(seconds: 600);
+        Advance(seconds: 600);
 
         groups.TryRemove(1, Leader, Others[0]).Should().Be(new GroupChange(true));
     }
 
     [Fact]
-    public void Bootstrap_OfAMemberThatLostItsDisk_IsRefusedOnceADriverKnowsWhoLeads()
+    public void Bootstrap_AfterDiskLoss_IsRefusedOnceALeaderWasReported()
     {
         groups.Stop(1, 2);
         groups.Lose(1, 2);
@@ -178,11 +178,11 @@ public sealed class LifelikeGroupsTests
         groups.Stop(1, 2);
         groups.LeadersReported([1]);
 
-        groups.Bootstrap(1, "docs", 2, groups.View(1)!.Members).Should().Be(StartOutcome.FoundedBefore);
+        groups.Bootstrap(1, "docs", 2, groups.View(1)!.Members).Should().Be(StartOutcome.AlreadyBootstrapped);
     }
 
     [Fact]
-    public void Lost_EveryDiskGone_NamesTheShard()
+    public void Lost_AllDisksLost_ListsTheShard()
     {
         foreach (var id in new ulong[] { 1, 2, 3 })
         {
@@ -193,10 +193,10 @@ public sealed class LifelikeGroupsTests
 
         groups.Lost.Should().Equal(1ul);
         groups.ShardsDeleted("none", [1]);
-        groups.Lost.Should().BeEmpty("nobody needs it any more");
+        groups.Lost.Should().BeEmpty("the shard was deleted");
     }
 
-    private void Pass(int seconds)
+    private void Advance(int seconds)
     {
         // Groups advance only when accessed, so access this one every second, as running workers would.
         for (var i = 0; i < seconds; i++)

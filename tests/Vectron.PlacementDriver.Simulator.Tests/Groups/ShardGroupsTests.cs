@@ -10,13 +10,13 @@ public sealed class ShardGroupsTests
     {
         Leaders(seed: 5).Should().Equal(Leaders(seed: 5));
         Leaders(seed: 5).Should().NotEqual(Leaders(seed: 6));
-        Leaders(seed: 5).Distinct().Should().HaveCountGreaterThan(1, "leadership spreads");
+        Leaders(seed: 5).Distinct().Should().HaveCountGreaterThan(1, "different groups elect different leaders");
     }
 
     [Fact]
-    public void Leader_MajorityStops_NoneLeads()
+    public void Leader_MajorityStops_GroupHasNoLeader()
     {
-        var groups = Founded(1);
+        var groups = Bootstrapped(1);
 
         groups.Stop(1, 1);
         groups.Stop(1, 2);
@@ -27,9 +27,9 @@ public sealed class ShardGroupsTests
     }
 
     [Fact]
-    public void ConfigChangeId_EachChange_Grows()
+    public void ConfigChangeId_GrowsWithEachChange()
     {
-        var groups = Founded(1);
+        var groups = Bootstrapped(1);
         var before = groups.View(1)!;
 
         groups.TryAdd(1, before.Leader, 4, "r4:1").Done.Should().BeTrue();
@@ -38,9 +38,9 @@ public sealed class ShardGroupsTests
     }
 
     private static ulong[] Leaders(ulong seed) =>
-        [.. Enumerable.Range(1, 32).Select(shard => Founded((ulong)shard, seed).View((ulong)shard)!.Leader)];
+        [.. Enumerable.Range(1, 32).Select(shard => Bootstrapped((ulong)shard, seed).View((ulong)shard)!.Leader)];
 
-    private static ShardGroups Founded(ulong shard, ulong seed = 1)
+    private static ShardGroups Bootstrapped(ulong shard, ulong seed = 1)
     {
         var members = ImmutableSortedDictionary.CreateRange(
             Enumerable.Range(1, 3).Select(id => KeyValuePair.Create((ulong)id, $"r{id}:1")));

@@ -14,14 +14,14 @@ public sealed class SnapshotsTests
     public SnapshotsTests()
     {
         groups = new ShardGroups(1, time, GroupTimings.Lifelike);
-        var founders = ImmutableSortedDictionary.CreateRange(
+        var initialMembers = ImmutableSortedDictionary.CreateRange(
             Enumerable.Range(1, 3).Select(id => KeyValuePair.Create((ulong)id, $"r{id}:1")));
-        foreach (var id in founders.Keys)
+        foreach (var id in initialMembers.Keys)
         {
-            groups.Bootstrap(1, "docs", id, founders);
+            groups.Bootstrap(1, "docs", id, initialMembers);
         }
 
-        Pass(seconds: 5);
+        Advance(seconds: 5);
     }
 
     private ulong Leader => groups.View(1)!.Leader;
@@ -30,15 +30,15 @@ public sealed class SnapshotsTests
     [InlineData(true, 150, 150)]
     [InlineData(false, 99, 99)]
     [InlineData(false, 150, 50)]
-    public void Joiner_HoldsWhatLogAndSnapshotGaveIt(bool sendsVectors, int entries, int held)
+    public void NewMember_HoldsOnlyVectorsFromTheLogAndSnapshot(bool sendsVectors, int entries, int held)
     {
-        Send(sendsVectors);
+        SetSnapshotsCarry(sendsVectors);
         Write(entries);
 
         Join(4);
 
         groups.VectorsOf(1, 4).Should().Be(held);
-        groups.IndexOf(1, 4).Should().Be((ulong)entries, "it reports what the others do, whatever it holds");
+        groups.IndexOf(1, 4).Should().Be((ulong)entries, "it reports the full index even if it lacks vectors");
         groups.TryRead(1, 4, key: 1).Should().Be(held == entries);
         groups.Lost.Should().BeEmpty("the others hold everything");
     }
@@ -46,26 +46,26 @@ public sealed class SnapshotsTests
     [Theory]
     [InlineData(59, 99)]
     [InlineData(60, 40)]
-    public void Member_ThatMissedMoreThanTheLogKeeps_LacksIt(int missed, int held)
+    public void Member_MissedCompactedEntries_LacksTheirVectors(int missed, int held)
     {
-        Send(vectors: false);
+        SetSnapshotsCarry(vectors: false);
         Write(40);
         var absent = new ulong[] { 1, 2, 3 }.First(id => id != Leader);
         groups.Stop(1, absent);
         Write(missed);
 
         groups.Start(1, absent);
-        Pass(seconds: 1);
+        Advance(seconds: 1);
 
         groups.VectorsOf(1, absent).Should().Be(held);
     }
 
     [Fact]
-    public void TryRemove_OfACompleteReplicaForAnEmptyOne_IsAProblem()
+    public void TryRemove_CompleteReplicaReplacedByAnEmptyOne_IsAProblem()
     {
-        Send(vectors: false);
+        SetSnapshotsCarry(vectors: false);
         Write(150);
-        Pass(seconds: 360);
+        Advance(seconds: 360);
         Join(4);
 
         groups.TryRemove(1, Leader, new ulong[] { 1, 2, 3 }.First(id => id != Leader)).Problem
@@ -73,9 +73,9 @@ public sealed class SnapshotsTests
     }
 
     [Fact]
-    public void Lost_WhenAllThatHeldThemWereReplaced_NamesTheShard()
+    public void Lost_AllCompleteReplicasReplaced_ListsTheShard()
     {
-        Send(vectors: false);
+        SetSnapshotsCarry(vectors: false);
         Write(150);
         foreach (var id in new ulong[] { 4, 5, 6 })
         {
@@ -90,7 +90,7 @@ public sealed class SnapshotsTests
     }
 
     [Fact]
-    public void Hang_OfALeader_ItAnswersNobodyAndOthersDo()
+    public void Hang_Leader_StopsServingWhileFollowersStillServe()
     {
         Write(10);
         var hanging = Leader;
@@ -102,14 +102,14 @@ public sealed class SnapshotsTests
         groups.TryWrite(1, other, key: 11).Should().BeTrue();
         groups.TryRead(1, other, key: 11).Should().BeTrue();
         groups.IndexOf(1, hanging).Should().Be(10);
-        Leader.Should().Be(hanging, "it goes on telling the others that it lives");
+        Leader.Should().Be(hanging, "a hung leader still sends Raft heartbeats");
         groups.Stop(1, hanging);
-        Pass(seconds: 5);
+        Advance(seconds: 5);
         groups.Start(1, hanging);
         groups.TryRead(1, hanging, key: 11).Should().BeTrue();
     }
 
-    private void Send(bool vectors)
+    private void SetSnapshotsCarry(bool vectors)
     {
         for (var id = 1ul; id <= 6; id++)
         {
@@ -129,10 +129,10 @@ public sealed class SnapshotsTests
     {
         groups.Start(1, id);
         groups.TryAdd(1, Leader, id, $"r{id}:1").Done.Should().BeTrue();
-        Pass(seconds: 15);
+        Advance(seconds: 15);
     }
 
-    private void Pass(int seconds)
+    private void Advance(int seconds)
     {
         for (var i = 0; i < seconds; i++)
         {

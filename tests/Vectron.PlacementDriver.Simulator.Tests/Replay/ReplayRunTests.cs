@@ -13,7 +13,7 @@ public sealed class ReplayRunTests
 {
     // The recorded driver has known bugs, so replaying its own answers must detect them.
     [Fact]
-    public async Task Run_AnswersOfTheReplacedDriver_FindsItsFaults()
+    public async Task Run_AgainstTheRecordedAnswers_FindsTheOriginalDriversBugs()
     {
         var calls = TraceFile.Read(RecordedTrace.Path);
         await using var node = await FakeDriverNode.StartAsync(Recorded(calls));
@@ -28,7 +28,7 @@ public sealed class ReplayRunTests
     }
 
     [Fact]
-    public async Task Run_NodeFailsNowAndThen_CallsAreRepeatedElsewhere()
+    public async Task Run_OneNodeUnavailable_RetriesOnAnother()
     {
         var calls = TraceFile.Read(RecordedTrace.Path)[..4];
         var served = 0;
@@ -48,7 +48,7 @@ public sealed class ReplayRunTests
     }
 
     [Fact]
-    public async Task Run_DriverWithAPast_IsRefused()
+    public async Task Run_NonEmptyDriver_IsRefused()
     {
         var calls = TraceFile.Read(RecordedTrace.Path);
         await using var node = await FakeDriverNode.StartAsync(request => request is ListWorkersRequest

@@ -25,7 +25,7 @@ public sealed class TraceFileTests : IDisposable
     }
 
     [Fact]
-    public void Read_PlainText_IsReadToo() => TraceFile.Read(Write(Good)).Single().At.TotalMilliseconds.Should().Be(5);
+    public void Read_UncompressedFile_Succeeds() => TraceFile.Read(Write(Good)).Single().At.TotalMilliseconds.Should().Be(5);
 
     [Theory]
     [InlineData("not json", "line 2")]
@@ -46,7 +46,7 @@ public sealed class TraceFileTests : IDisposable
     }
 
     [Fact]
-    public void Read_NoGzip_NamesTheFile()
+    public void Read_InvalidGzip_NamesTheFile()
     {
         var path = Path.Combine(directory, "trace.jsonl.gz");
         File.WriteAllText(path, Good);
@@ -57,7 +57,7 @@ public sealed class TraceFileTests : IDisposable
     }
 
     [Fact]
-    public void Read_GzipCutShort_IsRefused()
+    public void Read_TruncatedGzip_IsRefused()
     {
         var path = Path.Combine(directory, "trace.jsonl.gz");
         var whole = File.ReadAllBytes(RecordedTrace.Path);

@@ -29,7 +29,7 @@ public sealed class WorkerIdMapTests
         translated.ShardMembership[0].NodeIds.Should().Equal(2ul, 1ul, 3ul);
         translated.LeaderTransferAcks[0].FromNodeId.Should().Be(2);
         translated.LeaderTransferAcks[0].ToNodeId.Should().Be(1);
-        recorded.Should().Be(before, "a recording is played more than once");
+        recorded.Should().Be(before, "the recorded request must not be modified");
     }
 
     [Fact]

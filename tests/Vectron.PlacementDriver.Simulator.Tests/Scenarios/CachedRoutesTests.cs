@@ -9,12 +9,12 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 public sealed class CachedRoutesTests
 {
     // A worker becomes unhealthy after 30 s of silence, and routes stay cached for another 30 s.
-    private static readonly TimeSpan Noticed = TimeSpan.FromSeconds(65);
+    private static readonly TimeSpan TimeToNotice = TimeSpan.FromSeconds(65);
 
     [Theory]
     [InlineData("drain-one")]
     [InlineData("cluster-doubled")]
-    public void Play_DrainsAndRebalancing_FailNoCall(string name)
+    public void Play_DrainOrRebalance_NoCallFails(string name)
     {
         var report = Play(name, fullSnapshots: true);
 
@@ -26,13 +26,13 @@ public sealed class CachedRoutesTests
     [InlineData("worker-killed", true)]
     [InlineData("three-workers-one-wiped", true)]
     [InlineData("three-workers-one-wiped", false)]
-    public void Play_Repairs_FailCallsOnlyUntilTheDeadWorkerIsNoticed(string name, bool fullSnapshots)
+    public void Play_Repair_CallsFailOnlyUntilTheDeadWorkerIsNoticed(string name, bool fullSnapshots)
     {
         var report = Play(name, fullSnapshots);
 
         report.Moves.Should().BePositive();
-        var died = report.Stood + report.Scenario.Steps[0].At;
-        (report.Requests.LastFailure ?? died).Should().BeLessThan(died + Noticed, "{0}", ScenarioText.Explain(report));
+        var died = report.ReadyAt + report.Scenario.Steps[0].At;
+        (report.Requests.LastFailure ?? died).Should().BeLessThan(died + TimeToNotice, "{0}", ScenarioText.Explain(report));
     }
 
     private static ScenarioReport Play(string name, bool fullSnapshots) => VirtualScenario.Play(

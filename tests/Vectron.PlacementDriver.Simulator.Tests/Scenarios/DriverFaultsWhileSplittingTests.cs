@@ -14,25 +14,25 @@ public sealed class DriverFaultsWhileSplittingTests(ITestOutputHelper output)
     private static readonly TimeSpan JustAfter = TimeSpan.FromMilliseconds(1);
 
     [Fact]
-    public void Play_LeaderKilledAsAPhaseBegins_TheSplitOrMergeGoesOn()
+    public void Play_LeaderKilledAsAPhaseBegins_SplitOrMergeCompletes()
     {
         var scenario = ScenarioFile.Read(Path.Combine(ScenarioTests.Folder(), "split-and-merge.json"));
         var moments = new SortedDictionary<(ReshapeKind, ReshapePhase), TimeSpan>();
-        var calm = VirtualScenario.Play(scenario, (at, state) =>
+        var baseline = VirtualScenario.Play(scenario, (at, state) =>
         {
             foreach (var reshape in state.Reshapes.Values)
             {
                 moments.TryAdd((reshape.Kind, reshape.Phase), at);
             }
         });
-        calm.Missed.Should().BeEmpty("{0}", ScenarioText.Explain(calm));
-        moments.Should().HaveCount(4, "both phases of both kinds were seen");
+        baseline.Missed.Should().BeEmpty("{0}", ScenarioText.Explain(baseline));
+        moments.Should().HaveCount(4, "splits and merges each have two phases");
 
         foreach (var (phase, at) in moments)
         {
             var kill = new ScenarioStep
             {
-                At = at + JustAfter - calm.Stood,
+                At = at + JustAfter - baseline.ReadyAt,
                 Do = StepKind.Driver,
                 Fault = DriverFault.LeaderKilled,
                 For = TimeSpan.FromSeconds(4),
@@ -62,7 +62,7 @@ public sealed class DriverFaultsWhileSplittingTests(ITestOutputHelper output)
 
         var report = VirtualScenario.Play(late);
 
-        report.Missed.Should().NotBeEmpty("the state knows only the shards of before, which nobody runs any more");
+        report.Missed.Should().NotBeEmpty("the restored state has only the old shards, which no worker runs any more");
         report.Narration.Should().Contain(line => line.Contains("workers run shards that this state never had", StringComparison.Ordinal))
             .And.NotContain(line => line.Contains("the freeze has ended", StringComparison.Ordinal));
         report.Tally.NeededDeleted.Should().Be(0);

@@ -18,25 +18,25 @@ public sealed class DriverKilledInEachPhaseTests(ITestOutputHelper output)
     [Theory]
     [InlineData("worker-killed", MovePhase.Starting, MovePhase.Adding, MovePhase.CatchingUp, MovePhase.RemovalDue, MovePhase.Removing)]
     [InlineData("drain-one", MovePhase.Starting, MovePhase.Adding, MovePhase.CatchingUp, MovePhase.RemovalDue, MovePhase.Removing)]
-    public void Play_LeaderKilledAsAPhaseBegins_TheMoveGoesOn(string file, params MovePhase[] phases)
+    public void Play_LeaderKilledAsAPhaseBegins_MoveCompletes(string file, params MovePhase[] phases)
     {
         var scenario = ScenarioFile.Read(Path.Combine(ScenarioTests.Folder(), file + ".json"));
         var moments = new SortedDictionary<MovePhase, TimeSpan>();
-        var calm = VirtualScenario.Play(scenario, (at, state) =>
+        var baseline = VirtualScenario.Play(scenario, (at, state) =>
         {
             foreach (var id in state.MovingShards)
             {
                 moments.TryAdd(state.Shards[id].Move!.Phase, at);
             }
         });
-        calm.Missed.Should().BeEmpty("{0}", ScenarioText.Explain(calm));
+        baseline.Missed.Should().BeEmpty("{0}", ScenarioText.Explain(baseline));
         moments.Keys.Should().Contain(phases);
 
         foreach (var (phase, at) in moments)
         {
             var kill = new ScenarioStep
             {
-                At = at + JustAfter - calm.Stood,
+                At = at + JustAfter - baseline.ReadyAt,
                 Do = StepKind.Driver,
                 Fault = DriverFault.LeaderKilled,
                 For = TimeSpan.FromSeconds(4),

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 public sealed class HungLeaderTests
 {
     [Fact]
-    public void Play_LeaderThatHangs_IsFoundOutWithinThreeMinutesAndServesAgain()
+    public void Play_HungLeader_IsDetectedWithinThreeMinutesAndRecovers()
     {
         var scenario = ScenarioFile.Read(Path.Combine(ScenarioTests.Folder(), "leader-hangs.json"));
         TimeSpan? found = null, ended = null;
@@ -18,9 +18,9 @@ public sealed class HungLeaderTests
             ended = hangs ? null : ended ?? time;
         });
 
-        var began = report.Stood + TimeSpan.FromMinutes(2);
+        var began = report.ReadyAt + TimeSpan.FromMinutes(2);
         report.Missed.Should().BeEmpty();
         (found - began).Should().BeGreaterThan(TimeSpan.Zero).And.BeLessThan(TimeSpan.FromMinutes(3));
-        ended.Should().NotBeNull("it serves again in the end");
+        ended.Should().NotBeNull("the hang must be cleared by the end");
     }
 }

@@ -17,7 +17,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 internal sealed record KindVerdict(ScenarioReport Report, string[] Failures, PlacementSnapshot State)
 {
     // Longer than the down time and the moves that follow it.
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(20);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(20);
 
     /// <summary>
     /// Whether the run failed only for lack of a spare worker, and the driver reports that. A shard has no spare worker
@@ -33,9 +33,9 @@ internal sealed record KindVerdict(ScenarioReport Report, string[] Failures, Pla
             }
 
             var usable = State.Workers.Values.Where(worker => worker is { IsServing: true, IsDraining: false }).Select(worker => worker.Id).ToArray();
-            var needy = State.Shards.Values.Where(shard => !shard.Retiring && shard.Replicas.Count(usable.Contains) < shard.ReplicationFactor).ToArray();
-            return needy.Length > 0
-                && needy.All(shard => usable.All(id => shard.Replicas.Contains(id) || shard.FormerHosts.Any(former => former.WasMember && former.WorkerId == id)))
+            var underReplicated = State.Shards.Values.Where(shard => !shard.Retiring && shard.Replicas.Count(usable.Contains) < shard.ReplicationFactor).ToArray();
+            return underReplicated.Length > 0
+                && underReplicated.All(shard => usable.All(id => shard.Replicas.Contains(id) || shard.FormerHosts.Any(former => former.WasMember && former.WorkerId == id)))
                 && MovePlan.Next(State).Describe(State)[0].StartsWith("Nothing can move", StringComparison.Ordinal);
         }
     }
@@ -43,7 +43,7 @@ internal sealed record KindVerdict(ScenarioReport Report, string[] Failures, Pla
     public static KindVerdict Play(Scenario scenario)
     {
         var state = PlacementSnapshot.Empty;
-        var end = scenario.Kind == WorkerKind.FullSnapshots ? scenario.End : scenario.End with { Within = Patience };
+        var end = scenario.Kind == WorkerKind.FullSnapshots ? scenario.End : scenario.End with { Within = TimeLimit };
         var report = VirtualScenario.Play(scenario with { End = end }, (_, newest) => state = newest);
         var failures = report.Broke || scenario.Kind == WorkerKind.FullSnapshots ? report.Missed : Judge(report, state);
         return new(report, [.. failures, .. JudgeSearches(report)], state);
@@ -60,13 +60,13 @@ internal sealed record KindVerdict(ScenarioReport Report, string[] Failures, Pla
 
     private static IEnumerable<string> Judge(ScenarioReport report, PlacementSnapshot state)
     {
-        var isSpecified = report.Scenario.Kind == WorkerKind.Specification;
-        if (isSpecified && report.Tally.Added + report.Tally.Removed > 0)
+        var isBasic = report.Scenario.Kind == WorkerKind.Specification;
+        if (isBasic && report.Tally.Added + report.Tally.Removed > 0)
         {
             yield return $"{report.Tally.Added} members were added and {report.Tally.Removed} removed, which these workers cannot confirm";
         }
 
-        if (isSpecified && state.Workers.Values.FirstOrDefault(worker => worker.Healthy && !worker.StoppedShards.IsEmpty) is { } mistaken)
+        if (isBasic && state.Workers.Values.FirstOrDefault(worker => worker.Healthy && !worker.StoppedShards.IsEmpty) is { } mistaken)
         {
             yield return $"the driver believes that worker {mistaken.Id} does not run {mistaken.StoppedShards.Length} of its shards";
         }
@@ -81,7 +81,7 @@ internal sealed record KindVerdict(ScenarioReport Report, string[] Failures, Pla
         {
             yield return $"nothing had to move, but {string.Join("; ", report.Missed)}";
         }
-        else if (!sentences.Any(sentence => sentence.Contains(isSpecified ? "cannot be verified" : "might be empty", StringComparison.Ordinal)))
+        else if (!sentences.Any(sentence => sentence.Contains(isBasic ? "cannot be verified" : "might be empty", StringComparison.Ordinal)))
         {
             yield return $"{string.Join("; ", report.Missed)}, and the driver only says: {string.Join(' ', sentences)}";
         }

@@ -20,13 +20,13 @@ internal static class RandomScenario
     // The time from a worker's start until its replicas have caught up.
     private static readonly TimeSpan Rejoin = TimeSpan.FromSeconds(30);
 
-    private static readonly StepKind[] Passing =
+    private static readonly StepKind[] Temporary =
     [
         StepKind.Restart, StepKind.Restart, StepKind.Cut, StepKind.Lie, StepKind.Stall, StepKind.Readdress,
         StepKind.Create, StepKind.Delete, StepKind.Driver, StepKind.Driver,
     ];
 
-    private static readonly StepKind[] Lasting = [StepKind.Kill, StepKind.Drain, StepKind.Wipe, StepKind.Start];
+    private static readonly StepKind[] Permanent = [StepKind.Kill, StepKind.Drain, StepKind.Wipe, StepKind.Start];
 
     // First split every shard that has a few vectors. Later, allow all shards to merge.
     private static readonly ImmutableArray<ScenarioStep> Splits =
@@ -89,30 +89,30 @@ internal static class RandomScenario
     {
         var steps = ImmutableArray.CreateBuilder<ScenarioStep>();
         var at = TimeSpan.Zero;
-        var nextLasting = TimeSpan.Zero;
+        var nextPermanent = TimeSpan.Zero;
         var mayLeave = new Queue<int>(Enumerable.Range(1, workers).OrderBy(_ => random.Next()).Take(workers / 3));
         var mayBeDeleted = new Queue<string>(Enumerable.Range(1, collections).Select(Name));
         for (var i = random.Next(1, 9); i > 0; i--)
         {
             at += TimeSpan.FromSeconds(random.Next(1, 400));
-            var step = random.Next(3) == 0 && at >= nextLasting
-                ? LastingStep(random, mayLeave)
-                : PassingStep(random, workers, i, mayBeDeleted);
+            var step = random.Next(3) == 0 && at >= nextPermanent
+                ? PermanentStep(random, mayLeave)
+                : TemporaryStep(random, workers, i, mayBeDeleted);
             if (step is null)
             {
                 continue;
             }
 
-            nextLasting = Lasting.Contains(step.Do) ? at + Recovery : nextLasting;
+            nextPermanent = Permanent.Contains(step.Do) ? at + Recovery : nextPermanent;
             steps.Add(step with { At = at });
         }
 
         return steps.ToImmutable();
     }
 
-    private static ScenarioStep? LastingStep(Random random, Queue<int> mayLeave)
+    private static ScenarioStep? PermanentStep(Random random, Queue<int> mayLeave)
     {
-        var kind = Lasting[random.Next(Lasting.Length)];
+        var kind = Permanent[random.Next(Permanent.Length)];
         if (kind == StepKind.Start)
         {
             return new ScenarioStep { At = default, Do = kind, Workers = "spare" };
@@ -129,9 +129,9 @@ internal static class RandomScenario
             : null;
     }
 
-    private static ScenarioStep? PassingStep(Random random, int workers, int number, Queue<string> mayBeDeleted)
+    private static ScenarioStep? TemporaryStep(Random random, int workers, int number, Queue<string> mayBeDeleted)
     {
-        var kind = Passing[random.Next(Passing.Length)];
+        var kind = Temporary[random.Next(Temporary.Length)];
         var time = TimeSpan.FromSeconds(random.Next(1, 300));
         return kind switch
         {

@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 /// </summary>
 public sealed class RandomScenarioTests
 {
-    private const int Few = 2;
+    private const int QuickSeeds = 2;
 
     /// <summary>Sets the seeds of the long test, as <c>first-last</c>. The default is 1-20.</summary>
     private const string SeedsVariable = "VECTRON_PD_SCENARIO_SEEDS";
@@ -23,7 +23,7 @@ public sealed class RandomScenarioTests
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public void Play_RandomFaults_InvariantsHoldAndEverythingHeals(WorkerKind kind) => Play(1, Few, kind);
+    public void Play_RandomFaults_InvariantsHoldAndEverythingHeals(WorkerKind kind) => Play(1, QuickSeeds, kind);
 
     [Theory]
     [MemberData(nameof(Kinds))]

@@ -23,7 +23,7 @@ public sealed class ScenarioFileTests
               "end": { "within": "2h", "quiet": "30s", "replicas": 5, "spread": 2, "moves": 9 },
             }
             """,
-            "story.json");
+            "scenario.json");
 
         scenario.Should().BeEquivalentTo(new Scenario
         {
@@ -68,9 +68,9 @@ public sealed class ScenarioFileTests
     }
 
     [Fact]
-    public void Parse_LittleSaid_HasDefaults()
+    public void Parse_MinimalFile_UsesDefaults()
     {
-        var scenario = ScenarioFile.Parse("""{ "workers": 3 }""", "story.json");
+        var scenario = ScenarioFile.Parse("""{ "workers": 3 }""", "scenario.json");
 
         scenario.Should().BeEquivalentTo(new Scenario { Workers = 3 });
         (scenario.Collections, scenario.End.Replicas, scenario.End.Spread).Should().Be((1, 3, 1));
@@ -91,7 +91,7 @@ public sealed class ScenarioFileTests
     [InlineData("""{ "workers": 3, "colour": 1 }""", "$.colour is unknown, the fields are about, seed, workers")]
     [InlineData("""{ "workers": 3, "steps": [ { "at": "soon", "do": "kill", "workers": "1" } ] }""", "$.steps[0].at is \"soon\", must be a time like")]
     [InlineData("""{ "workers": 3, "steps": [ { "at": "1s", "do": "kick", "workers": "1" } ] }""", "$.steps[0].do is \"kick\", must be one of kill, start, restart, restart_in_turn")]
-    [InlineData("""{ "workers": 3, "steps": [ { "at": "1s", "do": "kill", "workers": "4" } ] }""", "workers is '4', must name some of 1 to 3")]
+    [InlineData("""{ "workers": 3, "steps": [ { "at": "1s", "do": "kill", "workers": "4" } ] }""", "workers is '4', must be numbers from 1 to 3")]
     [InlineData("""{ "workers": 3, "steps": [ { "at": "1s", "do": "kill", "workers": "3-1" } ] }""", "workers has '3-1'")]
     [InlineData("""{ "workers": 3, "steps": [ { "at": "1s", "do": "create" } ] }""", "collection is ''")]
     [InlineData("""{ "workers": 3, "steps": [ { "do": "kill", "workers": "1" } ] }""", "$.steps[0].at is missing, must be a time")]
@@ -100,18 +100,18 @@ public sealed class ScenarioFileTests
     [InlineData("""{ "workers": 3, "can_split": 1 }""", "$.can_split is 1, must be true or false")]
     [InlineData("""{ "workers": 3, "zones": "a" }""", "$.zones is \"a\", must be an array")]
     [InlineData("""{ "workers": 3, "steps": [ null ] }""", "$.steps[0] is null, must be an object")]
-    [InlineData("""{ "workers": 3, "steps": [ { "at": "1s", "do": "kill", "workers": 1 } ] }""", "$.steps[0].workers is 1, must be a text in quotes")]
+    [InlineData("""{ "workers": 3, "steps": [ { "at": "1s", "do": "kill", "workers": 1 } ] }""", "$.steps[0].workers is 1, must be a string")]
     [InlineData("""{ "workers": 3, "steps": [ { "at": "1s", "do": "kill", "workers": null } ] }""", "$.steps[0].workers is null")]
     [InlineData("""{ "workers": 3, "end": { "moves": 1.5 } }""", "$.end.moves is 1.5, must be a whole number")]
     [InlineData("{}", "$.workers is missing")]
     [InlineData("null", "$ is null, must be an object")]
     [InlineData("""{ "workers": 3, "specification_only": true, "names_disks": true }""", "names_disks and can_split must be false")]
     [InlineData("workers: 3", "invalid start of a value")]
-    public void Parse_WrongFile_SaysWhereAndWhatIsAllowed(string text, string complaint)
+    public void Parse_InvalidFile_ReportsThePathAndAllowedValues(string text, string expected)
     {
-        var parse = () => ScenarioFile.Parse(text, "story.json");
+        var parse = () => ScenarioFile.Parse(text, "scenario.json");
 
-        parse.Should().Throw<ScenarioFormatException>().WithMessage($"story.json: *{complaint}*")
+        parse.Should().Throw<ScenarioFormatException>().WithMessage($"scenario.json: *{expected}*")
             .Which.Message.Should().NotContainAny("System.", "Vectron.", ".NET");
     }
 
@@ -120,7 +120,7 @@ public sealed class ScenarioFileTests
     [InlineData("spare", new[] { 5, 6 })]
     [InlineData("zone:b", new[] { 2, 4, 6 })]
     [InlineData("6, 1-2", new[] { 1, 2, 6 })]
-    public void Select_Workers_AreThoseNamed(string text, int[] expected) =>
+    public void Select_ReturnsTheMatchingWorkers(string text, int[] expected) =>
         new Scenario { Workers = 4, Spare = 2, Zones = ["a", "b"] }.Select(text).Should().Equal(expected);
 
     [Fact]
@@ -128,8 +128,8 @@ public sealed class ScenarioFileTests
     {
         var before = new SortedDictionary<int, int> { [1] = 6, [2] = 6, [3] = 6 };
 
-        LeastMoves.Between(before.ToImmutableSortedDictionary(), [1, 2, 4]).Should().Be(6, "what worker 3 held goes to worker 4");
+        LeastMoves.Between(before.ToImmutableSortedDictionary(), [1, 2, 4]).Should().Be(6, "worker 3's replicas move to worker 4");
         LeastMoves.Between(before.ToImmutableSortedDictionary(), [1, 2, 3]).Should().Be(0);
-        LeastMoves.Between(before.ToImmutableSortedDictionary(), [1, 2, 3, 4]).Should().Be(4, "18 among 4 workers are 4 each at least");
+        LeastMoves.Between(before.ToImmutableSortedDictionary(), [1, 2, 3, 4]).Should().Be(4, "with 18 replicas on 4 workers, each needs at least 4");
     }
 }

@@ -21,26 +21,26 @@ public sealed class ScenarioTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Files))]
-    public void Play_File_EndsAsItMust(string name) => Play(name);
+    public void Play_File_ReachesItsRequiredEnd(string name) => Play(name);
 
     [Theory]
     [MemberData(nameof(LargeFiles))]
     [Trait("Category", "Long")]
-    public void Play_LargeFile_EndsAsItMust(string name) => Play(name);
+    public void Play_LargeFile_ReachesItsRequiredEnd(string name) => Play(name);
 
     [Fact]
-    public void Files_OfEveryStory_EndInFullRedundancyAndEven()
+    public void Files_AllRequireThreeReplicasAndAnEvenSpread()
     {
         foreach (var name in Names)
         {
             var end = ScenarioFile.Read(Path.Combine(Folder(), name + ".json")).End;
 
-            (end.Replicas, end.Spread).Should().Be((3, 1), "of {0}", name);
+            (end.Replicas, end.Spread).Should().Be((3, 1), "{0} must not relax the defaults", name);
         }
     }
 
     [Fact]
-    public void Play_SameSeed_IsTheSameStory()
+    public void Play_SameSeed_GivesTheSameRun()
     {
         var scenario = ScenarioFile.Read(Path.Combine(Folder(), "worker-flapping.json")) with { LossPerMille = 50 };
 
@@ -76,7 +76,7 @@ public sealed class ScenarioTests(ITestOutputHelper output)
 
         if (scenario.Steps.Any(step => step.Lie == WorkerLie.RunsForeignShards))
         {
-            report.Tally.RefusedBeats.Should().BePositive("a worker that runs what was never given to it is told so");
+            report.Tally.RefusedBeats.Should().BePositive("heartbeats with unassigned shards are refused");
         }
     }
 

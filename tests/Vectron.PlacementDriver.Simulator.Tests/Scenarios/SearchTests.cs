@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 public sealed class SearchTests
 {
     // Allows for routes that were still in flight to the gateway when the driver noticed the dead worker.
-    private static readonly TimeSpan OnTheWay = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan InFlight = TimeSpan.FromMilliseconds(200);
 
     public static TheoryData<WorkerKind> Kinds => [.. Enum.GetValues<WorkerKind>()];
 
@@ -33,11 +33,11 @@ public sealed class SearchTests
             scenario.With(kind), (at, state) => noticed ??= state.Shards.Count > 0 && state.Workers.Values.Any(worker => !worker.Healthy) ? at : null);
 
         report.Broke.Should().BeFalse("{0}", ScenarioText.Explain(report));
-        (noticed - report.Stood).Should().BeLessThan(TimeSpan.FromSeconds(55));
+        (noticed - report.ReadyAt).Should().BeLessThan(TimeSpan.FromSeconds(55));
         foreach (var calls in new[] { report.Requests, report.Searches, report.FanOuts })
         {
             calls.Unreachable.Should().BePositive("calls go to the dead worker at first");
-            calls.LastFailure.Should().BeLessThanOrEqualTo(noticed!.Value + CachedRoutes.Kept + OnTheWay);
+            calls.LastFailure.Should().BeLessThanOrEqualTo(noticed!.Value + CachedRoutes.Kept + InFlight);
             calls.Of(RequestOutcome.Served).Should().BeGreaterThan(600);
         }
     }
@@ -45,7 +45,7 @@ public sealed class SearchTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Play_TodaysWorkerReturnsIncomplete_AnswersNoSearch(bool isWiped)
+    public void Play_TodaysWorkerReturnsIncomplete_GetsNoSearches(bool isWiped)
     {
         var scenario = new Scenario
         {
@@ -67,7 +67,7 @@ public sealed class SearchTests
             scenario, (_, state) => incomplete = state.Shards.Values.Sum(shard => shard.Replicas.Count(id => !CopyRule.IsComplete(state, shard, id))));
 
         report.Missed.Should().BeEmpty("{0}", ScenarioText.Explain(report));
-        incomplete.Should().Be(2, "the worker is a live member of both shards again, and lacks what was compacted");
+        incomplete.Should().Be(2, "the worker is a live member of both shards again, but lacks the compacted entries");
         report.Searches.Of(RequestOutcome.Served).Should().BeGreaterThan(700);
         report.Searches.Of(RequestOutcome.Incomplete).Should().Be(0);
         report.FanOuts.Of(RequestOutcome.Incomplete).Should().Be(0);
@@ -88,7 +88,7 @@ public sealed class SearchTests
             report.Narration.Count(line => line.EndsWith("restarts in maintenance", StringComparison.Ordinal)).Should().Be(scenario.Workers);
             report.Searches.Of(RequestOutcome.Served).Should().BeGreaterThan(100);
             (report.Searches.Failed, report.FanOuts.Failed).Should().Be((0, 0), "{0}", ScenarioText.Explain(report));
-            report.Requests.Unreachable.Should().Be(0, "writes and reads may meet an election, but no stopped worker");
+            report.Requests.Unreachable.Should().Be(0, "writes and reads may hit an election, but never a stopped worker");
         }
     }
 
@@ -99,7 +99,7 @@ public sealed class SearchTests
 
         var report = VirtualScenario.Play(scenario with { Steps = [scenario.Steps[0] with { Do = StepKind.Restart, Workers = "1" }] });
 
-        report.FanOuts.Unreachable.Should().BePositive("the gateway tries no second address");
+        report.FanOuts.Unreachable.Should().BePositive("the gateway does not try a second address");
     }
 
     private static Scenario InTurn() => ScenarioFile.Read(Path.Combine(ScenarioTests.Folder(), "restart-in-turn.json"));

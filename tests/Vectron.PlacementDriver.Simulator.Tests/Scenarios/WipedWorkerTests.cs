@@ -29,7 +29,7 @@ public sealed class WipedWorkerTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Play_KnownWipeWhileTheOnlyOtherCopyIsAway_WaitsForThatCopy(bool fullSnapshots)
+    public void Play_ReportedWipeWhileTheOnlyOtherCopyIsDown_WaitsForThatCopy(bool fullSnapshots)
     {
         var report = VirtualScenario.Play(WipeWhileOthersAreAway() with { NamesDisks = true, FullSnapshots = fullSnapshots });
 
@@ -40,7 +40,7 @@ public sealed class WipedWorkerTests
     /// A documented limitation: the wiped worker keeps its old id, and its vote elects a replica that is behind.
     /// </summary>
     [Fact]
-    public void Play_UnreportedWipeWhileTheOnlyOtherCopyIsAway_LosesWritesWithoutAnyMove()
+    public void Play_UnreportedWipeWhileTheOnlyOtherCopyIsDown_LosesWritesWithoutAnyMove()
     {
         var report = VirtualScenario.Play(WipeWhileOthersAreAway());
 

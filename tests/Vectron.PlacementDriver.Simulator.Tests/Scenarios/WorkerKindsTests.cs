@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 /// </summary>
 public sealed class WorkerKindsTests(ITestOutputHelper output)
 {
-    private static readonly (string, WorkerKind)[] Excepted =
+    private static readonly (string, WorkerKind)[] Excluded =
     [
         // An unreported disk loss looks like a restart, so the driver cannot know that today's worker stays empty.
         ("worker-wiped-silently", WorkerKind.Today),
@@ -34,7 +34,7 @@ public sealed class WorkerKindsTests(ITestOutputHelper output)
             var files = new TheoryData<string, WorkerKind>();
             foreach (var name in Directory.GetFiles(ScenarioTests.Folder(), "*.json").Select(path => Path.GetFileNameWithoutExtension(path)!).Order(StringComparer.Ordinal))
             {
-                foreach (var kind in Enum.GetValues<WorkerKind>().Where(kind => kind != Read(name).Kind && !Excepted.Contains((name, kind))))
+                foreach (var kind in Enum.GetValues<WorkerKind>().Where(kind => kind != Read(name).Kind && !Excluded.Contains((name, kind))))
                 {
                     files.Add(name, kind);
                 }
@@ -52,32 +52,32 @@ public sealed class WorkerKindsTests(ITestOutputHelper output)
     [InlineData("drain-one", WorkerKind.Specification)]
     [InlineData("worker-flapping", WorkerKind.Specification)]
     [InlineData("worker-killed", WorkerKind.Specification)]
-    public void Play_OftenSeen_LosesNothingAndSaysWhatWaits(string name, WorkerKind kind) => Play(name, kind);
+    public void Play_CommonScenario_LosesNothingAndExplainsBlockedMoves(string name, WorkerKind kind) => Play(name, kind);
 
     [Theory]
     [MemberData(nameof(Files))]
     [Trait("Category", "Long")]
-    public void Play_File_LosesNothingAndSaysWhatWaits(string name, WorkerKind kind) => Play(name, kind);
+    public void Play_File_LosesNothingAndExplainsBlockedMoves(string name, WorkerKind kind) => Play(name, kind);
 
     /// <summary>
     /// The spread is not checked: a former member cannot rejoin a group, so the worker cannot regain its share.
     /// </summary>
     [Fact]
     [Trait("Category", "Long")]
-    public void Play_LongAbsenceWithFullSnapshots_IsRepairedMeanwhile()
+    public void Play_LongAbsenceWithFullSnapshots_ReplacesTheAbsentWorker()
     {
         var scenario = Read("worker-absent-for-long").With(WorkerKind.FullSnapshots);
 
         var (report, failures, _) = KindVerdict.Play(scenario with { End = scenario.End with { Spread = int.MaxValue } });
 
         failures.Should().BeEmpty("{0}", ScenarioText.Explain(report));
-        report.Moves.Should().BeGreaterThanOrEqualTo(12, "the worker held so many replicas");
+        report.Moves.Should().BeGreaterThanOrEqualTo(12, "the absent worker held 12 replicas");
     }
 
     /// <summary>These workers report no zones, so some shards have most of their replicas in the lost zone.</summary>
     [Fact]
     [Trait("Category", "Long")]
-    public void Play_ZoneOfSpecifiedWorkersLost_WaitsAndHasEverythingWhenItReturns()
+    public void Play_ZoneOfBasicWorkersLost_RecoversWhenTheZoneReturns()
     {
         var scenario = Read("zone-lost").With(WorkerKind.Specification);
         var back = scenario.Steps[0] with { At = TimeSpan.FromMinutes(20), Do = StepKind.Start };
@@ -92,11 +92,11 @@ public sealed class WorkerKindsTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Play_WithShortLogs_MovesAsEver()
+    public void Play_TodaysWorkersWithUncompactedLogs_DrainNormally()
     {
         var report = VirtualScenario.Play(Read("drain-one").With(WorkerKind.Today) with { Vectors = 20 });
 
-        report.Missed.Should().BeEmpty("a log below 100 entries is replayed whole:\n{0}", ScenarioText.Explain(report));
+        report.Missed.Should().BeEmpty("a log below 100 entries is replayed in full:\n{0}", ScenarioText.Explain(report));
     }
 
     [Fact]
@@ -104,7 +104,7 @@ public sealed class WorkerKindsTests(ITestOutputHelper output)
     {
         var report = VirtualScenario.Play(Read("cluster-doubled").With(WorkerKind.Today), featureLevel: FeatureLevels.First);
 
-        report.Broke.Should().BeTrue("the first release knows nothing of empty copies:\n{0}", ScenarioText.Explain(report));
+        report.Broke.Should().BeTrue("the first release does not guard against empty copies:\n{0}", ScenarioText.Explain(report));
         report.Problems.Should().Contain(text => text.Contains("complete ones left, it had 3", StringComparison.Ordinal));
     }
 
@@ -114,7 +114,7 @@ public sealed class WorkerKindsTests(ITestOutputHelper output)
     {
         var (report, failures, _) = KindVerdict.Play(Read(name).With(kind));
 
-        output.WriteLine($"{name}: {(report.Missed.IsEmpty ? "ends as it must" : string.Join("; ", report.Missed))}");
+        output.WriteLine($"{name}: {(report.Missed.IsEmpty ? "reached its required end" : string.Join("; ", report.Missed))}");
         failures.Should().BeEmpty("{0}\n{1}", string.Join("; ", failures), ScenarioText.Explain(report));
     }
 }

@@ -60,7 +60,7 @@ public sealed class LiveWorkersTests
     }
 
     [Fact]
-    public async Task Search_LargeShard_ReturnsAHundredNearIdsAndOverlooksAFew()
+    public async Task Search_LargeShard_ReturnsAHundredIdsAndMissesAFew()
     {
         await using var scene = await StartAsync();
         var shard = scene.Shards[0];
@@ -111,7 +111,7 @@ public sealed class LiveWorkersTests
     [InlineData(WorkerKind.Today, 100)]
     [InlineData(WorkerKind.FullSnapshots, Many)]
     [InlineData(WorkerKind.Specification, Many)]
-    public async Task Start_AfterWritesThatTheLogOrASnapshotCarries_HasEverything(WorkerKind kind, int missed)
+    public async Task Start_MissedWritesAreInTheLogOrASnapshot_CatchesUpFully(WorkerKind kind, int missed)
     {
         await using var scene = await StartAsync(kind);
 
@@ -149,7 +149,7 @@ public sealed class LiveWorkersTests
     }
 
     [Fact]
-    public async Task RefillFrom_DonorThatLacksShardsAndAVector_PassesThatOn()
+    public async Task RefillFrom_IncompleteDonor_CopiesItsGaps()
     {
         await using var scene = await StartAsync(workers: 4);
         var (donor, target) = (scene.Workers[0], scene.Workers[1]);
@@ -180,7 +180,7 @@ public sealed class LiveWorkersTests
     }
 
     [Fact]
-    public async Task Serve_WithAnOutage_ShowsOneIncompleteWorkerAndThenRefusesTheUsedDriver()
+    public async Task Serve_WithOutage_LeavesOneWorkerIncompleteAndRefusesASecondRun()
     {
         await using var server = await RunningServer.StartAsync(new InMemoryReplica(TimeProvider.System), TimeProvider.System);
         using var output = new StringWriter();

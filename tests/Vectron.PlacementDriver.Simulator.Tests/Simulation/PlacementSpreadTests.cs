@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Simulation;
 public sealed class PlacementSpreadTests
 {
     [Fact]
-    public void Of_IdleWorkerAndOneSet_AreSeen()
+    public void Of_IdleWorkerAndSingleReplicaSet_AreCounted()
     {
         var spread = PlacementSpread.Of(
             ["g1:1", "g2:1", "g3:1", "g4:1"], [CollectionRoutes.From(ContractScene.Status())]);
@@ -16,5 +16,5 @@ public sealed class PlacementSpreadTests
     }
 
     [Fact]
-    public void Of_Nothing_IsZero() => PlacementSpread.Of([], []).Should().Be(new PlacementSpread(0, 0, 0));
+    public void Of_EmptyCluster_IsZero() => PlacementSpread.Of([], []).Should().Be(new PlacementSpread(0, 0, 0));
 }

@@ -10,7 +10,7 @@ public sealed class RouteCheckTests
     private readonly CollectionRoutes routes = CollectionRoutes.From(ContractScene.Status());
 
     [Fact]
-    public void Problem_OwnerAndReplica_None()
+    public void Problem_CorrectShardAndReplica_ReturnsNull()
     {
         var owner = (uint)routes.ShardOf("v").Id;
 
@@ -28,7 +28,7 @@ public sealed class RouteCheckTests
     }
 
     [Fact]
-    public void Problem_AddressOfNoReplica_NamesReplicas()
+    public void Problem_AddressIsNotAReplica_ListsTheReplicas()
     {
         var owner = (uint)routes.ShardOf("v").Id;
 
@@ -37,7 +37,7 @@ public sealed class RouteCheckTests
     }
 
     [Fact]
-    public void Problem_LeaderThatIsLeaving_None()
+    public void Problem_LeaderBeingMovedAway_IsAccepted()
     {
         var status = ContractScene.Status();
         foreach (var shard in status.Shards)

@@ -68,7 +68,7 @@ public sealed class SimulationRunTests
     }
 
     [Fact]
-    public async Task Run_CollectionsThatOthersCreateAndDelete_AreNoBreach()
+    public async Task Run_OtherClientsCreateAndDeleteCollections_NoBreach()
     {
         var replica = new InMemoryReplica(TimeProvider.System);
         await using var server = await RunningServer.StartAsync(replica, TimeProvider.System);
@@ -110,7 +110,7 @@ public sealed class SimulationRunTests
     }
 
     [Fact]
-    public async Task Gateway_WhoseFirstFetchFailed_KnowsTheCollectionLater()
+    public async Task Gateway_FirstFetchFailed_DiscoversTheCollectionLater()
     {
         await using var server = await RunningServer.StartAsync(
             new InMemoryReplica(TimeProvider.System), TimeProvider.System);

@@ -30,7 +30,7 @@ public sealed class RecordedDeathTests
     };
 
     [Fact]
-    public void Replay_WithSilenceOfThirtySecondsTakenForDeath_PlansTheReplacementInAllShardsAndWaits()
+    public void Replay_WorkerDeclaredDown_StartsRepairsInAllShardsAndWaitsForRemoval()
     {
         var most = 0;
         var (state, victim) = Play(after => most = Math.Max(most, after.Shards.Values.Max(shard => (int?)shard.Replicas.Length) ?? 0));
@@ -42,14 +42,14 @@ public sealed class RecordedDeathTests
             var move = shard.Move;
             move.Should().NotBeNull();
             (move!.Kind, move.SourceId, move.TargetId, move.RemovesFirst).Should().Be((MoveKind.Repair, victim, 4UL, true));
-            move.Phase.Should().Be(MovePhase.Removing, "the recorded leaders never report the dead worker gone");
+            move.Phase.Should().Be(MovePhase.Removing, "the recorded leaders never report that the dead worker was removed");
             shard.Replicas.Should().HaveCount(2).And.NotContain(victim);
             shard.Epoch.Should().Be(2);
         }
 
-        state.Workers[4].Shards.Should().BeEmpty("nobody is added before the dead one is gone");
-        state.Workers[victim].Shards.Should().HaveCount(16, "its removal is not proven");
-        most.Should().Be(3, "never a fourth member");
+        state.Workers[4].Shards.Should().BeEmpty("no member is added before the dead one is removed");
+        state.Workers[victim].Shards.Should().HaveCount(16, "its removal is not confirmed");
+        most.Should().Be(3, "no shard may ever have a fourth member");
     }
 
     private static (PlacementSnapshot State, ulong Victim) Play(Action<PlacementSnapshot> changed)

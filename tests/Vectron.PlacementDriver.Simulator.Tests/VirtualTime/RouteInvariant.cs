@@ -24,7 +24,7 @@ internal static class RouteInvariant
 
             foreach (var address in route.ReplicaGrpcAddresses.Append(route.LeaderGrpcAddress).Where(address => address.Length > 0))
             {
-                if (!shard.Replicas.Any(id => state.Workers[id].GrpcAddress == address && IsGood(state, shard, id))
+                if (!shard.Replicas.Any(id => state.Workers[id].GrpcAddress == address && IsServingAndComplete(state, shard, id))
                     && !state.Workers.Values.Any(worker => worker is { IsSearchOnly: true, IsServing: true } && worker.GrpcAddress == address))
                 {
                     return $"the route of shard {shard.Id} leads to {address}, which is dead or incomplete, while a complete replica serves";
@@ -35,9 +35,9 @@ internal static class RouteInvariant
         return null;
     }
 
-    private static bool IsGood(PlacementSnapshot state, Shard shard, ulong id) => state.Workers[id].IsServing && CopyRule.IsComplete(state, shard, id);
+    private static bool IsServingAndComplete(PlacementSnapshot state, Shard shard, ulong id) => state.Workers[id].IsServing && CopyRule.IsComplete(state, shard, id);
 
-    private static bool Serves(PlacementSnapshot state, Shard shard, ulong id) => IsGood(state, shard, id)
+    private static bool Serves(PlacementSnapshot state, Shard shard, ulong id) => IsServingAndComplete(state, shard, id)
         && shard.Move?.TargetId != id
         && state.Workers[id].StoppedSince(shard.Id) == 0
         && state.Workers[id].HungShards?.Contains(shard.Id) != true;

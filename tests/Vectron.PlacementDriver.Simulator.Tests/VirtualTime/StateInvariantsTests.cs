@@ -18,7 +18,7 @@ public sealed class StateInvariantsTests
     public StateInvariantsTests() => invariants.Check(PlacementSnapshot.Empty, state).Should().BeNull();
 
     [Fact]
-    public void Check_OfACounterThatGoesBack_NamesIt()
+    public void Check_CounterDecreases_IsReported()
     {
         Check(state with { AssignmentsEpoch = state.AssignmentsEpoch - 1 }).Should().StartWith("a counter went back");
         Check(state with { NextShardId = state.NextShardId - 1 }).Should().StartWith("a counter went back");
@@ -26,7 +26,7 @@ public sealed class StateInvariantsTests
     }
 
     [Fact]
-    public void Check_OfAnEpochThatGoesBack_NamesTheShard()
+    public void Check_ShardEpochDecreases_IsReported()
     {
         Check(With(shard => shard with { Epoch = 5 })).Should().BeNull();
 
@@ -34,18 +34,18 @@ public sealed class StateInvariantsTests
     }
 
     [Fact]
-    public void Check_OfAnotherMembershipAtTheSameEpoch_NamesBoth() =>
-        Check(With(shard => shard with { Replicas = [1] })).Should().StartWith("shard 1 has [1] at epoch 1, which stood for [");
+    public void Check_MembersChangeWithoutANewEpoch_IsReported() =>
+        Check(With(shard => shard with { Replicas = [1] })).Should().StartWith("shard 1 has [1] at epoch 1, but earlier had [");
 
     [Fact]
-    public void Check_OfAnIdThatIsUsedTwice_NamesIt()
+    public void Check_ShardIdReused_IsReported()
     {
         var shard = state.Shards[1];
 
         Check(state with { Shards = state.Shards.SetItem(1, shard with { Collection = "other", Epoch = 2 }) }).Should()
             .Be("shard 1 of 'docs' now belongs to 'other'");
-        new StateInvariants().Check(state, Later()).Should().BeNull("nothing is known of what was before");
-        Check(Later()).Should().Be("shard id 3 was given before");
+        new StateInvariants().Check(state, Later()).Should().BeNull("a new checker does not know which ids were used");
+        Check(Later()).Should().Be("shard id 3 was already used");
 
         // Ids 1 to 16 were allocated, but the checker has only seen shard 1. Shard 3 is therefore a reused id.
         PlacementSnapshot Later() => state with { Shards = state.Shards.SetItem(3, shard with { Id = 3 }) };

@@ -69,7 +69,7 @@ internal sealed class TakeoverScenario : IDriver, IDisposable
     public void Set(string setting, long value) =>
         (gatewaysMoved ? current : former).Carry(new UpdateSettings([new SettingValue(setting, value)], "scenario"));
 
-    public void Befall(DriverFault fault, TimeSpan duration) => throw new NotSupportedException("nothing else befalls these drivers");
+    public void InjectFault(DriverFault fault, TimeSpan duration) => throw new NotSupportedException("takeover scenarios do not support driver faults");
 
     public void Dispose()
     {
@@ -80,15 +80,15 @@ internal sealed class TakeoverScenario : IDriver, IDisposable
     // Uses the same checks and import requests as the command line.
     private void TakeOver()
     {
-        var told = Read();
-        var (obstacles, _) = TakeoverChecks.Run(told, Replicas);
+        var source = Read();
+        var (obstacles, _) = TakeoverChecks.Run(source, Replicas);
         if (!obstacles.IsEmpty)
         {
             run.Fail($"cannot be taken over: {string.Join("; ", obstacles)}");
             return;
         }
 
-        foreach (var part in ImportParts.Of(told, Replicas, "former"))
+        foreach (var part in ImportParts.Of(source, Replicas, "former"))
         {
             var (_, status, detail) = current.Call(part);
             if (status != StatusCode.OK)
@@ -106,7 +106,7 @@ internal sealed class TakeoverScenario : IDriver, IDisposable
         if (number > run.Cluster.Processes.Length)
         {
             gatewaysMoved = true;
-            run.Cluster.Log("all have come over");
+            run.Cluster.Log("all workers have switched to the new driver");
             foreach (var kind in Enum.GetValues<SchedulingKind>())
             {
                 current.Carry(new ResumeScheduling(kind));

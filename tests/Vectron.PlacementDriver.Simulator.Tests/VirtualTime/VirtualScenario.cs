@@ -62,7 +62,7 @@ internal sealed class VirtualScenario : IDriver, IDisposable
         answered(new DriverAnswer(response, status, detail));
     }
 
-    public void Befall(DriverFault fault, TimeSpan duration)
+    public void InjectFault(DriverFault fault, TimeSpan duration)
     {
         switch (fault)
         {

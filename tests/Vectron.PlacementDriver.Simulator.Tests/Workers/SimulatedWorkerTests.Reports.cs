@@ -39,7 +39,7 @@ public sealed partial class SimulatedWorkerTests
     }
 
     [Fact]
-    public void NextBeat_FirstAfterRestart_KnowsNothing()
+    public void NextBeat_FirstAfterRestart_ReportsNoShards()
     {
         Bootstrap(1, 2, 3);
 
@@ -66,7 +66,7 @@ public sealed partial class SimulatedWorkerTests
     }
 
     [Fact]
-    public void Stop_Leader_AnotherMemberLeads()
+    public void Stop_Leader_AnotherMemberIsElected()
     {
         Bootstrap(1, 2, 3);
         var leader = groups.View(1)!.Leader;
@@ -77,7 +77,7 @@ public sealed partial class SimulatedWorkerTests
     }
 
     [Fact]
-    public void Obey_LeaderMissesAReplica_AddsItAsVoterAtOnce()
+    public void Obey_AssignedReplicaIsNotAMember_LeaderAddsItAsVoter()
     {
         var leader = BootstrapAndLead(1, 2, 3);
 
@@ -99,7 +99,7 @@ public sealed partial class SimulatedWorkerTests
     }
 
     [Fact]
-    public void Obey_LeaderHasAnExtraMember_RemovesItForEver()
+    public void Obey_MemberIsNotAssigned_LeaderRemovesItPermanently()
     {
         var leader = BootstrapAndLead(1, 2, 3);
         var others = Enumerable.Range(1, 3).Where(id => id != leader).ToArray();
@@ -109,13 +109,13 @@ public sealed partial class SimulatedWorkerTests
         var problems = Obey(leader, List(Item(1, bootstrap: false, epoch: 3, leader, others[0], others[1])));
 
         groups.View(1)!.Members.Should().NotContainKey((ulong)others[1]);
-        (now - before).Should().Be(TimeSpan.FromSeconds(10), "the group refuses a former member for ever");
+        (now - before).Should().Be(TimeSpan.FromSeconds(10), "re-adding a former member fails only after the timeout");
         problems.Should().ContainSingle().Which.Should().Contain("former member");
         tally.FailedChanges.Should().Be(1);
     }
 
     [Fact]
-    public void Obey_FollowerHasAnExtraMember_LeavesItToTheLeader()
+    public void Obey_MemberIsNotAssigned_FollowerDoesNothing()
     {
         var leader = BootstrapAndLead(1, 2, 3);
         var follower = leader == 1 ? 2 : 1;
@@ -126,7 +126,7 @@ public sealed partial class SimulatedWorkerTests
     }
 
     [Fact]
-    public void Obey_LeaderItselfAbsent_TransfersFirstAndAcksOnce()
+    public void Obey_LeaderIsNotAssigned_TransfersLeadershipAndAcksOnce()
     {
         var leader = BootstrapAndLead(1, 2, 3);
         var others = Enumerable.Range(1, 3).Where(id => id != leader).ToArray();

@@ -44,7 +44,7 @@ public sealed partial class SimulatedWorkerTests
     }
 
     [Fact]
-    public void Obey_DeletedShardStillCounted_IsAProblem()
+    public void Obey_DeletesAShardThatIsStillNeeded_IsAProblem()
     {
         Bootstrap(1, 2, 3);
 
@@ -54,7 +54,7 @@ public sealed partial class SimulatedWorkerTests
     }
 
     [Fact]
-    public void Obey_ShardOfDeletedCollectionGone_IsNoProblem()
+    public void Obey_DeletesAShardOfADeletedCollection_IsNoProblem()
     {
         Bootstrap(1, 2, 3);
         groups.ShardsDeleted("none", [1]);
@@ -69,7 +69,7 @@ public sealed partial class SimulatedWorkerTests
     public void Obey_Bootstrap_GroupFormsWithAMajority()
     {
         Obey(1, List(Item(1, bootstrap: true, 1, 2, 3)));
-        groups.View(1)!.Leader.Should().Be(0, "one of three is no majority");
+        groups.View(1)!.Leader.Should().Be(0, "one of three is not a majority");
 
         Obey(2, List(Item(1, bootstrap: true, 1, 2, 3)));
 
@@ -83,12 +83,12 @@ public sealed partial class SimulatedWorkerTests
         Obey(2, List(Item(1, bootstrap: false, 1, 2, 3)));
 
         workers[0].RunningShards.Should().Equal(1ul);
-        groups.View(1).Should().BeNull("nobody founded the group");
+        groups.View(1).Should().BeNull("no worker bootstrapped the group");
         tally.Joined.Should().Be(2);
     }
 
     [Fact]
-    public void Obey_OtherInitialMembers_AreRefusedForGood()
+    public void Obey_DifferentInitialMembers_AreRefused()
     {
         Obey(1, List(Item(1, bootstrap: true, 1, 2, 3)));
 
@@ -113,7 +113,7 @@ public sealed partial class SimulatedWorkerTests
     [InlineData(true, false)]
     [InlineData(false, false)]
     [InlineData(true, true)]
-    public void Obey_FoundingAgainAfterALostDisk_IsRefusedOnceALeaderWasReported(bool answered, bool lies)
+    public void Obey_BootstrapAfterDiskLoss_IsRefusedOnceALeaderWasReported(bool answered, bool lies)
     {
         Bootstrap(1, 2, 3);
         workers[1].Lie = lies ? WorkerLie.NamesStrangeLeader : WorkerLie.None;
@@ -131,7 +131,7 @@ public sealed partial class SimulatedWorkerTests
         }
         else
         {
-            problems.Should().BeEmpty("the driver cannot know that it is not a restart");
+            problems.Should().BeEmpty("the driver cannot distinguish this from a restart");
         }
     }
 
@@ -156,7 +156,7 @@ public sealed partial class SimulatedWorkerTests
     }
 
     [Fact]
-    public void Obey_NotOk_StopsReading()
+    public void Obey_RefusedHeartbeat_IgnoresTheList()
     {
         Bootstrap(1, 2, 3);
 
@@ -183,7 +183,7 @@ public sealed partial class SimulatedWorkerTests
     }
 
     [Fact]
-    public void NextBeat_EpochOfTheList_IsReportedOneBeatLater()
+    public void NextBeat_AfterANewShardEpoch_ReportsIt()
     {
         Bootstrap(1, 2, 3);
         var before = workers[0].NextBeat(now).ShardProgress.Single().ShardEpoch;

@@ -56,7 +56,7 @@ public sealed record Attack(string Name, string ListenerKind, Func<Uri, Cancella
             Stream(i),
             [.. i == 0 ? RawHttp2.IndexedField("x", new string('y', 3_900)) : [], .. Enumerable.Repeat((byte)0xbe, 10_000)])),
         Frames("frame larger than allowed", 1, (connection, _) => connection.Frame(
-            FrameType.Headers, EndHeaders, 1, new byte[1 << 20], saidLength: (1 << 24) - 1)),
+            FrameType.Headers, EndHeaders, 1, new byte[1 << 20], declaredLength: (1 << 24) - 1)),
         Frames("message larger than allowed", 2_000, (connection, i) =>
         {
             if (i == 0)
@@ -67,7 +67,7 @@ public sealed record Attack(string Name, string ListenerKind, Func<Uri, Cancella
 
             connection.Frame(FrameType.Data, 0, 1, new byte[16_000]);
         }),
-        new("answers that nobody takes", "grpc", async (server, cancellationToken) =>
+        new("unread responses", "grpc", async (server, cancellationToken) =>
         {
             // Set SETTINGS_INITIAL_WINDOW_SIZE to 0, so that the server cannot send any response data.
             await using var connection = await RawHttp2.ConnectAsync(server, cancellationToken, 0, 4, 0, 0, 0, 0).ConfigureAwait(false);
@@ -139,8 +139,8 @@ public sealed record Attack(string Name, string ListenerKind, Func<Uri, Cancella
         await connection.FlushAsync(cancellationToken).ConfigureAwait(false);
     });
 
-    private static Attack Slow(string name, string door, Func<Uri, CancellationToken, Task<IAsyncDisposable>> open) =>
-        new(name, door, async (server, cancellationToken) =>
+    private static Attack Slow(string name, string listenerKind, Func<Uri, CancellationToken, Task<IAsyncDisposable>> open) =>
+        new(name, listenerKind, async (server, cancellationToken) =>
         {
             var connections = new List<IAsyncDisposable>();
             try

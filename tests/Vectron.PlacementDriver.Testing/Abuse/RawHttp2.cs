@@ -63,10 +63,10 @@ public sealed class RawHttp2 : IAsyncDisposable
         Frame(type, flags, stream, payload, payload.Length);
 
     /// <summary>Adds a frame whose declared length may differ from that of its payload.</summary>
-    public void Frame(FrameType type, byte flags, int stream, ReadOnlySpan<byte> payload, int saidLength)
+    public void Frame(FrameType type, byte flags, int stream, ReadOnlySpan<byte> payload, int declaredLength)
     {
         Span<byte> header = stackalloc byte[9];
-        BinaryPrimitives.WriteInt32BigEndian(header, saidLength << 8);
+        BinaryPrimitives.WriteInt32BigEndian(header, declaredLength << 8);
         header[3] = (byte)type;
         header[4] = flags;
         BinaryPrimitives.WriteInt32BigEndian(header[5..], stream);

@@ -37,13 +37,13 @@ public sealed class CommittedLog(IReadOnlyDictionary<string, CommittedWrite> wri
         var ledger = read.State.Idempotency;
         if (indexes.Keys.FirstOrDefault(key => !ledger.ByKey.ContainsKey(key)) is { } forgotten)
         {
-            throw new InvalidOperationException($"the cluster has forgotten the idempotency key {forgotten}: its log proves nothing");
+            throw new InvalidOperationException($"the cluster has forgotten the idempotency key {forgotten}: its log cannot be used to check the history");
         }
 
         return new CommittedLog(ledger.InOrder.Select((key, position) =>
         {
-            var (outcome, told) = answer(key, ledger.ByKey[key].Outcome);
-            return (key, Write: new CommittedWrite(position, indexes.TryGetValue(key, out var at) ? at : null, outcome, told));
+            var (outcome, reported) = answer(key, ledger.ByKey[key].Outcome);
+            return (key, Write: new CommittedWrite(position, indexes.TryGetValue(key, out var at) ? at : null, outcome, reported));
         }).ToDictionary(each => each.key, each => each.Write, StringComparer.Ordinal));
     }
 
@@ -81,16 +81,16 @@ public sealed class CommittedLog(IReadOnlyDictionary<string, CommittedWrite> wri
             };
         }).ToImmutableArray();
         contradictions.AddRange(MonotoneCheck.Run(definite.Where(each => each.Position is not null), each => (ulong)each.Position!.Value)
-            .Select(pair => $"{pair.Earlier} had ended when {pair.Lower} began, and the log has them the other way round"));
+            .Select(pair => $"{pair.Earlier} ended before {pair.Lower} began, but the log has them in the opposite order"));
         return (definite, settled, contradictions.ToImmutable());
     }
 
-    private static string? FindContradiction(Operation told, CommittedWrite? write) => (told.Outcome, write) switch
+    private static string? FindContradiction(Operation reported, CommittedWrite? write) => (reported.Outcome, write) switch
     {
-        (Outcome.Ok, null) => $"{told} was acknowledged, and the log does not hold it",
-        (Outcome.Ok, { Outcome: not Outcome.Ok }) => $"{told} was acknowledged, and refused by the log {Place(write)}",
-        (Outcome.Ok, { Answer: { } answer }) when answer != told.Answer => $"{told} was answered, and the log {Place(write)} says {answer}",
-        (Outcome.Failed, { Outcome: Outcome.Ok }) => $"{told} was told as not written, and the log holds it {Place(write)}",
+        (Outcome.Ok, null) => $"{reported} was acknowledged, but the log does not hold it",
+        (Outcome.Ok, { Outcome: not Outcome.Ok }) => $"{reported} was acknowledged, but refused by the log {Place(write)}",
+        (Outcome.Ok, { Answer: { } answer }) when answer != reported.Answer => $"{reported} was answered, but the log {Place(write)} says {answer}",
+        (Outcome.Failed, { Outcome: Outcome.Ok }) => $"{reported} was reported as not written, but the log holds it {Place(write)}",
         _ => null,
     };
 

@@ -49,7 +49,7 @@ public sealed class RegistrationModel : IHistoryModel<string>
         }
     }
 
-    private static string Learn(string known, string told) => known == AnyId ? told : known;
+    private static string Learn(string known, string reported) => known == AnyId ? reported : known;
 
-    private static bool Fits(string known, string told) => known == AnyId || known == told;
+    private static bool Fits(string known, string reported) => known == AnyId || known == reported;
 }

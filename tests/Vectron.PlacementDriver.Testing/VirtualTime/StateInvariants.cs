@@ -68,7 +68,7 @@ public sealed class StateInvariants
         if (!shards.TryGetValue(shard.Id, out var known))
         {
             shards[shard.Id] = new(shard.Epoch, shard.Replicas, shard.Collection);
-            return shard.Id <= highestShardId ? $"shard id {shard.Id} was given before" : null;
+            return shard.Id <= highestShardId ? $"shard id {shard.Id} was already used" : null;
         }
 
         if (known.Collection != shard.Collection)
@@ -84,7 +84,7 @@ public sealed class StateInvariants
         if (shard.Epoch == known.Epoch && !shard.Replicas.AsSpan().SequenceEqual(known.Replicas.AsSpan()))
         {
             return $"shard {shard.Id} has [{string.Join(", ", shard.Replicas)}] at epoch {shard.Epoch}, "
-                + $"which stood for [{string.Join(", ", known.Replicas)}]";
+                + $"but earlier had [{string.Join(", ", known.Replicas)}]";
         }
 
         shards[shard.Id] = new(shard.Epoch, shard.Replicas, shard.Collection);

@@ -111,7 +111,7 @@ public sealed class VirtualDriver : IDisposable
     /// <summary>Replaces the state with the last backup, without declaring a restore.</summary>
     public void PutBack()
     {
-        replica.Restore(Taken);
+        replica.Restore(LastBackup);
         Elect();
     }
 
@@ -124,7 +124,7 @@ public sealed class VirtualDriver : IDisposable
         replica.Restore(PlacementSnapshot.Empty with { AppliedIndex = Current.AppliedIndex, FeatureLevel = Current.FeatureLevel });
         Require(replica.Carry(new InitializeCluster(new ClusterIdentity(2, new string('6', 32)), ClusterSettings.Default)));
         var restoreId = Require(replica.Carry(new BeginRestore("")));
-        var parts = Compress(Taken).Chunk(RestoreRule.MaxPartBytes / 8).ToArray();
+        var parts = Compress(LastBackup).Chunk(RestoreRule.MaxPartBytes / 8).ToArray();
         for (var number = 0; number < parts.Length; number++)
         {
             Require(replica.Carry(new AddRestorePart(restoreId, number, [.. parts[number]])));
@@ -138,7 +138,7 @@ public sealed class VirtualDriver : IDisposable
     /// <inheritdoc/>
     public void Dispose() => node.Dispose();
 
-    private PlacementSnapshot Taken => backup ?? throw new InvalidOperationException("there is no backup");
+    private PlacementSnapshot LastBackup => backup ?? throw new InvalidOperationException("there is no backup");
 
     private static ulong Require(CommandOutcome outcome) =>
         outcome.IsAccepted ? outcome.Id : throw new InvalidOperationException(outcome.Message);
@@ -209,5 +209,5 @@ public sealed class VirtualDriver : IDisposable
     // The service only ever awaits the replica, which completes synchronously here.
     private static T Now<T>(Task<T> answer) => answer.IsCompleted
         ? answer.GetAwaiter().GetResult()
-        : throw new InvalidOperationException("the service waited for something: virtual time would stand still");
+        : throw new InvalidOperationException("the service did not complete synchronously, which virtual time requires");
 }

@@ -23,7 +23,7 @@ internal sealed class AssignmentFormatCheck : IContractCheck
         foreach (var item in list.Items.Where(item => item.ShardId == 0 || item.Epoch == 0 || item.Dimension == 0))
         {
             yield return $"shard {item.ShardId} has epoch {item.Epoch} and dimension {item.Dimension}, "
-                + "each is at least 1";
+                + "but each must be at least 1";
         }
     }
 }

@@ -8,7 +8,7 @@ internal sealed class AssignmentKeptCheck : IContractCheck
     public string Name => "assignment-kept";
 
     public string Sentence =>
-        "A replica never drops out of a non-empty list while its collection exists and its worker is a replica.";
+        "A shard stays in a worker's non-empty list while its collection exists and the worker is one of its replicas.";
 
     public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
     {
@@ -29,7 +29,7 @@ internal sealed class AssignmentKeptCheck : IContractCheck
                 && cluster.Shards[shardId].Replicas.Contains(sender.Id))
             {
                 yield return
-                    $"shard {shardId} of '{before.Collection}' was dropped: worker {sender.Id} deletes its data";
+                    $"shard {shardId} of '{before.Collection}' is missing from the list, so worker {sender.Id} deletes its data";
             }
         }
     }

@@ -5,7 +5,7 @@ internal sealed class AssignmentOrderCheck : IContractCheck
 {
     public string Name => "assignment-order";
 
-    public string Sentence => "The assignment list is ordered by shard id, no shard twice.";
+    public string Sentence => "The assignment list is ordered by shard id and has no duplicates.";
 
     public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
     {

@@ -16,9 +16,9 @@ internal sealed class AssignmentReplicasCheck : IContractCheck
                 yield return $"shard {item.ShardId} has replicas [{string.Join(", ", item.Replicas)}]";
             }
 
-            foreach (var stranger in item.Replicas.Where(id => !cluster.Workers.ContainsKey(id)))
+            foreach (var unknown in item.Replicas.Where(id => !cluster.Workers.ContainsKey(id)))
             {
-                yield return $"shard {item.ShardId} has replica {stranger}, which never registered";
+                yield return $"shard {item.ShardId} has replica {unknown}, which never registered";
             }
         }
     }

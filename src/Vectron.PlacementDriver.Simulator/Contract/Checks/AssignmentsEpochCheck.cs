@@ -34,5 +34,5 @@ internal sealed class AssignmentsEpochCheck : IContractCheck
     // After a silent restore, the driver's epoch may be lower than one it has already sent. That is allowed as long as
     // its lists are empty, because workers ignore an empty list.
     private static bool IsExcused(Exchange exchange, ObservedCluster cluster) =>
-        cluster.DriverWasPutBack && exchange.Assignments is { Items.Length: 0, Problems.Length: 0 };
+        cluster.WasSilentlyRestored && exchange.Assignments is { Items.Length: 0, Problems.Length: 0 };
 }

@@ -16,8 +16,8 @@ internal sealed class BootstrapCheck : IContractCheck
             var led = cluster.Shards.GetValueOrDefault(item.ShardId) is { Led: true };
             if (item.Bootstrap && (led || ended.Contains(item.ShardId)))
             {
-                yield return $"shard {item.ShardId} is to be bootstrapped although "
-                    + (led ? "a leader was reported" : "a list had said false before");
+                yield return $"shard {item.ShardId} has bootstrap = true although "
+                    + (led ? "a leader was reported" : "an earlier list had false");
             }
 
             if (!item.Bootstrap)

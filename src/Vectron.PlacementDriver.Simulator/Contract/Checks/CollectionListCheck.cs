@@ -32,7 +32,7 @@ internal sealed class CollectionListCheck : IContractCheck
 
         foreach (var name in response.Collections.Where(name => !cluster.Collections.ContainsKey(name)))
         {
-            yield return $"'{name}' is listed, which nobody created";
+            yield return $"'{name}' is listed but was never created";
         }
     }
 }

@@ -8,7 +8,7 @@ internal sealed class CollectionStatusCheck : IContractCheck
     public string Name => "collection-status";
 
     public string Sentence =>
-        "A collection's status shows it as created, with replicas that are registered workers, and routes to those that are alive.";
+        "A collection's status matches its definition, its replicas are registered workers, and its routes avoid dead ones.";
 
     public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
     {
@@ -24,7 +24,7 @@ internal sealed class CollectionStatusCheck : IContractCheck
             || status.Distance != collection.Distance)
         {
             yield return $"shows '{status.Name}', dimension {status.Dimension}, distance '{status.Distance}', "
-                + $"created was '{collection.Name}', {collection.Dimension}, '{collection.Distance}'";
+                + $"but it was created as '{collection.Name}', {collection.Dimension}, '{collection.Distance}'";
         }
 
         if (status.Shards.Count == 0)
@@ -34,23 +34,23 @@ internal sealed class CollectionStatusCheck : IContractCheck
 
         foreach (var shard in status.Shards)
         {
-            foreach (var problem in OfReplicas(shard, cluster).Concat(OfLeader(shard, cluster)).Concat(OfDead(shard, cluster, exchange.At)))
+            foreach (var problem in CheckReplicas(shard, cluster).Concat(CheckLeader(shard, cluster)).Concat(CheckDeadWorkers(shard, cluster, exchange.At)))
             {
                 yield return $"shard {shard.ShardId} {problem}";
             }
         }
     }
 
-    private static IEnumerable<string> OfReplicas(ShardStatus shard, ObservedCluster cluster)
+    private static IEnumerable<string> CheckReplicas(ShardStatus shard, ObservedCluster cluster)
     {
         if (shard.Replicas.Count == 0 || shard.Replicas.Distinct().Count() != shard.Replicas.Count)
         {
             yield return $"has replicas [{string.Join(", ", shard.Replicas)}]";
         }
 
-        if (shard.Replicas.FirstOrDefault(id => !cluster.Workers.ContainsKey(id)) is > 0 and var stranger)
+        if (shard.Replicas.FirstOrDefault(id => !cluster.Workers.ContainsKey(id)) is > 0 and var unknown)
         {
-            yield return $"has a replica on worker {stranger}, which never registered";
+            yield return $"has a replica on worker {unknown}, which never registered";
         }
 
         // Gateways may send a search to any listed address, so the driver omits members that should not get one. The
@@ -60,11 +60,11 @@ internal sealed class CollectionStatusCheck : IContractCheck
         var searchers = cluster.Workers.Values.Where(worker => worker.SearchOnly).Select(worker => worker.GrpcAddress);
         if (!listed.Any(members.Contains) || listed.Distinct().Count() != listed.Count || listed.Except(members).Except(searchers).Any())
         {
-            yield return $"has addresses [{string.Join(", ", listed)}], its replicas' are [{string.Join(", ", members)}]";
+            yield return $"has addresses [{string.Join(", ", listed)}], but its replicas are at [{string.Join(", ", members)}]";
         }
     }
 
-    private static IEnumerable<string> OfLeader(ShardStatus shard, ObservedCluster cluster)
+    private static IEnumerable<string> CheckLeader(ShardStatus shard, ObservedCluster cluster)
     {
         if (shard.Ready != (shard.LeaderId != 0))
         {
@@ -75,7 +75,7 @@ internal sealed class CollectionStatusCheck : IContractCheck
             && address != shard.LeaderGrpcAddress
             && !shard.ReplicaGrpcAddresses.Contains(shard.LeaderGrpcAddress))
         {
-            yield return $"has leader {shard.LeaderId} at '{shard.LeaderGrpcAddress}', registered is '{address}'";
+            yield return $"has leader {shard.LeaderId} at '{shard.LeaderGrpcAddress}', but that worker registered '{address}'";
         }
 
         if (shard.LeaderId == 0 && cluster.Shards.GetValueOrDefault(shard.ShardId) is { Led: true })
@@ -85,14 +85,14 @@ internal sealed class CollectionStatusCheck : IContractCheck
     }
 
     // A dead worker must not be listed beside a healthy one, because a gateway tries only the one address it picks.
-    private static IEnumerable<string> OfDead(ShardStatus shard, ObservedCluster cluster, TimeSpan now)
+    private static IEnumerable<string> CheckDeadWorkers(ShardStatus shard, ObservedCluster cluster, TimeSpan now)
     {
         var listed = cluster.Workers.Values
             .Where(worker => shard.ReplicaGrpcAddresses.Contains(worker.GrpcAddress) || shard.LeaderGrpcAddress == worker.GrpcAddress)
             .ToArray();
         var healthy = Array.Find(listed, worker => !worker.SearchOnly && now - worker.LastBeat < ObservedWorker.AliveWithin);
         return listed.Where(worker => healthy is not null && now - worker.LastBeat > ObservedWorker.DeadAfter)
-            .Select(dead => $"lists worker {dead.Id}, silent for {(now - dead.LastBeat!.Value).TotalSeconds:0} s, beside the healthy worker {healthy!.Id}");
+            .Select(dead => $"lists worker {dead.Id}, silent for {(now - dead.LastBeat!.Value).TotalSeconds:0} s, although worker {healthy!.Id} is healthy");
     }
 
     private static string AddressOf(ulong id, ObservedCluster cluster) =>

@@ -6,7 +6,7 @@ internal sealed class DeletedShardCheck : IContractCheck
     public string Name => "deleted-shard";
 
     public string Sentence =>
-        "A shard of a deleted collection is only listed at a raised epoch, until its workers know of the deletion.";
+        "A shard of a deleted collection may stay in assignment lists only with a higher epoch.";
 
     public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
     {

@@ -10,7 +10,7 @@ internal sealed class FrozenUntilLedCheck : IContractCheck
     public string Name => "frozen-until-led";
 
     public string Sentence =>
-        "Until a leader was reported, replicas and initial_members of a shard stay as they were first served.";
+        "A shard's replicas and initial_members do not change until a leader is reported.";
 
     public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
     {

@@ -8,7 +8,7 @@ internal sealed class HeartbeatAcceptedCheck : IContractCheck
     public string Name => "heartbeat-accepted";
 
     public string Sentence =>
-        "The heartbeat of a registered worker gets ok = true; that of an unknown one ok = false and the reason.";
+        "A registered worker's heartbeat gets ok = true. An unknown worker's gets ok = false and a reason.";
 
     public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
     {

@@ -8,8 +8,8 @@ internal sealed class InitialMembersCheck : IContractCheck
     public string Name => "initial-members";
 
     public string Sentence =>
-        "initial_members holds the raft address of every replica, and of registered workers only; none for "
-        + "search_only.";
+        "initial_members has the Raft address of every replica and lists only registered workers. "
+        + "It is empty for search_only workers.";
 
     public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
     {
@@ -21,14 +21,14 @@ internal sealed class InitialMembersCheck : IContractCheck
         var searchOnly = cluster.Sender(request) is { SearchOnly: true };
         foreach (var item in list.Items)
         {
-            foreach (var problem in searchOnly ? OfCopy(item) : OfReplica(item, cluster))
+            foreach (var problem in searchOnly ? CheckSearchOnly(item) : CheckReplica(item, cluster))
             {
                 yield return $"shard {item.ShardId} {problem}";
             }
         }
     }
 
-    private static IEnumerable<string> OfCopy(Assignment item)
+    private static IEnumerable<string> CheckSearchOnly(Assignment item)
     {
         if (item.InitialMembers.Count > 0 || item.Bootstrap)
         {
@@ -36,7 +36,7 @@ internal sealed class InitialMembersCheck : IContractCheck
         }
     }
 
-    private static IEnumerable<string> OfReplica(Assignment item, ObservedCluster cluster)
+    private static IEnumerable<string> CheckReplica(Assignment item, ObservedCluster cluster)
     {
         foreach (var missing in item.Replicas.Where(id => !item.InitialMembers.ContainsKey(id)))
         {
@@ -47,7 +47,7 @@ internal sealed class InitialMembersCheck : IContractCheck
         {
             if (cluster.Workers.GetValueOrDefault(id)?.RaftAddress is var known && known != address)
             {
-                yield return $"has {address} for worker {id}, registered is {known ?? "nothing"}";
+                yield return $"has {address} for worker {id}, but that worker registered {known ?? "nothing"}";
             }
         }
     }

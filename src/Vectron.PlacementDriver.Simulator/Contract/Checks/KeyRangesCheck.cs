@@ -9,7 +9,7 @@ internal sealed class KeyRangesCheck : IContractCheck
     public string Name => "key-ranges";
 
     public string Sentence =>
-        "The key ranges of a collection are in order, without gap or overlap, from 0 to the last key; of equal size as it was created.";
+        "A collection's key ranges are ordered and cover the key space without gaps or overlaps. At creation they are equal in size.";
 
     public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
     {
@@ -47,7 +47,7 @@ internal sealed class KeyRangesCheck : IContractCheck
         {
             if (shard.KeyRangeStart != start)
             {
-                yield return $"shard {shard.ShardId} starts at {shard.KeyRangeStart}, where {start} is due";
+                yield return $"shard {shard.ShardId} starts at {shard.KeyRangeStart}, expected {start}";
             }
 
             start = unchecked(shard.KeyRangeEnd + 1);

@@ -9,7 +9,7 @@ internal sealed class LookupCheck : IContractCheck
     public string Name => "lookup";
 
     public string Sentence =>
-        "GetWorker names the shard that owns the vector, at its epoch, and the address of one of its live replicas.";
+        "GetWorker returns the shard that owns the vector, its epoch, and the address of a live replica.";
 
     public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
     {
@@ -26,13 +26,13 @@ internal sealed class LookupCheck : IContractCheck
 
         if (response.ShardId != owner.Id)
         {
-            yield return $"'{request.VectorId}' was sent to shard {response.ShardId}, it belongs to {owner.Id}";
+            yield return $"'{request.VectorId}' was sent to shard {response.ShardId}, but belongs to shard {owner.Id}";
             yield break;
         }
 
         if (response.ShardEpoch != owner.Epoch)
         {
-            yield return $"shard {owner.Id} has epoch {response.ShardEpoch}, shown before was {owner.Epoch}";
+            yield return $"shard {owner.Id} has epoch {response.ShardEpoch}, expected {owner.Epoch}";
         }
 
         if (response.LeaseExpiryUnixMs <= 0)
@@ -43,7 +43,7 @@ internal sealed class LookupCheck : IContractCheck
         var worker = cluster.Workers.Values.FirstOrDefault(worker => worker.GrpcAddress == response.GrpcAddress);
         if (worker is null || !owner.Replicas.Contains(worker.Id))
         {
-            yield return $"shard {owner.Id} was sent to {response.GrpcAddress}, which is none of its replicas";
+            yield return $"shard {owner.Id} was sent to {response.GrpcAddress}, which is not one of its replicas";
         }
         else if (worker.LastBeat is { } beat && exchange.At - beat > ObservedWorker.DeadAfter)
         {

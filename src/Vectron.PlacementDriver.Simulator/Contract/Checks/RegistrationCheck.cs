@@ -8,7 +8,7 @@ internal sealed class RegistrationCheck : IContractCheck
     public string Name => "registration";
 
     public string Sentence =>
-        "A worker gets a decimal id; the same raft address the same one, another address another one.";
+        "A worker gets a decimal id. Each Raft address always gets the same id, and no two addresses share one.";
 
     public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
     {
@@ -24,7 +24,7 @@ internal sealed class RegistrationCheck : IContractCheck
 
         if (!ObservedCluster.TryParseId(response.WorkerId, out var id))
         {
-            yield return $"worker_id '{response.WorkerId}' is not a decimal number from 1";
+            yield return $"worker_id '{response.WorkerId}' is not a positive decimal number";
             yield break;
         }
 

@@ -6,7 +6,7 @@ internal sealed class ShardDefinitionCheck : IContractCheck
     public string Name => "shard-definition";
 
     public string Sentence =>
-        "A listed shard belongs to its collection for ever, with the same range, dimension and distance.";
+        "A shard's collection, range, dimension and distance never change.";
 
     public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
     {
@@ -27,7 +27,7 @@ internal sealed class ShardDefinitionCheck : IContractCheck
 
             if (cluster.Collections.GetValueOrDefault(item.Collection) is not { } collection)
             {
-                yield return $"shard {item.ShardId} belongs to '{item.Collection}', which nobody created";
+                yield return $"shard {item.ShardId} belongs to '{item.Collection}', which was never created";
             }
             else if (collection.Dimension != item.Dimension || collection.Distance != item.Distance)
             {

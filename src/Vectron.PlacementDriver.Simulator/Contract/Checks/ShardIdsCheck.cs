@@ -8,7 +8,7 @@ internal sealed class ShardIdsCheck : IContractCheck
     public string Name => "shard-ids";
 
     public string Sentence =>
-        "A collection has the shard ids that the recorded driver gave it, for ever, and shares none.";
+        "A collection's shard ids match the recording, never change, and belong to no other collection.";
 
     public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
     {
@@ -24,20 +24,20 @@ internal sealed class ShardIdsCheck : IContractCheck
             && !shown.SequenceEqual(expected))
         {
             yield return $"'{request.Name}' has shards {string.Join(", ", shown)}, "
-                + $"recorded were {string.Join(", ", expected)}";
+                + $"but the recording has {string.Join(", ", expected)}";
         }
 
         if (cluster.Existing(request.Name) is { ShardsComplete: true } known && !known.ShardIds.SetEquals(shown))
         {
             yield return $"'{request.Name}' has shards {string.Join(", ", shown)}, "
-                + $"had {string.Join(", ", known.ShardIds)}";
+                + $"but earlier it had {string.Join(", ", known.ShardIds)}";
         }
 
         foreach (var shard in shown)
         {
             if (cluster.Shards.GetValueOrDefault(shard)?.Collection is { } owner && owner != request.Name)
             {
-                yield return $"shard {shard} of '{request.Name}' is one of '{owner}'";
+                yield return $"shard {shard} of '{request.Name}' already belongs to '{owner}'";
             }
         }
     }

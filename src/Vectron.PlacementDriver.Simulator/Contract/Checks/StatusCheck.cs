@@ -9,7 +9,7 @@ internal sealed class StatusCheck(ImmutableArray<string> unimplementedAllowed) :
 {
     public string Name => "status";
 
-    public string Sentence => "A call gets the status that its circumstances call for.";
+    public string Sentence => "Every call returns the expected status code.";
 
     public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
     {
@@ -26,24 +26,24 @@ internal sealed class StatusCheck(ImmutableArray<string> unimplementedAllowed) :
         }
         else if (exchange.Status != StatusCode.OK && exchange.Detail.Length == 0)
         {
-            yield return $"{exchange.Status} without a word why";
+            yield return $"{exchange.Status} without an error message";
         }
     }
 
     // Returns the acceptable status codes, or an empty array if any is acceptable.
     private static StatusCode[] Expected(Exchange exchange, ObservedCluster cluster) => exchange.Request switch
     {
-        CreateCollectionRequest request => OfCreation(request, exchange, cluster),
-        DeleteCollectionRequest request => OfDeletion(request, exchange, cluster),
-        GetCollectionStatusRequest request => OfNamed(request.Name, cluster),
-        GetWorkerRequest request => OfNamed(request.Collection, cluster),
-        ListWorkersForCollectionRequest request => OfNamed(request.Collection, cluster),
+        CreateCollectionRequest request => ExpectedForCreate(request, exchange, cluster),
+        DeleteCollectionRequest request => ExpectedForDelete(request, exchange, cluster),
+        GetCollectionStatusRequest request => ExpectedForRead(request.Name, cluster),
+        GetWorkerRequest request => ExpectedForRead(request.Collection, cluster),
+        ListWorkersForCollectionRequest request => ExpectedForRead(request.Collection, cluster),
         DrainWorkerRequest => [StatusCode.OK, StatusCode.FailedPrecondition],
         RemoveWorkerRequest => [StatusCode.OK, StatusCode.FailedPrecondition],
         _ => [StatusCode.OK],
     };
 
-    private static StatusCode[] OfCreation(
+    private static StatusCode[] ExpectedForCreate(
         CreateCollectionRequest request, Exchange exchange, ObservedCluster cluster)
     {
         if (cluster.IsUncertain(request.Name))
@@ -64,7 +64,7 @@ internal sealed class StatusCheck(ImmutableArray<string> unimplementedAllowed) :
         return exchange.MayRepeat ? [StatusCode.OK, StatusCode.AlreadyExists] : [StatusCode.OK];
     }
 
-    private static StatusCode[] OfDeletion(
+    private static StatusCode[] ExpectedForDelete(
         DeleteCollectionRequest request, Exchange exchange, ObservedCluster cluster)
     {
         if (cluster.IsUncertain(request.Name) || exchange.MayRepeat)
@@ -75,7 +75,7 @@ internal sealed class StatusCheck(ImmutableArray<string> unimplementedAllowed) :
         return cluster.Existing(request.Name) is null ? [StatusCode.NotFound] : [StatusCode.OK];
     }
 
-    private static StatusCode[] OfNamed(string collection, ObservedCluster cluster)
+    private static StatusCode[] ExpectedForRead(string collection, ObservedCluster cluster)
     {
         if (cluster.IsUncertain(collection))
         {

@@ -22,7 +22,7 @@ internal sealed class WorkerListCheck : IContractCheck
             cluster.Workers.Keys.Select(id => id.ToString(CultureInfo.InvariantCulture))))
         {
             yield return $"lists [{string.Join(", ", response.Workers.Select(worker => worker.WorkerId))}], "
-                + $"registered are [{string.Join(", ", cluster.Workers.Keys)}]";
+                + $"but the registered workers are [{string.Join(", ", cluster.Workers.Keys)}]";
         }
 
         foreach (var shown in response.Workers)
@@ -30,7 +30,7 @@ internal sealed class WorkerListCheck : IContractCheck
             if (ObservedCluster.TryParseId(shown.WorkerId, out var id)
                 && cluster.Workers.TryGetValue(id, out var worker))
             {
-                foreach (var problem in OfWorker(shown, worker))
+                foreach (var problem in CheckWorker(shown, worker))
                 {
                     yield return $"worker {id} {problem}";
                 }
@@ -38,18 +38,18 @@ internal sealed class WorkerListCheck : IContractCheck
         }
     }
 
-    private static IEnumerable<string> OfWorker(WorkerInfo shown, ObservedWorker worker)
+    private static IEnumerable<string> CheckWorker(WorkerInfo shown, ObservedWorker worker)
     {
         if (shown.GrpcAddress != worker.GrpcAddress || shown.RaftAddress != worker.RaftAddress)
         {
             yield return $"is at {shown.GrpcAddress} and {shown.RaftAddress}, "
-                + $"registered were {worker.GrpcAddress} and {worker.RaftAddress}";
+                + $"but registered {worker.GrpcAddress} and {worker.RaftAddress}";
         }
 
         var role = worker.SearchOnly ? "search_only" : "write";
         if (!shown.Metadata.TryGetValue("role", out var shownRole) || shownRole != role)
         {
-            yield return $"has role '{shownRole}', registered was '{role}'";
+            yield return $"has role '{shownRole}', but registered as '{role}'";
         }
 
         var joining = worker.LastBeat is null;
