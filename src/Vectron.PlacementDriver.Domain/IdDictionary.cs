@@ -87,7 +87,7 @@ public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
         return builder.ToImmutable();
     }
 
-    private static KeyNotFoundException Missing(ulong id) => new($"there is nothing with the id {id}");
+    private static KeyNotFoundException Missing(ulong id) => new($"id {id} was not found");
 
     private static int SlotOf(ulong id, int shift) => (int)(id >> shift) & (Width - 1);
 
@@ -203,7 +203,7 @@ public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
         {
             if (GetValueOrDefault(id) is not null)
             {
-                throw new ArgumentException($"there is something with the id {id} already", nameof(id));
+                throw new ArgumentException($"id {id} already exists", nameof(id));
             }
 
             this[id] = value;

@@ -58,11 +58,11 @@ public sealed class ImportCommandTests(ClusterFixture scene)
     [InlineData("key ranges of collection 'products' overlap", 4)]
     [InlineData("shard 1 of 'products' has no leader", 5)]
     [InlineData("has 2 replicas instead of 1, on workers 1, 2: a move is in progress", 6)]
-    [InlineData("shard 1 of 'products' has a replica on worker 3 that cannot be reached there", 7)]
+    [InlineData("shard 1 of 'products' has a replica on worker 3 that is not reachable", 7)]
     [InlineData("worker 3 is draining and still holds replicas", 8)]
     [InlineData("shard id 2 is listed twice", 9)]
     [InlineData("worker 3 holds replicas and is not alive", 10)]
-    [InlineData("is led by worker 9, which is none of its replicas", 11)]
+    [InlineData("is led by worker 9, which is not one of its replicas", 11)]
     [InlineData("worker 2 is listed with [articles, products]", 12)]
     [InlineData("dimension 0 must be from 1 to 65536", 13)]
     public async Task Import_OfAnUnsafeState_IsRefusedWithTheReason(string expected, int alteration)

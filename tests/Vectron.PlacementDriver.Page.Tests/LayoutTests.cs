@@ -22,7 +22,7 @@ public sealed class LayoutTests(Browser browser, StillScenes scenes) : IClassFix
 
         // Insert the longest wait reason that a move can have, with the largest possible ids.
         var sentence = scene.Page.Locator(".row [title]").Last;
-        await sentence.EvaluateAsync("e => e.textContent = 'the leader, worker 30000, has yet to report worker 29999 a member at epoch 1048577'");
+        await sentence.EvaluateAsync("e => e.textContent = 'the leader, worker 30000, has yet to report worker 29999 as a member at epoch 1048577'");
 
         (await IsCutAsync(sentence)).Should().BeFalse();
     }

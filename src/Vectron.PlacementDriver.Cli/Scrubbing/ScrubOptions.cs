@@ -22,7 +22,7 @@ internal sealed record ScrubOptions(int Searches, int Rate, TimeSpan Timeout)
     /// <summary>The rate limit.</summary>
     public static Option<int> RateOption { get; } = new("--rate")
     {
-        Description = "Most calls a second to each worker",
+        Description = "Maximum calls per second to each worker",
         DefaultValueFactory = _ => 1_000,
     };
 

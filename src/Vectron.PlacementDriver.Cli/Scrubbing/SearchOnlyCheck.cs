@@ -44,7 +44,7 @@ internal static class SearchOnlyCheck
 
         if (control.Failure is not null)
         {
-            copy.Fail($"the replica on worker {control.Copy.WorkerId} stopped answering while it was compared with it");
+            copy.Fail($"the replica on worker {control.Copy.WorkerId} stopped answering during the comparison");
         }
 
         foreach (var id in suspects.Keys.Where(_ => copy.Failure is null))

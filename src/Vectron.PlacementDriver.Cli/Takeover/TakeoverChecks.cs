@@ -71,7 +71,7 @@ internal sealed class TakeoverChecks
             var collection = cluster.Collections[i];
             if (collection.Name != cluster.Names[i])
             {
-                Refuse($"asked for collection '{cluster.Names[i]}', it answered with '{collection.Name}'");
+                Refuse($"the driver was asked for collection '{cluster.Names[i]}' but answered with '{collection.Name}'");
             }
 
             LookAtRanges(collection);
@@ -89,7 +89,7 @@ internal sealed class TakeoverChecks
         {
             if (shard.KeyRangeStart != next || shard.KeyRangeEnd < shard.KeyRangeStart)
             {
-                Refuse($"key ranges of collection '{collection.Name}' {(shard.KeyRangeStart < next ? "overlap" : "leave a gap")}: shard {shard.ShardId} covers {shard.KeyRangeStart} to {shard.KeyRangeEnd} where {next} must start");
+                Refuse($"key ranges of collection '{collection.Name}' {(shard.KeyRangeStart < next ? "overlap" : "leave a gap")}: shard {shard.ShardId} covers {shard.KeyRangeStart} to {shard.KeyRangeEnd}, but should start at {next}");
                 return;
             }
 
@@ -98,7 +98,7 @@ internal sealed class TakeoverChecks
 
         if (next != (UInt128)ulong.MaxValue + 1)
         {
-            Refuse($"key ranges of collection '{collection.Name}' end before the key space does, at {next}");
+            Refuse($"key ranges of collection '{collection.Name}' do not cover the key space: they end at {next}");
         }
     }
 
@@ -112,11 +112,11 @@ internal sealed class TakeoverChecks
 
         if (!shard.Ready || shard.LeaderId == 0)
         {
-            Refuse($"{name} has no leader: its group may not have been founded yet");
+            Refuse($"{name} has no leader: its Raft group may not have started yet");
         }
         else if (!shard.Replicas.Contains(shard.LeaderId))
         {
-            Refuse($"{name} is led by worker {shard.LeaderId}, which is none of its replicas: a move is in progress");
+            Refuse($"{name} is led by worker {shard.LeaderId}, which is not one of its replicas: a move is in progress");
         }
 
         if (shard.Replicas.Count == 0 || shard.Replicas.Distinct().Count() != shard.Replicas.Count)
@@ -170,7 +170,7 @@ internal sealed class TakeoverChecks
         }
         else if (worker.State == WorkerState.Joining)
         {
-            Refuse($"worker {worker.WorkerId} holds replicas and is only joining: wait for its heartbeat");
+            Refuse($"worker {worker.WorkerId} holds replicas but is still joining: wait for its heartbeat");
         }
     }
 
@@ -189,12 +189,12 @@ internal sealed class TakeoverChecks
 
         foreach (var id in shard.Replicas.Where(id => workers.TryGetValue(id, out var worker) && !shard.ReplicaGrpcAddresses.Contains(worker.GrpcAddress)))
         {
-            Refuse($"{name} has a replica on worker {id} that cannot be reached there");
+            Refuse($"{name} has a replica on worker {id} that is not reachable");
         }
 
         foreach (var address in shard.ReplicaGrpcAddresses.Where(address => !IsExpected(address, shard.Replicas.Contains)))
         {
-            Refuse($"{name} is also served at {address}, which is none of its replicas");
+            Refuse($"{name} is also served at {address}, which is not one of its replicas");
         }
     }
 
@@ -226,7 +226,7 @@ internal sealed class TakeoverChecks
     {
         foreach (var call in cluster.Unserved)
         {
-            notes.Add($"it does not support {call}, so that was not compared");
+            notes.Add($"the driver does not support {call}, so that was not compared");
         }
 
         var few = cluster.Collections.SelectMany(collection => collection.Shards).Count(shard => shard.Replicas.Count < replicationFactor);

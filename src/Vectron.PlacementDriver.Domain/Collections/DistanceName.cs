@@ -14,7 +14,7 @@ public static class DistanceName
         Distance.Cosine => "cosine",
         Distance.Euclidean => "euclidean",
         Distance.Dot => "dot",
-        _ => throw new UnreachableException($"distance {distance} was not refused"),
+        _ => throw new UnreachableException($"unknown distance {distance}"),
     };
 
     /// <summary>Parses a name, ignoring case. An empty name means cosine.</summary>

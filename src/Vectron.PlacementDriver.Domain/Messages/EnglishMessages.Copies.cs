@@ -11,7 +11,8 @@ internal static partial class EnglishMessages
     private static (MessageCode Code, string Template)[] Copies =>
     [
         (MessageCode.WorkersWithoutCopy, "whose copy might be empty"),
-        (MessageCode.DeciderCopy, "no complete copy of shard {1} is given up for one on worker {0} that might be empty"),
+        (MessageCode.DeciderCopy,
+            "a new copy of shard {1} on worker {0} might be empty, so it cannot replace a complete one"),
         (MessageCode.CopyUnproven, "a new replica of shard {0} might be empty: " + WhyEmpty + ". " + FutureCopiesAdvice),
         (MessageCode.CannotDrainCopies, "worker '{0}' cannot be drained: new replicas for {1} of its {2} shards might be empty, starting with shard {3}: " + WhyEmpty + ". " + FutureCopiesAdvice),
         (MessageCode.NewCopyIncomplete, "the new replica on worker {0} is not proven to hold all vectors of shard {1}. Check it with vectron-pd scrub, then run vectron-pd worker confirm {0}"),

@@ -83,7 +83,7 @@ public static class ImportRule
         ?? FindRepetition(Sentence.Of($"shard {shard.Id}'s replica"), shard.Replicas)
         ?? (shard.Replicas.Contains(shard.LeaderId)
             ? null
-            : Sentence.Of($"shard {shard.Id} is led by worker {shard.LeaderId}, which is none of its replicas"));
+            : Sentence.Of($"shard {shard.Id} is led by worker {shard.LeaderId}, which is not one of its replicas"));
 
     private static string? FindRangeFault(ImportedCollection collection)
     {
@@ -111,7 +111,7 @@ public static class ImportRule
         {
             if (!seen.Add(value))
             {
-                return Sentence.Of($"{what} {value} is there twice");
+                return Sentence.Of($"{what} {value} is listed twice");
             }
         }
 

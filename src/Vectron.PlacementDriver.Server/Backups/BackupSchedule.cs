@@ -38,7 +38,7 @@ internal sealed partial class BackupSchedule : BackgroundService
         _ = meter.CreateObservableGauge(
             "vectron_pd_backup_age_seconds",
             () => Age.TotalSeconds,
-            description: "Age of this node's newest scheduled backup; without one, how long the node has had something to save.");
+            description: "Age of this node's newest scheduled backup; without one, the time since the cluster was first used.");
         _ = meter.CreateObservableGauge(
             "vectron_pd_backup_interval_seconds",
             () => folder is null ? 0 : options.BackupInterval.TotalSeconds,

@@ -30,7 +30,7 @@ internal sealed class RestoreWatch(IReplica replica, TimeProvider time) : ISched
         }
 
         return time.GetElapsedTime(since) >= RestoreRule.Patience
-            ? new AbandonRestore(restoreId, parts, $"no part came for {RestoreRule.Patience.TotalMinutes:0} minutes")
+            ? new AbandonRestore(restoreId, parts, $"no part arrived for {RestoreRule.Patience.TotalMinutes:0} minutes")
             : null;
     }
 }

@@ -32,7 +32,7 @@ internal sealed class ServerMetrics
         meter.CreateObservableGauge(
             "vectron.pd.build.info", Build, description: "1, with the version of the program and the id of the node.");
         meter.CreateObservableGauge("vectron.pd.role", Roles, description: "1 for the role that this node has, by role.");
-        Gauge(meter, "vectron.pd.serving", "1 when this node knows a leader and takes part, else 0.", status => status.WaitingFor.Length == 0 ? 1 : 0);
+        Gauge(meter, "vectron.pd.serving", "1 when this node knows a leader and is serving, else 0.", status => status.WaitingFor.Length == 0 ? 1 : 0);
         Gauge(meter, "vectron.pd.raft.term", "Raft term.", status => status.Term);
         Gauge(meter, "vectron.pd.raft.last_index", "Last entry in the log.", status => status.LastIndex);
         Gauge(meter, "vectron.pd.raft.commit_index", "Last entry known to be committed.", status => status.CommitIndex);

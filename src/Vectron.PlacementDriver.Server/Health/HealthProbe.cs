@@ -19,7 +19,7 @@ internal static class HealthProbe
         var authorities = reader.OptionalPath(NodeSettings.TlsCa);
         if (authorities is null && reader.OptionalPath(NodeSettings.TlsCert) is not null)
         {
-            errors.Add(values[NodeSettings.TlsCa], "must be given with -tls-cert: the node's certificate is checked by it");
+            errors.Add(values[NodeSettings.TlsCa], "must be given with -tls-cert: it is needed to check the node's certificate");
         }
 
         if (errors.Any)

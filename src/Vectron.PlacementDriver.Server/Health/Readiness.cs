@@ -19,7 +19,7 @@ internal sealed class Readiness(IReplica replica, CallGate gate, TimeProvider ti
         var status = replica.Status;
         if (status.WaitingFor.Length > 0)
         {
-            return new Obstacle(status.WaitingFor, "this node does not serve");
+            return new Obstacle(status.WaitingFor, "this node is not serving");
         }
 
         if (status.LeaderNodeId == 0)

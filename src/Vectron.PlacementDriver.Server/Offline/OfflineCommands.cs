@@ -23,14 +23,14 @@ internal static class OfflineCommands
     public const string Usage =
         $"""
           vectron-placementdriver {Inspect} PATH [INDEX]
-              what the data directory of a stopped node, or a backup, holds; at an index as far back as the log is kept
+              summarizes a backup or a stopped node's data directory; INDEX must still be in the log
           vectron-placementdriver {Dump} PATH [INDEX]
-              the whole state as lines of JSON, in the form of a backup
+              prints the whole state as JSON lines, in the backup format
           vectron-placementdriver {Diff} PATH FROM [TO]
-              the objects that differ between the states at two indexes, or between two backups: - as it was, + as it is
+              prints the objects that differ between two indexes or two backups: - old value, + new value
           vectron-placementdriver {Salvage} PATH FILE [{AcceptLoss}]
-              says what may be lost with a majority of a cluster, and writes a backup from the directory of a node that is
-              left, for a restore into a new cluster
+              after a majority of the nodes is lost: reports what may be missing, and writes a backup from a
+              surviving node's data directory, to restore into a new cluster
         """;
 
     /// <summary>Whether an argument is one of these subcommands.</summary>
@@ -126,7 +126,7 @@ internal static class OfflineCommands
     {
         if (File.Exists(file))
         {
-            throw new IOException($"{file} exists already and is not overwritten");
+            throw new IOException($"{file} already exists and was not overwritten");
         }
 
         var read = await OfflineDirectory.ReadAsync(path, index: null, withUncommitted: true, cancellationToken);
@@ -143,11 +143,11 @@ internal static class OfflineCommands
             $"""
              Node {read.NodeId} has the log up to index {read.LastIndex}: {state.Workers.Count} workers, {state.Collections.Count} collections, {state.Shards.Count} shards.
              {read.LastIndex - read.CommitIndex} of its entries may not have been committed; they are included.
-             What the lost nodes acknowledged after index {read.LastIndex}, and this node never got, is lost for good: workers that
+             Anything that the lost nodes acknowledged after index {read.LastIndex} is lost for good: workers that
              registered, collections that were created or deleted, replicas that moved.
-             Salvage every node that is left and restore the one with the highest index, into a new cluster with empty data
-             directories, which may keep the -cluster-id; never start the nodes of the old cluster again.
-             {(isAccepted ? $"{file} is written: vectron-pd restore {file}" : $"Nothing was written. If the other nodes are gone for good, repeat the command with {AcceptLoss}")}
+             Salvage every surviving node, and restore the one with the highest index into a new cluster with empty data
+             directories. It may keep the -cluster-id. Never start the nodes of the old cluster again.
+             {(isAccepted ? $"Wrote {file}. Next: vectron-pd restore {file}" : $"Nothing was written. If the other nodes are gone for good, repeat the command with {AcceptLoss}")}
              """));
         return isAccepted ? ServerExitCode.Ok : ServerExitCode.WrongSettings;
     }
@@ -170,5 +170,5 @@ internal static class OfflineCommands
     private static long IndexOf(string text) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var index)
             ? index
-            : throw new FormatException($"\"{text}\" is not an index: 0 or a positive number");
+            : throw new FormatException($"\"{text}\" is not an index: use 0 or a positive number");
 }

@@ -48,7 +48,7 @@ internal sealed class RequestCheck
     {
         if (HostPort.TryParse(address, out var parsed) && parsed is { Host.Length: > 0, IsWildcard: true })
         {
-            Add($"{field} {QuotedText.Of(address)} is a wildcard, which nobody can dial");
+            Add($"{field} {QuotedText.Of(address)} is a wildcard, which clients cannot connect to");
         }
 
         return address;

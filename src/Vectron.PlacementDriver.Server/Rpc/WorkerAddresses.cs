@@ -55,7 +55,7 @@ internal sealed partial class WorkerAddresses(AddressSpellings spellings, Operat
 
         string[] addresses = [worker.GrpcAddress, to];
         var both = string.Join(" and ", addresses.Order(StringComparer.OrdinalIgnoreCase));
-        if (notices.Add($"two workers, {both}, register with the same raft address {worker.RaftAddress} and are taken for worker {worker.Id}: give each its own"))
+        if (notices.Add($"two workers, {both}, register with the same raft address {worker.RaftAddress} and are both treated as worker {worker.Id}: give each its own address"))
         {
             Log.SameAddress(logger, worker.RaftAddress, both, worker.Id);
         }
@@ -63,7 +63,7 @@ internal sealed partial class WorkerAddresses(AddressSpellings spellings, Operat
 
     private static partial class Log
     {
-        [LoggerMessage(3111, LogLevel.Error, "Two workers, {GrpcAddresses}, register with the same raft address {RaftAddress} and are taken for worker {WorkerId}, so requests reach either of them. Give each its own")]
+        [LoggerMessage(3111, LogLevel.Error, "Two workers, {GrpcAddresses}, register with the same raft address {RaftAddress} and are both treated as worker {WorkerId}, so requests reach either of them. Give each its own address")]
         public static partial void SameAddress(ILogger logger, string raftAddress, string grpcAddresses, ulong workerId);
     }
 }

@@ -31,7 +31,7 @@ internal sealed class AccessControl(
         {
             var status = new Status(
                 StatusCode.ResourceExhausted,
-                $"{(object?)result.Identity ?? "a caller without an identity"} calls more often than this node allows: slow down");
+                $"{(object?)result.Identity ?? "an anonymous caller"} calls more often than this node allows: slow down");
             metrics.Refused(status.StatusCode);
             return RefusalResponse.WriteAsync(context, status);
         }

@@ -13,7 +13,7 @@ internal sealed partial class AuditLog(ILoggerFactory loggers)
     /// <summary>The log category.</summary>
     public const string Category = "Vectron.PlacementDriver.Audit";
 
-    private const string Nobody = "somebody without an identity";
+    private const string Nobody = "an anonymous caller";
     private const int LongestRequest = 1_024;
 
     private readonly ILogger logger = loggers.CreateLogger(Category);
@@ -36,7 +36,7 @@ internal sealed partial class AuditLog(ILoggerFactory loggers)
         public static partial void Ended(
             ILogger logger, string caller, string peer, string method, string request, StatusCode outcome, string detail);
 
-        [LoggerMessage(3421, LogLevel.Warning, "Audit: {Caller} from {Peer} was not let in to {Method}: {Outcome} {Detail}")]
+        [LoggerMessage(3421, LogLevel.Warning, "Audit: {Caller} from {Peer} was denied access to {Method}: {Outcome} {Detail}")]
         public static partial void Refused(
             ILogger logger, string caller, string peer, string method, StatusCode outcome, string detail);
     }

@@ -92,7 +92,7 @@ internal sealed class Credentials
 
         if (former is not null && NamesHost(former) && !NamesHost(tls))
         {
-            return $"it does not name the host {advertisedHost}, which clients are told to dial and which the certificate in use names";
+            return $"it does not name the host {advertisedHost}, which is advertised to clients and which the current certificate names";
         }
 
         return TrialHandshake.FindFault(tls) is { } failure ? $"a TLS handshake with it fails: {failure}" : null;

@@ -50,7 +50,7 @@ internal sealed class OwnWorkerOnly(IReplica replica) : Interceptor
         if (address.Length > 0 && address != caller.Name)
         {
             throw new RpcException(new Status(
-                StatusCode.PermissionDenied, $"{caller} may not speak for {what} {QuotedText.Of(address)}: only for itself"));
+                StatusCode.PermissionDenied, $"{caller} may not act for {what} {QuotedText.Of(address)}: only for itself"));
         }
     }
 
@@ -60,7 +60,7 @@ internal sealed class OwnWorkerOnly(IReplica replica) : Interceptor
         {
             throw new RpcException(new Status(
                 StatusCode.PermissionDenied,
-                $"{caller} may not register grpc_address {QuotedText.Of(address)}: it is that of worker '{owner.Id}' at raft_address {QuotedText.Of(owner.RaftAddress)}"));
+                $"{caller} may not register grpc_address {QuotedText.Of(address)}: it belongs to worker '{owner.Id}' at raft_address {QuotedText.Of(owner.RaftAddress)}"));
         }
     }
 

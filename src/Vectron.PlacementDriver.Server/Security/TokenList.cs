@@ -65,7 +65,7 @@ internal sealed class TokenList
             if (BlankHashes.Contains(hash.ToUpperInvariant()))
             {
                 throw new CredentialException(
-                    $"{path} line {number} has the hash of an empty token for {identity}: make the token again and put its hash there");
+                    $"{path} line {number} has the hash of an empty token for {identity}: create the token again and store its hash");
             }
 
             if (!identities.TryAdd(hash.ToUpperInvariant(), identity))

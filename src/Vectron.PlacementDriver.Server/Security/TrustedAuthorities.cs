@@ -26,7 +26,7 @@ internal sealed class TrustedAuthorities
         X509Certificate2Collection roots = [.. all.Where(IsSelfIssued)];
         return roots.Count > 0
             ? new TrustedAuthorities(roots, [.. all.Where(authority => !IsSelfIssued(authority))])
-            : throw new CredentialException($"{path} holds no self-signed certificate, where every chain must end");
+            : throw new CredentialException($"{path} holds no self-signed certificate: a root authority is required");
     }
 
     /// <summary>The certificates of a PEM file, at least one.</summary>

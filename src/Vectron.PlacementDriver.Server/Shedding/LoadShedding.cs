@@ -19,7 +19,7 @@ internal sealed class LoadShedding
             "vectron.pd.rpc.shed",
             () => limiters.All.Select(static limiter => new Measurement<long>(limiter.Refused, new KeyValuePair<string, object?>("what", limiter.What))),
             "{call}",
-            "Calls refused because they would have waited too long, by what they are: reads or writes.");
+            "Calls refused because they would have waited too long, by kind: reads or writes.");
     }
 
     /// <summary>Passes a call on, or answers it.</summary>

@@ -36,7 +36,7 @@ public sealed class ListSizeTests
     {
         var cluster = Fill(TestCluster.WithWorkers(2, LargeCollections with { ReplicationFactor = 1, TrustReplicas = 1 }));
 
-        cluster.Do(new DrainWorker(1)).Message.ToString().Should().Contain("may not go to 1 with a full assignment list");
+        cluster.Do(new DrainWorker(1)).Message.ToString().Should().Contain(": 1 with a full assignment list");
 
         cluster.Register(3);
         cluster.Beat(3);

@@ -50,7 +50,7 @@ public sealed class CreateCollectionTests
         cluster.Current.Collections["docs"].ReplicationFactor.Should().Be(3);
         cluster.Shard(1).Replicas.Should().Equal(1, 2);
         cluster.Shard(1).PlacementReason.Should()
-            .Be("2 of 3 replicas: least loaded of 2 eligible workers, more are not eligible");
+            .Be("2 of 3 replicas: only 2 workers are eligible");
     }
 
     [Fact]
@@ -78,7 +78,7 @@ public sealed class CreateCollectionTests
         outcome.Reason.Should().Be(RejectionReason.FailedPrecondition);
         outcome.Message.Should().Be(
             "no worker is eligible for replicas of collection 'docs': 1 joining, 1 unhealthy, 0 draining or in maintenance, 1 search_only, "
-            + "0 running shards of another history, 0 with a nearly full disk");
+            + "0 running unknown shards, 0 with a nearly full disk");
         new TestCluster().Create("docs").Message.Should().EndWith("no worker has registered");
     }
 
@@ -113,8 +113,8 @@ public sealed class CreateCollectionTests
 
     [Theory]
     [InlineData("", 1, "collection name is required")]
-    [InlineData("a\n", 1, "collection name 'a\\u000a' holds a control character or broken text")]
-    [InlineData("a\ud800", 1, "holds a control character or broken text")]
+    [InlineData("a\n", 1, "collection name 'a\\u000a' contains a control character or invalid Unicode")]
+    [InlineData("a\ud800", 1, "contains a control character or invalid Unicode")]
     [InlineData("a", 0, "dimension 0 must be from 1 to 65536")]
     [InlineData("a", -1, "dimension -1 must be from 1 to 65536")]
     [InlineData("a", 65_537, "dimension 65537 must be from 1 to 65536")]

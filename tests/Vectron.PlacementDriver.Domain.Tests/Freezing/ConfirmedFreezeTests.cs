@@ -52,7 +52,7 @@ public sealed class ConfirmedFreezeTests
         cluster.Do(NewerEpochHeartbeat(1));
         cluster.Do(NewerEpochHeartbeat(3));
 
-        cluster.Current.Freeze!.Reason.ToString().Should().Contain("shows shard epoch 2").And.Contain("Worker 3 is the one at worker-3:9191");
+        cluster.Current.Freeze!.Reason.ToString().Should().Contain("shows shard epoch 2").And.Contain("Worker 3 is at worker-3:9191");
         cluster.ListJson(2).Should().Be("[]");
     }
 
@@ -88,7 +88,7 @@ public sealed class ConfirmedFreezeTests
         var refusal = four.Do(new LeaveFreeze(Force: false));
         four.Do(new LeaveFreeze(Force: true)).IsAccepted.Should().BeTrue();
 
-        refusal.Message.ToString().Should().Contain("no replica names them, first shard 1 and worker 4");
+        refusal.Message.ToString().Should().Contain("no replica confirms it, starting with shard 1 and worker 4");
         four.Shard(1).Replicas.Should().Equal(1, 2, 3);
         four.Shard(1).ClaimedById.Should().BeNull();
     }

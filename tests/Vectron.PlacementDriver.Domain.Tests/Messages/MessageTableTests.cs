@@ -28,7 +28,7 @@ public sealed class MessageTableTests
         var message = MessageCode.GroupAdopted.With(7, workers, MessageCode.LacksCapability.With("gpu"));
 
         message.ToString().Should()
-            .Be("shard 7 is on workers 1, 2, as its leader reported, and not on capability 'gpu', as this state had it");
+            .Be("shard 7 is on workers 1, 2, as its leader reported, instead of capability 'gpu'");
     }
 
     [Fact]

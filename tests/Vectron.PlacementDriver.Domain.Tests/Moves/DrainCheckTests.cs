@@ -35,7 +35,7 @@ public sealed class DrainCheckTests
         workers.Run(3_600_000);
         cluster.Shard(1).Replicas.Should().BeEquivalentTo([6UL, 7UL, 8UL]);
 
-        ShouldBeRefused(cluster, 6).Should().Contain("2 against the collection's rules");
+        ShouldBeRefused(cluster, 6).Should().Contain("2 excluded by the collection's rules");
     }
 
     [Fact]

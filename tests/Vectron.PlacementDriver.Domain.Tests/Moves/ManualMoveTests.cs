@@ -23,7 +23,7 @@ public sealed class ManualMoveTests
     [InlineData(1, 9, 4, "worker '9' not found")]
     [InlineData(1, 1, 9, "worker '9' not found")]
     [InlineData(1, 5, 4, "worker 5 has no replica of shard 1")]
-    [InlineData(1, 1, 2, "worker 2 has shard 1 already")]
+    [InlineData(1, 1, 2, "worker 2 already holds shard 1")]
     [InlineData(1, 1, 4, "a new replica of shard 1 might be empty")]
     public void Move_ThatBreaksARule_IsRefusedWithTheReason(ulong shard, ulong source, ulong target, string reason) =>
         new OneShard().Cluster.Do(new MoveReplica(shard, source, target)).Message.ToString().Should().StartWith(reason);
@@ -66,7 +66,7 @@ public sealed class ManualMoveTests
         var (cluster, _, source, target) = Start();
         cluster.Do(new CancelMove(1));
 
-        cluster.Do(new MoveReplica(1, source, target)).Message.ToString().Should().Contain("was given up lately: the shard is not put there for 10 min");
+        cluster.Do(new MoveReplica(1, source, target)).Message.ToString().Should().Contain("was given up recently, so it is not retried for 10 min");
     }
 
     [Fact]

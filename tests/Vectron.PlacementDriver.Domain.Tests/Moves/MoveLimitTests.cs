@@ -12,11 +12,11 @@ public sealed class MoveLimitTests
     // Shards 1 to 3 are on workers 1 to 3, and worker 2 leads shard 1. Workers 4 and 5 are empty and in zone "z". Shard
     // 1 is already moving from worker 1 to worker 4.
     [Theory]
-    [InlineData("max_moves", 3UL, 2UL, 5UL, "1 moves are on their way, which is the most")]
-    [InlineData("max_moves_per_leader", 2UL, 3UL, 5UL, "shards that worker 2 leads have 1 moves on their way, which is the most")]
-    [InlineData("max_moves_per_worker", 3UL, 1UL, 5UL, "worker 1 has 1 moves on their way, which is the most")]
-    [InlineData("max_moves_per_worker", 3UL, 2UL, 4UL, "worker 4 has 1 moves on their way, which is the most")]
-    [InlineData("max_moves_per_zone", 3UL, 2UL, 5UL, "zone 'z' has 1 moves on their way, which is the most")]
+    [InlineData("max_moves", 3UL, 2UL, 5UL, "the limit of 1 concurrent moves is reached")]
+    [InlineData("max_moves_per_leader", 2UL, 3UL, 5UL, "the shards that worker 2 leads have reached the limit of 1 concurrent moves")]
+    [InlineData("max_moves_per_worker", 3UL, 1UL, 5UL, "worker 1 has reached the limit of 1 concurrent moves")]
+    [InlineData("max_moves_per_worker", 3UL, 2UL, 4UL, "worker 4 has reached the limit of 1 concurrent moves")]
+    [InlineData("max_moves_per_zone", 3UL, 2UL, 5UL, "zone 'z' has reached the limit of 1 concurrent moves")]
     public void Start_BeyondALimit_IsRefusedAndNamesTheLimit(string setting, ulong leader, ulong source, ulong target, string why)
     {
         var second = new MoveStart(2, MoveKind.Drain, source, target, 1, CodedMessage.OfText("second"));
@@ -59,7 +59,7 @@ public sealed class MoveLimitTests
 
         cluster.Current.Shards.Values.Count(shard => shard.Move!.Phase == MovePhase.Adding).Should().Be(2);
         MoveObstacle.Find(cluster.Current, cluster.Shard(3)).Should()
-            .Be("the leader, worker 2, has 2 changes of groups under way, which is the most");
+            .Be("the leader, worker 2, has reached the limit of 2 concurrent membership changes");
     }
 
     [Fact]

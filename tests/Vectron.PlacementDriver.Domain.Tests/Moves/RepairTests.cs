@@ -75,7 +75,7 @@ public sealed class RepairTests
 
         OneMove.Beat(cluster, 2, epoch: 1);
         cluster.Shard(1).Replicas.Should().Contain(1);
-        MoveObstacle.Find(cluster.Current, cluster.Shard(1)).Should().Be("worker 1 is not down, and may bring its replica back");
+        MoveObstacle.Find(cluster.Current, cluster.Shard(1)).Should().Be("worker 1 is not down, and its replica may come back");
         OneMove.Beat(cluster, 1, epoch: 1);
 
         cluster.Shard(1).Move.Should().BeNull("the source worker came back");

@@ -16,13 +16,13 @@ public sealed class StartMovesTests
         Beat(cluster, 1, epoch: 0);
 
         cluster.Do(new StartMoves([new MoveStart(1, MoveKind.Drain, 2, 1, 3, CodedMessage.Empty)])).Message
-            .Should().Contain("was a member of the group of shard 1 before");
+            .Should().Contain("was a member of shard 1 before");
     }
 
     [Theory]
     [InlineData(2UL, 4UL, 2UL, "is at epoch 1, the plan assumes 2")]
     [InlineData(4UL, 4UL, 1UL, "worker 4 has no replica of shard 1")]
-    [InlineData(1UL, 3UL, 1UL, "worker 3 has shard 1 already")]
+    [InlineData(1UL, 3UL, 1UL, "worker 3 already holds shard 1")]
     [InlineData(1UL, 9UL, 1UL, "worker 9 is gone")]
     [InlineData(0UL, 0UL, 1UL, "names neither source nor target")]
     public void Start_ThatTheStateDoesNotAllow_IsRefused(ulong source, ulong target, ulong epoch, string why)
@@ -41,6 +41,6 @@ public sealed class StartMovesTests
     {
         var cluster = WithoutLeader();
 
-        cluster.Do(new StartMoves([new MoveStart(1, MoveKind.Drain, 1, 4, 1, CodedMessage.Empty)])).Message.Should().Contain("frozen");
+        cluster.Do(new StartMoves([new MoveStart(1, MoveKind.Drain, 1, 4, 1, CodedMessage.Empty)])).Message.Should().Contain("its initial members cannot change yet");
     }
 }

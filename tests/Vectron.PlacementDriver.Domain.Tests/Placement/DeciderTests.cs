@@ -33,7 +33,7 @@ public sealed class DeciderTests
     {
         cluster.Register(5);
 
-        ShouldRefuse(5, "joined", "worker 5 has registered and not sent a heartbeat yet");
+        ShouldRefuse(5, "joined", "worker 5 has registered but not sent a heartbeat yet");
     }
 
     [Fact]
@@ -41,7 +41,7 @@ public sealed class DeciderTests
     {
         cluster.Silence(5);
 
-        ShouldRefuse(5, "alive", "worker 5 is silent for 30 s");
+        ShouldRefuse(5, "alive", "worker 5 has been silent for 30 s");
     }
 
     [Fact]
@@ -66,7 +66,7 @@ public sealed class DeciderTests
     {
         cluster.Do(TestCluster.Heartbeat(5) with { RunningShards = [1] });
 
-        ShouldRefuse(5, "history", "worker 5 runs shard 1, which was never given to it");
+        ShouldRefuse(5, "history", "worker 5 runs shard 1, which was never assigned to it");
     }
 
     [Fact]
@@ -74,18 +74,18 @@ public sealed class DeciderTests
     {
         cluster.Do(TestCluster.Heartbeat(5) with { Load = WorkerLoad.None with { DiskMilliPercent = 90_500 } });
 
-        ShouldRefuse(5, "disk", "the disk of worker 5 is 90 % full, less than 85 % is needed");
+        ShouldRefuse(5, "disk", "the disk of worker 5 is 90 % full and must be below 85 %");
     }
 
     [Fact]
-    public void Member_WorkerThatAlreadyHasTheShard_SaysNo() => ShouldRefuse(2, "member", "worker 2 has shard 1 already");
+    public void Member_WorkerThatAlreadyHasTheShard_SaysNo() => ShouldRefuse(2, "member", "worker 2 already holds shard 1");
 
     [Fact]
     public void FormerMember_SameWorkerId_SaysNo()
     {
         var shard = cluster.Shard(1) with { FormerHosts = [new FormerHost(5, "elsewhere:1", true, 1)] };
 
-        ShouldRefuse(5, "former-member", "worker 5 at worker-5:9191 was a member of the group of shard 1 before, and a group takes nobody back. With an empty disk and a new id it could join: vectron-pd worker disk-lost 5", shard);
+        ShouldRefuse(5, "former-member", "worker 5 at worker-5:9191 was a member of shard 1 before, and a removed member cannot rejoin. It could join with an empty disk and a new id: vectron-pd worker disk-lost 5", shard);
     }
 
     [Fact]
@@ -95,7 +95,7 @@ public sealed class DeciderTests
         cluster.Register(2).Id.Should().Be(6);
         cluster.Beat(6);
 
-        ShouldRefuse(6, "former-member", "worker 6 is at worker-2:9191, the address of another member of the group of shard 1, which has to leave first");
+        ShouldRefuse(6, "former-member", "worker 6 has the address worker-2:9191 of another member of shard 1, which must be removed first");
     }
 
     [Fact]
@@ -107,9 +107,9 @@ public sealed class DeciderTests
     }
 
     [Theory]
-    [InlineData("gpu", "", "", "worker 5 lacks capability 'gpu', which collection 'docs' asks for")]
-    [InlineData("", "a,b", "", "worker 5 lacks one of the zones a, b, which collection 'docs' asks for")]
-    [InlineData("", "", "c", "worker 5 lacks a zone other than 'c', which collection 'docs' asks for")]
+    [InlineData("gpu", "", "", "worker 5 lacks capability 'gpu', which collection 'docs' requires")]
+    [InlineData("", "a,b", "", "worker 5 lacks one of the zones a, b, which collection 'docs' requires")]
+    [InlineData("", "", "c", "worker 5 lacks a zone other than 'c', which collection 'docs' requires")]
     [InlineData("avx512", "a,c", "b", null)]
     public void Rules_SayNoUnlessTheWorkerMeetsThem(string capabilities, string use, string avoid, string? sentence)
     {
@@ -119,7 +119,7 @@ public sealed class DeciderTests
             .IsAccepted.Should().BeTrue();
 
         Decide(5, cluster.Shard(1)).Single(decision => decision.Decider == "collection-rules").Should().Be(sentence is null
-            ? new Decision("collection-rules", Verdict.Yes, "worker 5 has what collection 'docs' asks for")
+            ? new Decision("collection-rules", Verdict.Yes, "worker 5 meets the rules of collection 'docs'")
             : new Decision("collection-rules", Verdict.No, sentence));
 
         static ImmutableArray<string> List(string text) => [.. text.Split(',', StringSplitOptions.RemoveEmptyEntries)];
@@ -164,7 +164,7 @@ public sealed class DeciderTests
 
         var other = cluster.Shard(2) with { Replicas = [2, 3, 4], LeaderId = 2 };
         Decide(5, other, MoveKind.Drain, 2).Single(decision => decision.Decider == "move-limits")
-            .Should().Be(new Decision("move-limits", Verdict.Throttle, "worker 5 has 1 moves on their way, which is the most"));
+            .Should().Be(new Decision("move-limits", Verdict.Throttle, "worker 5 has reached the limit of 1 concurrent moves"));
     }
 
     [Fact]

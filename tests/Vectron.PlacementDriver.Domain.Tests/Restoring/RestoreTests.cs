@@ -67,9 +67,9 @@ public sealed class RestoreTests
     {
         var used = new (string What, Command[] Commands)[]
         {
-            ("next worker is 2", [TestCluster.Registration(1), new RemoveWorker(1)]),
-            ("next shard 2", [new UpdateSettings([new SettingValue("shards_per_collection", 1), new SettingValue("replication_factor", 1)], ""), TestCluster.Registration(1), TestCluster.Heartbeat(1), new CreateCollection("docs", 4, Distance.Cosine)]),
-            ("next reranker 2", [new RegisterReranker("r:1", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""))]),
+            ("next worker id is 2", [TestCluster.Registration(1), new RemoveWorker(1)]),
+            ("next shard id 2", [new UpdateSettings([new SettingValue("shards_per_collection", 1), new SettingValue("replication_factor", 1)], ""), TestCluster.Registration(1), TestCluster.Heartbeat(1), new CreateCollection("docs", 4, Distance.Cosine)]),
+            ("next reranker id 2", [new RegisterReranker("r:1", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""))]),
         };
         foreach (var (what, commands) in used)
         {
@@ -86,7 +86,7 @@ public sealed class RestoreTests
             target.Current.Freeze.Should().BeNull();
         }
 
-        new TestCluster().Do(new BeginRestore("")).Message.Should().StartWith("the cluster is not born yet");
+        new TestCluster().Do(new BeginRestore("")).Message.Should().StartWith("the cluster is not initialized yet");
     }
 
     [Fact]
@@ -97,7 +97,7 @@ public sealed class RestoreTests
         cluster.Register(1).Message.Should().EndWith("while the cluster is frozen: a backup is being restored");
         cluster.Create("docs").IsAccepted.Should().BeFalse();
         cluster.Do(new RegisterReranker("r:1", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", "")))
-            .Message.Should().Contain("no id can be given to the new reranker");
+            .Message.Should().Contain("cannot get an id");
         cluster.Do(new LeaveFreeze(Force: true)).Message.Should().StartWith("a backup is being restored");
     }
 
@@ -108,13 +108,13 @@ public sealed class RestoreTests
         cluster.Do(new AddRestorePart(first, 0, [1, 2])).IsAccepted.Should().BeTrue();
 
         cluster.Do(new AddRestorePart(first, 0, [1, 2])).IsAccepted.Should().BeTrue("the answer may have been lost");
-        cluster.Do(new AddRestorePart(first, 0, [1, 3])).Message.Should().Be("part 0 is not due: the next one is 1");
-        cluster.Do(new AddRestorePart(first, 2, [1])).Message.Should().Be("part 2 is not due: the next one is 1");
+        cluster.Do(new AddRestorePart(first, 0, [1, 3])).Message.Should().Be("part 0 is out of order: the next one is 1");
+        cluster.Do(new AddRestorePart(first, 2, [1])).Message.Should().Be("part 2 is out of order: the next one is 1");
         cluster.Do(new AddRestorePart(first, -1, [1])).IsAccepted.Should().BeFalse();
         cluster.Do(new AddRestorePart(first, 1, [])).Reason.Should().Be(RejectionReason.InvalidArgument);
         cluster.Do(new AddRestorePart(first, 1, [.. new byte[RestoreRule.MaxPartBytes + 1]])).Message
             .Should().Be("data of 262145 bytes must be 1 to 262144 bytes");
-        cluster.Do(new FinishRestore(first, 2, new string('0', 64))).Message.Should().Be("1 of 2 parts of the backup have come");
+        cluster.Do(new FinishRestore(first, 2, new string('0', 64))).Message.Should().Be("only 1 of 2 parts of the backup have arrived");
         var second = cluster.Do(new BeginRestore("")).Id;
         cluster.Current.Incoming!.Parts.Should().BeEmpty();
         foreach (var command in new Command[]
@@ -123,7 +123,7 @@ public sealed class RestoreTests
         })
         {
             cluster.Do(command).Message.Should().Be(
-                $"restore {first} is not under way: it was finished or given up, and restore {second} is");
+                $"restore {first} is not in progress: it was finished or abandoned, and restore {second} has started");
         }
     }
 
@@ -176,7 +176,7 @@ public sealed class RestoreTests
         {
             (cut, "snapshot: cut short"),
             ("hello\n"u8.ToArray(), "snapshot is damaged at line 0"),
-            (Restoration.SampleBytes(PlacementSnapshot.Empty), "it is of a cluster that was never born"),
+            (Restoration.SampleBytes(PlacementSnapshot.Empty), "it comes from a cluster that was never initialized"),
         };
         foreach (var (file, expected) in cases)
         {
@@ -189,12 +189,12 @@ public sealed class RestoreTests
             outcome.Reason.Should().Be(RejectionReason.FailedPrecondition);
             outcome.Message.Should().StartWith("the backup cannot be restored: ").And.Contain(expected);
             cluster.Current.Revision.Should().Be(before.Revision);
-            cluster.Do(new FinishRestore(id, parts.Length, new string('0', 64))).Message.Should().Contain("the parts that came have SHA-256");
+            cluster.Do(new FinishRestore(id, parts.Length, new string('0', 64))).Message.Should().Contain("the received parts have SHA-256");
         }
 
         var plain = cluster.Do(new BeginRestore("")).Id;
         cluster.Do(new AddRestorePart(plain, 0, [1, 2, 3]));
-        cluster.Do(new FinishRestore(plain, 1, Restoration.Sha256([[1, 2, 3]]))).Message.Should().Contain("it is not compressed by gzip");
+        cluster.Do(new FinishRestore(plain, 1, Restoration.Sha256([[1, 2, 3]]))).Message.Should().Contain("it is not valid gzip data");
     }
 
     [Fact]
@@ -205,10 +205,10 @@ public sealed class RestoreTests
         {
             (state with { NextWorkerId = 2 }, "its worker 2 is not below its next worker id, 2"),
             (state with { NextShardId = 1 }, "its shard 1 is not below its next shard id, 1"),
-            (state with { Workers = state.Workers.Remove(2) }, "its shard 1 is on worker 2, which knows nothing of it"),
-            (state with { Workers = state.Workers.SetItem(1, state.Workers[1] with { Shards = [77] }) }, "its worker 1 holds shard 77, which knows nothing of it"),
+            (state with { Workers = state.Workers.Remove(2) }, "its shard 1 is on worker 2, but the worker does not list the shard"),
+            (state with { Workers = state.Workers.SetItem(1, state.Workers[1] with { Shards = [77] }) }, "its worker 1 holds shard 77, but the shard does not list the worker"),
             (state with { Settings = state.Settings with { MaxWorkers = 0 } }, "max_workers 0 must be"),
-            (state with { NextWorkerId = uint.MaxValue - 5 }, "its next worker id, 4294967290, cannot be raised by 1048576: beyond 4294967295 there are none"),
+            (state with { NextWorkerId = uint.MaxValue - 5 }, "its next worker id, 4294967290, cannot be raised by 1048576: the maximum is 4294967295"),
             (state with { NextShardId = uint.MaxValue }, "its next shard id, 4294967295, cannot be raised"),
             (state with { AssignmentsEpoch = ulong.MaxValue }, "its assignments epoch, 18446744073709551615, cannot be raised"),
             (state with { Shards = state.Shards.SetItem(1, state.Shards[1] with { Epoch = long.MaxValue }) }, "its epoch of shard 1, 9223372036854775807, cannot be raised"),

@@ -144,7 +144,7 @@ public sealed class LoadPlannerTests
 
         moves.Should().NotBeEmpty();
         moves[0].Reason.Should().MatchRegex(
-            "^worker [0-9]+ holds [0-9.]+ [GM]iB of vectors where [0-9.]+ [GM]iB are its share; worker [0-9]+ carries [0-9.]+ [GM]iB and 0.0 queries a second");
+            "^worker [0-9]+ holds [0-9.]+ [GM]iB of vectors, but its share is [0-9.]+ [GM]iB; the load of worker [0-9]+ is [0-9.]+ [GM]iB and 0.0 queries a second");
     }
 
     [Fact]

@@ -84,7 +84,7 @@ public sealed class GoldenFileTests
 
         state.FeatureLevel.Should().Be(2);
         state.History.Entries.Select(entry => entry.Text.ToString()).Should().Equal(
-            SampleSnapshot.WithCodedMessages.History.Entries.Select(entry => entry.Text.ToString()));
+            SampleSnapshot.WithCodedMessages.History.Entries.Select(entry => entry.Text.At(1).ToString()));
         SampleSnapshot.Write(state).Should().Equal(golden);
     }
 
@@ -100,7 +100,7 @@ public sealed class GoldenFileTests
         read.FeatureLevel.Should().Be(1);
         read.History.Entries.Should().OnlyContain(entry => entry.Text.Code == null);
         read.History.Entries.Select(entry => entry.Text.ToString()).Should().Equal(
-            SampleSnapshot.WithCodedMessages.History.Entries.Select(entry => entry.Text.ToString()));
+            SampleSnapshot.WithCodedMessages.History.Entries.Select(entry => entry.Text.At(1).ToString()));
         read.Shards.Should().HaveSameCount(SampleSnapshot.WithCodedMessages.Shards);
     }
 

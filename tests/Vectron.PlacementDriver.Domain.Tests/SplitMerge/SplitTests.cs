@@ -52,8 +52,8 @@ public sealed class SplitTests
         cluster.Current.Shards.Keys.Should().NotContain(1UL, "all replicas have reported the epoch that retired it");
         cluster.Current.NextShardId.Should().Be(4, "shard ids are never reused");
         cluster.Current.History.Entries.Select(entry => entry.Text.ToString()).Should()
-            .Contain("split of shard 1 into 2 and 3 begun: shard 1 holds 5000 vectors, 1000 are the limit")
-            .And.ContainMatch("split of shard 1 into 2 and 3 completed after * s: the new shards have everything and serve its keys");
+            .Contain("split of shard 1 into 2 and 3 begun: shard 1 holds 5000 vectors, the limit is 1000")
+            .And.ContainMatch("split of shard 1 into 2 and 3 completed after * s: the new shards have all its data and serve its keys");
     }
 
     [Fact]
@@ -85,7 +85,7 @@ public sealed class SplitTests
         var outcome = split.Cluster.Do(new StartReshapes([new ReshapeStart(ReshapeKind.Split, [1], [1], 1, CodedMessage.OfText("because"))]));
 
         outcome.Reason.Should().Be(RejectionReason.Outdated);
-        outcome.Message.Should().Be("worker 1, which has shard 1, cannot split: it does not announce the capability 'split'");
+        outcome.Message.Should().Be("worker 1, which holds shard 1, cannot split: it does not announce the capability 'split'");
     }
 
     [Fact]
@@ -95,7 +95,7 @@ public sealed class SplitTests
         split.Cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
         split.BeatAll();
 
-        const string why = "worker 1, which has shard 1, cannot split: it does not announce the capability 'full_snapshots'";
+        const string why = "worker 1, which holds shard 1, cannot split: it does not announce the capability 'full_snapshots'";
         split.Plan().Should().BeEmpty();
         MovePlan.Next(split.Cluster.Current).Describe(split.Cluster.Current).Should().Contain($"A split of shard 1 waits: {why}.");
         var outcome = split.Cluster.Do(new StartReshapes([new ReshapeStart(ReshapeKind.Split, [1], [1], 1, CodedMessage.OfText("because"))]));

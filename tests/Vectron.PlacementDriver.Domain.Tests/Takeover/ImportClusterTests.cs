@@ -23,22 +23,22 @@ public sealed class ImportClusterTests
         { "part 0 of 1001 must be from 0", Whole with { Parts = 1001 } },
         { "worker id 0 must be from 1 to 4292870143", Whole with { Workers = [Worker(0)] } },
         { "worker id 4292870144 must be from 1 to 4292870143", Whole with { Workers = [Worker(ImportRule.HighestId + 1)] } },
-        { "worker id 1 is there twice", Whole with { Workers = [Worker(1), Worker(1) with { RaftAddress = "x:1", GrpcAddress = "x:2" }] } },
-        { "raft_address worker-1:9191 is there twice", Whole with { Workers = [Worker(1), Worker(1) with { Id = 2, GrpcAddress = "x:2" }] } },
+        { "worker id 1 is listed twice", Whole with { Workers = [Worker(1), Worker(1) with { RaftAddress = "x:1", GrpcAddress = "x:2" }] } },
+        { "raft_address worker-1:9191 is listed twice", Whole with { Workers = [Worker(1), Worker(1) with { Id = 2, GrpcAddress = "x:2" }] } },
         { "worker raft_address 'x' must be host:port", Whole with { Workers = [Worker(1) with { RaftAddress = "x" }] } },
-        { "reranker id 4 is there twice", Whole with { Rerankers = [new(4, "a:1"), new(4, "b:1")] } },
-        { "shard id 5 is there twice", With(Shard(5, 0, 99, 1, 1), Shard(5, 100, ulong.MaxValue, 1, 1)) },
+        { "reranker id 4 is listed twice", Whole with { Rerankers = [new(4, "a:1"), new(4, "b:1")] } },
+        { "shard id 5 is listed twice", With(Shard(5, 0, 99, 1, 1), Shard(5, 100, ulong.MaxValue, 1, 1)) },
         { "shard 6 covers 101 to 18446744073709551615 where 100 must start", With(Shard(5, 0, 99, 1, 1), Shard(6, 101, ulong.MaxValue, 1, 1)) },
         { "shard 6 covers 99 to 18446744073709551615 where 100 must start", With(Shard(5, 0, 99, 1, 1), Shard(6, 99, ulong.MaxValue, 1, 1)) },
         { "the ranges end before the key space does, at 100", With(Shard(5, 0, 99, 1, 1)) },
         { "shard 5 has 0 replicas, must have from 1 to 3", With(Shard(5, 0, ulong.MaxValue, 1)) },
         { "shard 5 has 4 replicas, must have from 1 to 3", With(Shard(5, 0, ulong.MaxValue, 1, 1, 2, 7, 8)) },
-        { "shard 5's replica 2 is there twice", With(Shard(5, 0, ulong.MaxValue, 1, 2, 2)) },
-        { "shard 5 is led by worker 8, which is none of its replicas", With(Shard(5, 0, ulong.MaxValue, 1, 1) with { LeaderId = 8 }) },
+        { "shard 5's replica 2 is listed twice", With(Shard(5, 0, ulong.MaxValue, 1, 2, 2)) },
+        { "shard 5 is led by worker 8, which is not one of its replicas", With(Shard(5, 0, ulong.MaxValue, 1, 1) with { LeaderId = 8 }) },
         { "shard 5 has epoch 9223372036854775808, at most", With(Shard(5, 0, ulong.MaxValue, 1UL << 63, 1)) },
         { "collection 'docs' has no shards", With() },
         { "replication_factor 8 must be from 1 to 7", Whole with { Collections = [Collection("docs", []) with { ReplicationFactor = 8 }] } },
-        { "collection docs is there twice", Whole with { Collections = [.. With(Shard(5, 0, ulong.MaxValue, 1, 1)).Collections, .. With(Shard(6, 0, ulong.MaxValue, 1, 1)).Collections] } },
+        { "collection docs is listed twice", Whole with { Collections = [.. With(Shard(5, 0, ulong.MaxValue, 1, 1)).Collections, .. With(Shard(6, 0, ulong.MaxValue, 1, 1)).Collections] } },
         { "a part holds 10001 workers", Whole with { Workers = [.. Enumerable.Range(1, 9_998).Select(id => Worker((ulong)id))] } },
     };
 
@@ -141,7 +141,7 @@ public sealed class ImportClusterTests
 
         used.Do(Whole).ShouldBeRejected(
             RejectionReason.FailedPrecondition,
-            "the cluster is not empty: it has 1 workers and 0 collections, and has given ids up to worker 1 and shard 0; import into one with empty data directories");
+            "the cluster is not empty: it has 1 workers and 0 collections, and has assigned ids up to worker 1 and shard 0; import into one with empty data directories");
         cluster.Do(Whole);
         cluster.Do(Whole with { ImportId = new string('b', 32) }).Reason.Should().Be(RejectionReason.FailedPrecondition);
     }
@@ -197,19 +197,19 @@ public sealed class ImportClusterTests
         var second = Whole with { Parts = 3, Part = 1, Workers = [], Rerankers = [] };
         var third = Whole with { Parts = 3, Part = 2, Workers = [Worker(11)], Rerankers = [], Collections = [Collection("more", [Shard(8, 0, ulong.MaxValue, 1, 11)])] };
 
-        cluster.Do(second).Message.Should().Contain("part 1 of the import is not the next one");
+        cluster.Do(second).Message.Should().Contain("part 1 of the import is out of order");
         cluster.Do(first).IsAccepted.Should().BeTrue();
         cluster.Do(third).IsAccepted.Should().BeFalse();
         cluster.Do(second).IsAccepted.Should().BeTrue();
         cluster.ListJson(1).Should().Be("[]");
         cluster.Register(40).IsAccepted.Should().BeFalse();
-        cluster.Do(new LeaveFreeze(Force: true)).Message.Should().StartWith("an import from old:6001 is on its way, part 2 of 3 has come");
+        cluster.Do(new LeaveFreeze(Force: true)).Message.Should().StartWith("an import from old:6001 is in progress: part 2 of 3 has arrived");
         cluster.Do(second).IsAccepted.Should().BeFalse();
         cluster.Do(third with { ImportId = new string('c', 32) }).IsAccepted.Should().BeFalse();
-        cluster.Do(third with { Workers = [Worker(7)] }).Message.Should().Be("worker 7 at worker-7:9191 came before, as worker 7 at worker-7:9191");
-        cluster.Do(third with { Collections = Whole.Collections }).Message.Should().Be("collection 'docs' came before");
+        cluster.Do(third with { Workers = [Worker(7)] }).Message.Should().Be("worker 7 at worker-7:9191 was already imported, as worker 7 at worker-7:9191");
+        cluster.Do(third with { Collections = Whole.Collections }).Message.Should().Be("collection 'docs' was already imported");
         cluster.Do(third with { Collections = [Collection("more", [Shard(5, 0, ulong.MaxValue, 1, 11)])] }).Message
-            .Should().Be("shard 5 came before, in collection 'docs'");
+            .Should().Be("shard 5 was already imported, in collection 'docs'");
         cluster.Do(third).IsAccepted.Should().BeTrue();
 
         cluster.Current.Freeze.Should().BeNull();

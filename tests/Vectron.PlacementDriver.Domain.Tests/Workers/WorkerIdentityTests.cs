@@ -24,7 +24,7 @@ public sealed class WorkerIdentityTests
         cluster.Worker(2).RaftAddress.Should().Be("worker-1:9191");
         cluster.Beat(1).ShouldBeRejected(
             RejectionReason.NotFound,
-            "worker '1' lost its disk and its id is retired: it must register again and gets a new one");
+            "worker '1' lost its disk and its id is retired: it must register again to get a new id");
         cluster.Beat(2).IsAccepted.Should().BeTrue();
     }
 

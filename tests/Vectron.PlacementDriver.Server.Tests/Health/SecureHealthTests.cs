@@ -21,7 +21,7 @@ public sealed class SecureHealthTests : IAsyncLifetime
     {
         server.Replica.Become(status => status with { WaitingFor = Waiting });
 
-        (await ReadyAsync(token: null)).Should().Be((HttpStatusCode.ServiceUnavailable, "this node does not serve\n"));
+        (await ReadyAsync(token: null)).Should().Be((HttpStatusCode.ServiceUnavailable, "this node is not serving\n"));
         (await ReadyAsync(SecureServer.TokenOf("operator"))).Should().Be((HttpStatusCode.ServiceUnavailable, Waiting + "\n"));
     }
 

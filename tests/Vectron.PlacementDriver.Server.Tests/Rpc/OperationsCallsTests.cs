@@ -212,7 +212,7 @@ public sealed class OperationsCallsTests : ServiceFixture
         unconfirmed.Freeze.Should().BeNull("one worker alone does not stop the cluster");
         frozen.Freeze.Reason.Should().Contain("worker 2").And.Contain("epoch 99");
         frozen.Freeze.UnheardShards.Should().Be(16);
-        frozen.Freeze.Obstacles.Should().ContainSingle().Which.Should().StartWith("leaders of 16 shards have not said since the freeze");
+        frozen.Freeze.Obstacles.Should().ContainSingle().Which.Should().StartWith("leaders of 16 shards have not reported their members since the freeze");
         early.StatusCode.Should().Be(StatusCode.FailedPrecondition);
         (settled.Freeze.UnheardShards, settled.Freeze.Obstacles.Count).Should().Be((0, 0));
         (list.Ok, list.Message).Should().Be((true, "[]"));

@@ -63,7 +63,7 @@ public sealed class RestoreCallsTests : ServiceFixture
         await FluentActions.Awaiting(() => client.Admin.RestoreBackupAsync(new BrokenStream())).Should().ThrowAsync<IOException>();
 
         Replica.Current.Incoming.Should().BeNull();
-        Replica.Current.History.Entries.Last().Text.ToString().Should().Be("the restore of a backup was given up: its sender gave up");
+        Replica.Current.History.Entries.Last().Text.ToString().Should().Be("the restore of a backup was abandoned: its sender gave up");
     }
 
     [Fact]
@@ -101,7 +101,7 @@ public sealed class RestoreCallsTests : ServiceFixture
 
     [Theory]
     [InlineData(0, StatusCode.InvalidArgument, "data of 0 bytes must be 1 to 262144 bytes")]
-    [InlineData(5, StatusCode.FailedPrecondition, "restore 77 is not under way")]
+    [InlineData(5, StatusCode.FailedPrecondition, "restore 77 is not in progress")]
     public async Task AddRestorePart_InvalidRequest_SaysWhy(int bytes, StatusCode code, string expected)
     {
         var status = await FailureOf(Backups().AddRestorePartAsync(
@@ -135,14 +135,14 @@ public sealed class RestoreCallsTests : ServiceFixture
 
         // The server's own watch may abandon the restore first.
         var command = watch.Next();
-        command.Should().BeOneOf(null, new AbandonRestore(begun.RestoreId, 2, "no part came for 10 minutes"));
+        command.Should().BeOneOf(null, new AbandonRestore(begun.RestoreId, 2, "no part arrived for 10 minutes"));
         if (command is not null)
         {
             Replica.Carry(command);
         }
 
         await Eventually.TrueAsync(() => Replica.Current.Incoming is null);
-        Replica.Current.History.Entries.Last().Text.ToString().Should().Be("the restore of a backup was given up: no part came for 10 minutes");
+        Replica.Current.History.Entries.Last().Text.ToString().Should().Be("the restore of a backup was abandoned: no part arrived for 10 minutes");
     }
 
     private async Task<byte[]> BackupOfAnotherAsync(int version = FeatureLevels.Newest)

@@ -29,7 +29,7 @@ public sealed class WorkerAddressTests : ServiceFixture
         await RegisterAsync("10.0.0.2:9000", "localhost:9100");
 
         notices.Recent().Should().ContainSingle().Which.Should().Be(
-            "two workers, 10.0.0.1:9000 and 10.0.0.2:9000, register with the same raft address localhost:9100 and are taken for worker 1: give each its own");
+            "two workers, 10.0.0.1:9000 and 10.0.0.2:9000, register with the same raft address localhost:9100 and are both treated as worker 1: give each its own address");
         Time.Advance(TimeSpan.FromHours(2));
         notices.Recent().Should().BeEmpty();
     }

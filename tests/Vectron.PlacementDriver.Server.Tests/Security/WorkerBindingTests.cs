@@ -32,7 +32,7 @@ public sealed class WorkerBindingTests : IAsyncLifetime
 
         (await call.Should().ThrowAsync<RpcException>()).Which.Status.Should().Be(new Status(
             StatusCode.PermissionDenied,
-            "worker/w1.test:9191 may not speak for raft_address 'w2.test:9191': only for itself"));
+            "worker/w1.test:9191 may not act for raft_address 'w2.test:9191': only for itself"));
         server.Replica.Current.Workers.Should().BeEmpty();
     }
 
@@ -47,7 +47,7 @@ public sealed class WorkerBindingTests : IAsyncLifetime
 
         (await call.Should().ThrowAsync<RpcException>()).Which.Status.Should().Be(new Status(
             StatusCode.PermissionDenied,
-            $"worker/w1.test:9191 may not register grpc_address '{address}': it is that of worker '{other}' at raft_address 'w2.test:9191'"));
+            $"worker/w1.test:9191 may not register grpc_address '{address}': it belongs to worker '{other}' at raft_address 'w2.test:9191'"));
         server.Replica.Current.Workers.Should().ContainSingle();
     }
 

@@ -63,7 +63,7 @@ public sealed class DriverFaultsWhileSplittingTests(ITestOutputHelper output)
         var report = VirtualScenario.Play(late);
 
         report.Missed.Should().NotBeEmpty("the restored state has only the old shards, which no worker runs any more");
-        report.Narration.Should().Contain(line => line.Contains("workers run shards that this state never had", StringComparison.Ordinal))
+        report.Narration.Should().Contain(line => line.Contains("workers run shards that this cluster does not know", StringComparison.Ordinal))
             .And.NotContain(line => line.Contains("the freeze has ended", StringComparison.Ordinal));
         report.Tally.NeededDeleted.Should().Be(0);
     }
