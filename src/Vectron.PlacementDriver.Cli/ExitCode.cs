@@ -3,7 +3,7 @@ namespace Vectron.PlacementDriver.Cli;
 /// <summary>The exit codes of the process. Scripts depend on them: never renumber.</summary>
 internal enum ExitCode
 {
-    /// <summary>Done, or answered.</summary>
+    /// <summary>The command succeeded.</summary>
     Done = 0,
 
     /// <summary>A bug; standard error says what happened.</summary>
@@ -21,7 +21,7 @@ internal enum ExitCode
     /// <summary>Refused: the state does not allow it, a limit is reached, or the driver cannot do it.</summary>
     Refused = 5,
 
-    /// <summary>The caller may not do this, or did not prove who it is.</summary>
+    /// <summary>The caller is not authenticated, or lacks permission.</summary>
     Forbidden = 6,
 
     /// <summary>The answer is no, or a check found a problem.</summary>

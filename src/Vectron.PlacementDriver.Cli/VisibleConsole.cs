@@ -5,8 +5,9 @@ using Vectron.PlacementDriver.Shared;
 namespace Vectron.PlacementDriver.Cli;
 
 /// <summary>
-/// Writes text to a console, escaped by <see cref="VisibleText"/>, because the library breaks the line at a line separator in a
-/// name. In this namespace, these methods take precedence over the library's methods of the same names.
+/// Writes to a console with escaping by <see cref="VisibleText"/>, because the console library would otherwise start a
+/// new line at a line separator in a name. Within this namespace, these methods hide the library's methods of the same
+/// names.
 /// </summary>
 internal static class VisibleConsole
 {

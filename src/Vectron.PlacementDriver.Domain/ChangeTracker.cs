@@ -2,7 +2,9 @@ using System.Collections.Immutable;
 
 namespace Vectron.PlacementDriver.Domain;
 
-/// <summary>Records what the commands of one log entry touched, to find out at the end what has changed.</summary>
+/// <summary>
+/// Tracks the entities that the commands of one log entry touched, so that only those need to be compared afterwards.
+/// </summary>
 internal sealed class ChangeTracker
 {
     private readonly SortedSet<ulong> workers = [];

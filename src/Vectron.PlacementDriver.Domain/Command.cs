@@ -75,17 +75,18 @@ public abstract record Command
     public virtual string? Validate() => null;
 
     /// <summary>
-    /// Whether the command is among the first to be rejected under overload. Heartbeats are not, nor is anything that
-    /// the cluster needs to heal.
+    /// Whether the command is rejected first under overload. False for heartbeats and for anything that the cluster
+    /// needs to recover.
     /// </summary>
     public virtual bool IsBulk() => false;
 
     /// <summary>
-    /// The lowest feature level at which the command, with all its values, may be proposed. Older nodes do not know it.
+    /// The lowest feature level at which the command may be proposed with its current values. Older nodes cannot read
+    /// it.
     /// </summary>
     public virtual int SinceFeatureLevel() => FeatureLevels.First;
 
-    /// <summary>Returns a rejection when the feature level of a state is too low to propose this valid command; otherwise null.</summary>
+    /// <summary>Returns a rejection if the state's feature level is too low for this command; otherwise null.</summary>
     public CommandOutcome? FindLevelObstacle(PlacementSnapshot state) =>
         SinceFeatureLevel() <= state.FeatureLevel || this is RaiseFeatureLevel
             ? null
@@ -93,11 +94,12 @@ public abstract record Command
                 RejectionReason.FailedPrecondition, MessageCode.FeatureLevelTooLow.With(SinceFeatureLevel(), state.FeatureLevel));
 
     /// <summary>
-    /// Estimates how many bytes of a log entry the command takes, rather too many than too few. Commands that are
-    /// longer than usual override it.
+    /// Estimates the command's size in a log entry, erring on the high side. Large commands override this.
     /// </summary>
     public virtual int EstimateBytes() => 256;
 
-    /// <summary>Applies the command, which must be valid. Rejects before it changes anything, and never throws.</summary>
+    /// <summary>
+    /// Applies the command, which must be valid. It must reject before it changes anything, and must never throw.
+    /// </summary>
     internal abstract CommandOutcome Apply(PlacementDraft draft);
 }

@@ -43,7 +43,7 @@ public sealed record CommandOutcome
     /// <summary>Creates the outcome of a rejected command, with a plain text message.</summary>
     public static CommandOutcome Rejected(RejectionReason reason, string message) => Rejected(reason, CodedMessage.OfText(message));
 
-    /// <summary>The outcome in the form that a cluster at a feature level stores.</summary>
+    /// <summary>Converts the outcome to the form that is stored at the given feature level.</summary>
     internal CommandOutcome At(int featureLevel) =>
         Message.At(featureLevel) is var kept && kept == (object)Message ? this : new CommandOutcome(kept, Id, Reason);
 }

@@ -4,15 +4,15 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain;
 
 /// <summary>
-/// Tracks which workers host which shards, and which shards need attention. It is updated whenever a shard changes, so
-/// that nothing has to walk over all shards.
+/// Tracks which workers host which shards, and which shards need attention. It is updated whenever a shard changes,
+/// which avoids scanning all shards.
 /// </summary>
 internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot start)
 {
     /// <summary>Shards with a move in progress.</summary>
     public ImmutableSortedSet<ulong> MovingShards { get; private set; } = start.MovingShards;
 
-    /// <summary>Active shards whose number of replicas differs from the wanted one.</summary>
+    /// <summary>Active shards whose replica count differs from their replication factor.</summary>
     public ImmutableSortedSet<ulong> MisreplicatedShards { get; private set; } = start.MisreplicatedShards;
 
     /// <summary>Active shards that have never had a leader.</summary>
@@ -21,7 +21,7 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot start)
     /// <summary>Whether a shard is active and has never had a leader.</summary>
     public static bool IsUnled(Shard? shard) => shard is { Retiring: false, Bootstrapped: false };
 
-    /// <summary>Whether a shard is active and its number of replicas differs from the wanted one.</summary>
+    /// <summary>Whether a shard is active and its replica count differs from its replication factor.</summary>
     public static bool IsMisreplicated(Shard? shard) =>
         shard is { Retiring: false } && shard.Replicas.Length != shard.ReplicationFactor;
 

@@ -9,8 +9,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain;
 
 /// <summary>
-/// The state on which placement decisions are based: a published one or a draft. So commands, plans and explanations
-/// all follow the same rules.
+/// The state that placement decisions read: either a published snapshot or a draft. It lets commands, plans and
+/// explanations share the same rules.
 /// </summary>
 public interface IPlacementState
 {

@@ -5,10 +5,10 @@ using System.Runtime.CompilerServices;
 namespace Vectron.PlacementDriver.Domain;
 
 /// <summary>
-/// An immutable map from ids to values, in ascending order of the ids: a radix tree with 32 branches per node. The ids
-/// that the cluster assigns are dense, so a lookup among a million takes four steps. A balanced tree takes twenty, and
-/// each step waits for memory. A change copies one node per level; a <see cref="Builder"/> copies each node only once,
-/// however many changes it makes.
+/// An immutable map from ids to values, sorted by id. It is a radix tree with 32 branches per node. The cluster assigns
+/// dense ids, so a lookup among a million entries takes four steps, compared with twenty cache misses in a balanced
+/// tree. A change copies one node per level; a <see cref="Builder"/> copies each node at most once for any number of
+/// changes.
 /// </summary>
 /// <typeparam name="T">The type of the values.</typeparam>
 public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
@@ -100,7 +100,7 @@ public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
             return null;
         }
 
-        // Unsafe.As avoids a type check, which would read the node's header, away from the slot, and so wait for memory twice.
+        // Unsafe.As skips the type check, which would read the node's header and cost a second cache miss.
         var node = root;
         for (var left = shift; left > 0 && node is not null; left -= Bits)
         {
@@ -255,7 +255,7 @@ public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
             shift += Bits;
         }
 
-        // A node that belongs to this builder may be changed in place.
+        // Copies the node unless this builder already owns it. Owned nodes may be changed in place.
         private Node Own(Node? node) => node is null ? new Node(owner)
             : ReferenceEquals(node.Owner, owner) ? node
             : new Node(owner) { Slots = node.Slots, Used = node.Used };
@@ -281,7 +281,8 @@ public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
         public Branches Slots;
 
         /// <summary>
-        /// A token of the builder that created the node. The builder may change the node while it still has this token.
+        /// Identifies the builder that created the node. The builder may change the node as long as it holds this
+        /// token.
         /// </summary>
         public object Owner => owner;
 

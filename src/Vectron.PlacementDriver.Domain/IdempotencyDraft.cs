@@ -5,8 +5,8 @@ namespace Vectron.PlacementDriver.Domain;
 
 /// <summary>The ledger of idempotency keys while the commands of one log entry are applied.</summary>
 /// <remarks>
-/// Rejections are remembered like successes. A retry repeats one write, so a caller who lost the first response must
-/// get that same response, even if the write would succeed by now. A new attempt needs a new key.
+/// Rejections are stored too. A caller that lost the first response must get the same response on a retry, even if the
+/// write would succeed by now. A new attempt needs a new key.
 /// </remarks>
 internal sealed class IdempotencyDraft(IdempotencyLedger start)
 {

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Domain;
 /// <summary>Tracks changes to the workers' assignment lists, and creates the resulting state.</summary>
 internal sealed partial class PlacementDraft
 {
-    /// <summary>Raises the level. It may change from which replicas search-only workers copy.</summary>
+    /// <summary>Raises the feature level. This may change which replicas the search-only workers copy from.</summary>
     public void RaiseFeatureLevel(int level)
     {
         FeatureLevel = level;
@@ -16,7 +16,7 @@ internal sealed partial class PlacementDraft
 
     /// <summary>Marks the lists of a shard's hosts as changed.</summary>
     /// <param name="shard">The shard, with the hosts whose lists changed.</param>
-    /// <param name="instructions">Whether a host must act differently; false when it is only informed.</param>
+    /// <param name="instructions">True if the hosts must act on the change; false if it is only informational.</param>
     public void ListsChanged(Shard shard, bool instructions)
     {
         foreach (var host in shard.Hosts)
@@ -36,8 +36,7 @@ internal sealed partial class PlacementDraft
     }
 
     /// <summary>
-    /// Freezes the cluster, or updates the evidence of a freeze. When a freeze starts, every list changes: it becomes
-    /// empty.
+    /// Freezes the cluster, or updates the current freeze. When a freeze starts, every worker's list becomes empty.
     /// </summary>
     public void SetFreeze(ClusterFreeze freeze)
     {
@@ -54,7 +53,9 @@ internal sealed partial class PlacementDraft
     /// <param name="nextWorkerId">The next worker's id.</param>
     /// <param name="nextShardId">The next shard's id; the skipped ids are remembered.</param>
     /// <param name="assignmentsEpochMargin">By how much to raise the assignments epoch.</param>
-    /// <param name="givesUp">Whether the shards of the lost state are given up. Then no skipped ids are remembered.</param>
+    /// <param name="givesUp">
+    /// Whether to give up the shards of the lost state. If so, the skipped ids are not remembered.
+    /// </param>
     public void LeaveFreeze(ulong nextWorkerId, ulong nextShardId, ulong assignmentsEpochMargin, bool givesUp)
     {
         Freeze = null;
@@ -74,7 +75,7 @@ internal sealed partial class PlacementDraft
         instructionsChanged = true;
     }
 
-    /// <summary>Ends a command: gives it a revision if it changed something.</summary>
+    /// <summary>Finishes a command, and increments the revision if it changed anything.</summary>
     public void EndCommand()
     {
         if (anyListChanged)
@@ -97,7 +98,7 @@ internal sealed partial class PlacementDraft
     }
 
     /// <summary>
-    /// Whether the current command has changed only the clock and what every heartbeat updates. Compares the whole
+    /// Whether the current command changed nothing except the clock and routine heartbeat data. Compares the whole
     /// state, so that no change is overlooked.
     /// </summary>
     public bool IsSameButForBeats()
@@ -112,7 +113,9 @@ internal sealed partial class PlacementDraft
             && (end with { ClockUnixMs = start.ClockUnixMs, Workers = start.Workers, Shards = start.Shards }) == start;
     }
 
-    /// <summary>Compares the resulting state with the one that the draft started from; null when another state replaced it.</summary>
+    /// <summary>
+    /// Lists the differences between the initial and the resulting state; null if a restore replaced the state.
+    /// </summary>
     public StateChanges? ToChanges(PlacementSnapshot end) => replaced ? null : tracker.Compare(start, end);
 
     public PlacementSnapshot ToSnapshot(long appliedIndex) => start with

@@ -16,7 +16,7 @@ internal sealed partial class PlacementDraft
     /// <summary>Skipped shard ids that a lost state may have assigned.</summary>
     public ImmutableArray<IdRange> SkippedShardIds { get; private set; }
 
-    /// <summary>Worker ids that unknown workers use and that were never assigned, ascending; null for none.</summary>
+    /// <summary>Unassigned worker ids that unregistered workers are using, ascending; null for none.</summary>
     public ImmutableArray<ulong>? StrangerIds { get; private set; }
 
     /// <summary>The revision of the last command that changed something.</summary>
@@ -61,7 +61,7 @@ internal sealed partial class PlacementDraft
         changed = replaced = true;
     }
 
-    // Loads everything that a restore takes over from another state.
+    // Loads every part of the state that a restore replaces.
     [MemberNotNull(
         nameof(Settings), nameof(SettingsHistory), nameof(SearchOnlyWorkerIds), nameof(Reshapes), nameof(history), nameof(workers),
         nameof(absentWorkers), nameof(workerIds), nameof(rerankers), nameof(rerankerIds), nameof(collections), nameof(shards), nameof(hosts))]

@@ -30,7 +30,7 @@ internal sealed partial class PlacementDraft
     }
 
     /// <summary>
-    /// Ends an import, and raises the id counters beyond all imported ids. The ids in between were never assigned here.
+    /// Ends an import, and raises the id counters above all imported ids. The skipped ids count as never assigned.
     /// </summary>
     /// <param name="margin">How far to raise the id counters beyond the highest imported ids.</param>
     /// <param name="assignmentsEpochMargin">By how much to raise the assignments epoch.</param>
@@ -38,8 +38,8 @@ internal sealed partial class PlacementDraft
     {
         var highestShardId = shards.Count == 0 ? 0 : shards.Keys.Max();
 
-        // Unused ids up to the highest imported one are tombstones: the other driver assigned and deleted them. Only
-        // higher ids were never assigned here.
+        // Unused ids below the highest imported one are tombstones: the other driver assigned them and later deleted
+        // the shards. Only higher ids count as skipped.
         NextShardId = highestShardId + 1;
         LeaveFreeze(
             (workers.Count == 0 ? 0 : workers.Keys.Max()) + 1 + margin,

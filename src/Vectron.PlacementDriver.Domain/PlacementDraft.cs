@@ -14,8 +14,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain;
 
 /// <summary>
-/// The next state while the commands of one log entry are applied. Commands change it through its methods, which keep
-/// the indexes, the revision and the assignments epoch consistent.
+/// The mutable state that the commands of one log entry work on. Its methods keep the indexes, the revision and the
+/// assignments epoch consistent.
 /// </summary>
 internal sealed partial class PlacementDraft : IPlacementState
 {
@@ -119,7 +119,7 @@ internal sealed partial class PlacementDraft : IPlacementState
     public Worker? FindIdentity(string raftAddress) =>
         workerIds.TryGetValue(raftAddress, out var id) ? FindWorker(id) ?? absentWorkers[id].Worker : null;
 
-    /// <summary>Finds the retired worker that had this Raft address and data disk. Walks over all workers.</summary>
+    /// <summary>Finds the retired worker that had this Raft address and data disk. Scans all workers.</summary>
     public Worker? FindRetired(string raftAddress, string dataIncarnation) =>
         workers.Values.Concat(absentWorkers.Values.Select(absent => absent.Worker)).FirstOrDefault(worker =>
             worker.IsRetired && worker.RaftAddress == raftAddress && worker.DataIncarnation == dataIncarnation);
@@ -165,8 +165,8 @@ internal sealed partial class PlacementDraft : IPlacementState
     }
 
     /// <summary>
-    /// Stores a worker and updates the indexes. Required when its addresses, capabilities or id are new, or when it was
-    /// absent.
+    /// Stores a worker and updates the indexes. Use this instead of Put if its addresses, capabilities or id are new,
+    /// or if it was absent.
     /// </summary>
     public void Index(Worker worker)
     {
@@ -202,8 +202,8 @@ internal sealed partial class PlacementDraft : IPlacementState
     }
 
     /// <summary>
-    /// Records an id that an unknown worker uses, so that it is never assigned. If there are very many, only the first
-    /// ones are recorded.
+    /// Reserves an id that an unregistered worker is using, so that it is never assigned. The number of such ids is
+    /// limited.
     /// </summary>
     public void NoteStranger(ulong id)
     {
@@ -286,7 +286,7 @@ internal sealed partial class PlacementDraft : IPlacementState
         tracker.TouchCollection(name);
     }
 
-    /// <summary>Removes a shard, also from its hosts.</summary>
+    /// <summary>Removes a shard from the state and from its hosts.</summary>
     public void RemoveShard(Shard shard)
     {
         changed |= shards.Remove(shard.Id);

@@ -23,7 +23,7 @@ public sealed record PlacementSnapshot : IPlacementState
     /// <summary>The state of a cluster that has applied nothing.</summary>
     public static PlacementSnapshot Empty { get; } = new();
 
-    /// <summary>Index of the last log entry with commands that this state reflects; 0 before the first.</summary>
+    /// <summary>The index of the last applied log entry that had commands; 0 before the first.</summary>
     public long AppliedIndex { get; init; }
 
     /// <summary>Increases by one with every command that changed something.</summary>
@@ -70,7 +70,7 @@ public sealed record PlacementSnapshot : IPlacementState
     public ImmutableSortedDictionary<string, Collection> Collections { get; init; } =
         ImmutableSortedDictionary.Create<string, Collection>(StringComparer.Ordinal);
 
-    /// <summary>Shards by id. Those of deleted collections stay until their workers have released them.</summary>
+    /// <summary>Shards by id. The shards of a deleted collection stay until their workers have released them.</summary>
     public IdDictionary<Shard> Shards { get; init; } = new();
 
     /// <summary>Rerankers by id.</summary>
@@ -100,15 +100,17 @@ public sealed record PlacementSnapshot : IPlacementState
     public ImmutableArray<IdRange> SkippedShardIds { get; init; } = [];
 
     /// <summary>
-    /// Worker ids that unknown workers use and that were never assigned, ascending. They are never assigned. Null for
-    /// none.
+    /// Unassigned worker ids that unregistered workers are using, ascending; null for none. New workers never get these
+    /// ids.
     /// </summary>
     public ImmutableArray<ulong>? StrangerIds { get; init; }
 
     /// <summary>Ids of the shards with a move in progress, ascending.</summary>
     public ImmutableSortedSet<ulong> MovingShards { get; init; } = [];
 
-    /// <summary>Ids of the active shards whose number of replicas differs from what their collection wants, ascending.</summary>
+    /// <summary>
+    /// Ids of the active shards whose replica count differs from their replication factor, ascending.
+    /// </summary>
     public ImmutableSortedSet<ulong> MisreplicatedShards { get; init; } = [];
 
     /// <summary>Ids of the active shards that have never had a leader, ascending.</summary>

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Domain;
 /// </summary>
 /// <remarks>
 /// Only one thread at a time may call <see cref="Apply"/> and <see cref="Restore"/>; any thread may read
-/// <see cref="Current"/>. Apply rejects what it cannot do, and never throws because of what a command contains.
+/// <see cref="Current"/>. A bad command is rejected and never makes Apply throw.
 /// </remarks>
 public sealed class PlacementStateMachine
 {

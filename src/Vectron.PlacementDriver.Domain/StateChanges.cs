@@ -8,8 +8,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain;
 
 /// <summary>
-/// The changes made by one log entry: each entity once, in order of ids or names. What a worker reports with every
-/// heartbeat, its load and that it is alive, does not count as a change: see <see cref="Worker.IsSameButForBeat"/>.
+/// The changes made by one log entry. Each entity appears once, in order of id or name. Routine heartbeat data, such as
+/// a worker's load and heartbeat time, does not count as a change: see <see cref="Worker.IsSameButForBeat"/>.
 /// </summary>
 /// <param name="FromRevision">The revision of the state before the entry.</param>
 /// <param name="Revision">The revision of the state after it.</param>

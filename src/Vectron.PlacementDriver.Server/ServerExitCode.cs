@@ -3,7 +3,7 @@ namespace Vectron.PlacementDriver.Server;
 /// <summary>The exit codes of the process. Supervisors rely on them: never renumber.</summary>
 internal enum ServerExitCode
 {
-    /// <summary>Stopped as asked, or printed what was asked for.</summary>
+    /// <summary>The node was stopped on request, or a subcommand succeeded.</summary>
     Ok = 0,
 
     /// <summary>A bug, or a failed <c>healthcheck</c>; the log says what happened.</summary>
@@ -12,7 +12,10 @@ internal enum ServerExitCode
     /// <summary>A flag, environment variable or appsettings value is wrong. Starting again will not help.</summary>
     WrongSettings = 2,
 
-    /// <summary>The data directory belongs to another node or cluster or to the Go driver, is in use, damaged or not writable.</summary>
+    /// <summary>
+    /// The data directory is in use, damaged or not writable, or it belongs to another node, another cluster or the Go
+    /// driver.
+    /// </summary>
     DataDirectoryRefused = 3,
 
     /// <summary>An address to listen on is in use or does not belong to this machine.</summary>
@@ -21,9 +24,9 @@ internal enum ServerExitCode
     /// <summary>In-flight work did not end within <c>-shutdown-timeout</c>.</summary>
     ShutdownTimedOut = 5,
 
-    /// <summary>The log or the state machine broke: the node stopped rather than answer wrongly.</summary>
+    /// <summary>The log or the state machine failed, and the node stopped to avoid giving wrong answers.</summary>
     Broken = 70,
 
-    /// <summary>A second signal asked to stop at once.</summary>
+    /// <summary>A second signal forced an immediate stop.</summary>
     Interrupted = 130,
 }

@@ -17,7 +17,9 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
     /// <summary>Sampled vectors that the copy lacks.</summary>
     public Evidence Missing { get; } = new();
 
-    /// <summary>Sampled vectors that the copy holds with another value, or although they were deleted.</summary>
+    /// <summary>
+    /// Sampled vectors that have a different value in this copy, or should have been deleted from it.
+    /// </summary>
     public Evidence Stale { get; } = new();
 
     /// <summary>How many vectors were looked for.</summary>
@@ -44,10 +46,10 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
         return (await TryAsync("GetVector", (client, options) => client.GetVectorAsync(request, options), cancellationToken))?.Vector;
     }
 
-    /// <summary>Gives up on the copy, unless a call has failed before.</summary>
+    /// <summary>Stops checking the copy. Only the first reason is kept.</summary>
     public void Fail(string reason) => Failure ??= reason;
 
-    /// <summary>What was found.</summary>
+    /// <summary>Summarizes the findings.</summary>
     public CopyResult ToResult() => new(
         shard.ShardId,
         copy.WorkerId,

@@ -10,9 +10,11 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// <param name="Status">The worst finding.</param>
 /// <param name="Sampled">How many vectors were looked for.</param>
 /// <param name="Missing">How many of them it lacks.</param>
-/// <param name="Stale">How many of them it holds with another value, or although they were deleted.</param>
+/// <param name="Stale">
+/// How many of them have a different value in this copy, or should have been deleted from it.
+/// </param>
 /// <param name="Examples">Ids that prove the finding.</param>
-/// <param name="Failure">Why it could not be checked to the end; null if it was.</param>
+/// <param name="Failure">Why the check could not be completed; null if it was.</param>
 /// <param name="Marked">Whether the driver has a mark for it, from this scrub or an earlier one.</param>
 internal sealed record CopyResult(
     ulong ShardId,

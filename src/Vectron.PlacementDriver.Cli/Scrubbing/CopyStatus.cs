@@ -9,7 +9,7 @@ internal enum CopyStatus
     /// <summary>It lacks vectors that other replicas hold.</summary>
     Lacking,
 
-    /// <summary>It holds vectors that the other replicas have deleted, or hold with another value.</summary>
+    /// <summary>It holds vectors that the other replicas have deleted or changed.</summary>
     Stale,
 
     /// <summary>It could not be read.</summary>

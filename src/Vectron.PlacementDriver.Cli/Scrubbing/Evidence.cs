@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
 /// <summary>
-/// The sampled vectors in which a copy differs in one way. Only the first few are read again to rule out concurrent writes: they are the
-/// proof, and the rest are only counted.
+/// Collects the sampled vectors that show one kind of difference in a copy. The first few are read again to rule out
+/// concurrent writes, and serve as proof. The rest are only counted.
 /// </summary>
 internal sealed class Evidence
 {
@@ -16,7 +16,7 @@ internal sealed class Evidence
     /// <summary>The ids of the first ones.</summary>
     public IReadOnlyList<string> Examples => examples;
 
-    /// <summary>Whether there is any.</summary>
+    /// <summary>Whether at least one difference was confirmed.</summary>
     public bool IsProven => Count > 0;
 
     /// <summary>Whether the next difference must be read again before it is added.</summary>

@@ -4,8 +4,8 @@ using Vectron.PlacementDriver.Cli.Commands;
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
 /// <summary>How thorough and how fast a scrub is.</summary>
-/// <param name="Searches">Searches of each replica, to collect ids.</param>
-/// <param name="Rate">Most calls a second to one worker.</param>
+/// <param name="Searches">The number of searches per replica that collect the sample.</param>
+/// <param name="Rate">The maximum number of calls per second to one worker.</param>
 /// <param name="Timeout">The time limit of one call.</param>
 internal sealed record ScrubOptions(int Searches, int Rate, TimeSpan Timeout)
 {

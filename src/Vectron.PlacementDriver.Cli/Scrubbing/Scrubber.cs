@@ -6,7 +6,9 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
-/// <summary>Scrubs many shards, and has the driver mark the copies that lack vectors. It only reads from workers.</summary>
+/// <summary>
+/// Scrubs shards, and asks the driver to mark the copies that lack vectors. It never writes to workers.
+/// </summary>
 internal static class Scrubber
 {
     private const int ShardsAtOnce = 8;
@@ -15,8 +17,8 @@ internal static class Scrubber
     /// <summary>Scrubs shards and shows the progress.</summary>
     /// <param name="admin">The driver.</param>
     /// <param name="shards">The copies to compare.</param>
-    /// <param name="options">How thorough and how fast.</param>
-    /// <param name="dryRun">Whether to mark nothing.</param>
+    /// <param name="options">The sample size and the rate limit.</param>
+    /// <param name="dryRun">Whether to skip the marking.</param>
     /// <param name="cancellationToken">Stops the scrub; nothing is marked then.</param>
     public static async Task<ScrubReport> RunAsync(
         PlacementDriverAdmin admin, ImmutableArray<ShardCopies> shards, ScrubOptions options, bool dryRun, CancellationToken cancellationToken)
@@ -60,7 +62,8 @@ internal static class Scrubber
         }
     }
 
-    // A failure does not hide the findings: they took long to get, and tell the operator what to refill.
+    // Report the findings even if marking fails: they took a long time to collect, and tell the operator what to
+    // refill.
     private static async Task<ScrubReport> MarkAsync(PlacementDriverAdmin admin, ScrubReport report, CancellationToken cancellationToken)
     {
         var byWorker = report.Copies.Where(copy => copy.Status == CopyStatus.Lacking).GroupBy(copy => copy.WorkerId);

@@ -4,8 +4,8 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
 /// <summary>Checks the copy on a search-only worker, which refuses <c>GetVector</c>, by searching for sampled vectors.</summary>
 /// <remarks>
-/// Searches are approximate, and the copy follows its shard with a delay. So a vector counts as missing only if a replica keeps finding it
-/// among the nearest few for two seconds, while the copy does not find it among a hundred.
+/// Searches are approximate, and the copy lags behind its shard. So a vector counts as missing only if, for two
+/// seconds, a replica keeps returning it in its top 10 while the copy does not return it in its top 100.
 /// </remarks>
 internal static class SearchOnlyCheck
 {
@@ -15,7 +15,7 @@ internal static class SearchOnlyCheck
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Checks a copy, and leaves the findings in its probe.</summary>
+    /// <summary>Checks a copy, and records the findings in its probe.</summary>
     public static async Task RunAsync(
         CopyProbe copy, IReadOnlyList<CopyProbe> replicas, IReadOnlyList<Vector> sample, TimeProvider time, CancellationToken cancellationToken)
     {
@@ -32,7 +32,8 @@ internal static class SearchOnlyCheck
             await Task.Delay(round == 0 ? TimeSpan.Zero : Pause, time, cancellationToken);
             foreach (var (id, vector) in suspects.ToArray())
             {
-                // An index overlooks the same vector again for the same query, and the worker caches results by query and k.
+                // Vary the query and k: the index would miss the same vector again for the same query, and the worker
+                // caches results.
                 float[] query = [.. vector.Select(value => value * (1 + (Jitter * (Random.Shared.NextSingle() - 0.5f))))];
                 var found = await copy.SearchAsync(query, ShardScrub.MaxResults - round, cancellationToken);
                 if (found.Contains(id) || !(await control.SearchAsync(query, NearestFew, cancellationToken)).Contains(id))
@@ -53,7 +54,8 @@ internal static class SearchOnlyCheck
         }
     }
 
-    // By dot product, a vector need not be near itself. Then its nearest neighbour is looked for instead.
+    // With the dot product, a search for a vector may not return that vector. In that case, look for the top result
+    // instead.
     private static async Task<Dictionary<string, IEnumerable<float>>> ChooseTargetsAsync(
         CopyProbe control, IReadOnlyList<Vector> sample, CancellationToken cancellationToken)
     {

@@ -12,13 +12,13 @@ internal static class ShardScrub
     /// <summary>The most ids that a worker returns for one segment of its index.</summary>
     public const int MaxResults = 100;
 
-    // Reads are linearizable, so a difference that concurrent writes explain is gone at the next reading, unless the same vector is
-    // written and deleted in step with the readings. This many in a row make that negligible.
+    // Reads are linearizable, so a difference caused by concurrent writes disappears on the next read, unless the
+    // vector is written and deleted in step with the reads. That is very unlikely to happen this many times in a row.
     private const int Readings = 16;
 
     private const int SearchOnlyVectorsPerSearch = 16;
 
-    /// <summary>Checks the copies, and leaves the findings in their probes.</summary>
+    /// <summary>Checks the copies, and records the findings in their probes.</summary>
     public static async Task RunAsync(
         IReadOnlyList<CopyProbe> probes, ShardCopies shard, ScrubOptions options, TimeProvider time, CancellationToken cancellationToken)
     {
@@ -58,7 +58,8 @@ internal static class ShardScrub
         return sample;
     }
 
-    // GetVector reads the store, but gateways search the index, which a refill does not copy.
+    // GetVector reads the store, but gateways search the index. A refill does not copy the index, so check it
+    // separately.
     private static async Task CheckIndexAsync(CopyProbe replica, Vector held, CancellationToken cancellationToken)
     {
         if (!replica.HasFoundAny

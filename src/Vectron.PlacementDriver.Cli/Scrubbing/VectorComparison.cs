@@ -2,14 +2,15 @@ using Vectron.PlacementDriver.Protocol.Worker.V1;
 
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
-/// <summary>Compares what the replicas of a shard hold under one id.</summary>
+/// <summary>Compares the vectors that a shard's replicas return for one id.</summary>
 /// <remarks>
-/// A replica that missed a write looks the same as the others having missed a delete. So a vector exists if a majority holds it.
-/// Otherwise the replicas that the driver has proven complete decide by vote. If none is proven, one holder is enough.
+/// If only some replicas hold a vector, either the others missed a write or these missed a delete. The vector counts as
+/// existing if a majority holds it. Otherwise the replicas that are proven complete vote. If none is proven, a single
+/// holder is enough.
 /// </remarks>
 /// <param name="Expected">The vector that every replica should hold; null if none should.</param>
 /// <param name="Lacking">The replicas that lack it.</param>
-/// <param name="Stale">The replicas that hold something else.</param>
+/// <param name="Stale">The replicas that hold a different value, or a deleted vector.</param>
 internal sealed record VectorComparison(Vector? Expected, IReadOnlyList<CopyProbe> Lacking, IReadOnlyList<CopyProbe> Stale)
 {
     /// <summary>Reads a vector from all replicas that still answer, and compares.</summary>
@@ -27,7 +28,7 @@ internal sealed record VectorComparison(Vector? Expected, IReadOnlyList<CopyProb
             || (2 * votesFor == proven && 2 * holders.Length == replicas.Count);
         if (!exists && 2 * votesAgainst < proven)
         {
-            // The proven replicas that did not answer would decide.
+            // Undecided: the result depends on proven replicas that did not answer.
             return new VectorComparison(null, [], []);
         }
 
@@ -43,7 +44,9 @@ internal sealed record VectorComparison(Vector? Expected, IReadOnlyList<CopyProb
             [.. holders.Where(holder => !holder.Vector!.Equals(expected)).Select(holder => holder.Replica)]);
     }
 
-    /// <summary>The differences that a later reading shows too. There are none if the vector has changed meanwhile.</summary>
+    /// <summary>
+    /// Keeps only the differences that a later read confirms. None are kept if the vector has changed in between.
+    /// </summary>
     public VectorComparison Intersect(VectorComparison later) => Equals(Expected, later.Expected)
         ? new(Expected, [.. Lacking.Intersect(later.Lacking)], [.. Stale.Intersect(later.Stale)])
         : new(later.Expected, [], []);

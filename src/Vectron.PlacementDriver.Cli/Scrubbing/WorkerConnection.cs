@@ -4,12 +4,13 @@ using Vectron.PlacementDriver.Protocol.Worker.V1;
 
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
-/// <summary>Calls one worker, at a limited rate. Workers speak plain text only. Thread-safe.</summary>
+/// <summary>A rate-limited connection to one worker. Workers support only plain text. Thread-safe.</summary>
 internal sealed class WorkerConnection : IDisposable
 {
     private const int Attempts = 3;
 
-    // More than the shards that are scrubbed at once, so that one pause of a worker does not end its check.
+    // Higher than the number of shards that are scrubbed in parallel, so that a single pause of a worker does not end
+    // its check.
     private const int TimeoutsToGiveUp = 16;
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);
@@ -23,7 +24,7 @@ internal sealed class WorkerConnection : IDisposable
     private TimeSpan nextSlot;
     private int timeoutsInARow;
 
-    /// <summary>Connects with the first call.</summary>
+    /// <summary>Creates the client. It connects on the first call.</summary>
     /// <param name="address">host:port.</param>
     /// <param name="options">The rate and the timeout.</param>
     /// <param name="time">The clock.</param>
@@ -46,7 +47,7 @@ internal sealed class WorkerConnection : IDisposable
         client = new WorkerService.WorkerServiceClient(channel);
     }
 
-    /// <summary>Makes a call that only reads, and repeats it if the worker may just be electing a leader.</summary>
+    /// <summary>Makes a read-only call, and retries errors that a leader election can cause.</summary>
     /// <exception cref="RpcException">The last attempt failed.</exception>
     public async Task<T> ReadAsync<T>(Func<WorkerService.WorkerServiceClient, CallOptions, AsyncUnaryCall<T>> call, CancellationToken cancellationToken)
     {
@@ -84,7 +85,7 @@ internal sealed class WorkerConnection : IDisposable
     /// <inheritdoc/>
     public void Dispose() => channel?.Dispose();
 
-    // Returns how long the caller has to wait. Slots that nobody used are not made up for.
+    // Returns how long the caller must wait. Unused slots do not accumulate.
     private TimeSpan ReserveSlot()
     {
         lock (sync)

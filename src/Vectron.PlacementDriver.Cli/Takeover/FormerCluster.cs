@@ -5,11 +5,13 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Cli.Takeover;
 
 /// <summary>What the old driver reports about its cluster.</summary>
-/// <param name="Workers">As ListWorkers lists them.</param>
-/// <param name="Rerankers">As ListRerankers lists them.</param>
-/// <param name="Names">As ListCollections lists them.</param>
+/// <param name="Workers">The result of ListWorkers.</param>
+/// <param name="Rerankers">The result of ListRerankers.</param>
+/// <param name="Names">The result of ListCollections.</param>
 /// <param name="Collections">The answer of GetCollectionStatus for each name, in the order of the names.</param>
-/// <param name="Addresses">What ListWorkersForCollection lists for each name, in the same order; null if unsupported.</param>
+/// <param name="Addresses">
+/// The result of ListWorkersForCollection for each name, in the same order; null if unsupported.
+/// </param>
 /// <param name="Unserved">Calls that the driver does not support.</param>
 internal sealed record FormerCluster(
     ImmutableArray<WorkerInfo> Workers,
@@ -21,7 +23,9 @@ internal sealed record FormerCluster(
 {
     private const int FirstEnough = 1;
 
-    /// <summary>Finds a difference between two readings, except for what changes by itself; null for none.</summary>
+    /// <summary>
+    /// Finds a difference between two reads of the cluster, ignoring volatile data; null if there is none.
+    /// </summary>
     public string? FindDifference(FormerCluster other)
     {
         var (here, there) = (Facts(), other.Facts());
@@ -32,7 +36,7 @@ internal sealed record FormerCluster(
     /// <summary>Whether a worker only serves searches.</summary>
     public static bool IsSearchOnly(WorkerInfo worker) => worker.Metadata.TryGetValue("role", out var role) && role == "search_only";
 
-    // Omits heartbeats, health and leaders, because they change by themselves.
+    // Omits heartbeat times, health and leaders, because they change in normal operation.
     private ImmutableSortedSet<string> Facts() => ImmutableSortedSet.CreateRange(StringComparer.Ordinal,
     [
         .. Workers.Select(worker => $"worker {worker.WorkerId} at {worker.GrpcAddress} and {worker.RaftAddress}"),

@@ -10,14 +10,14 @@ internal static class FormerDriver
 {
     private const int AtOnce = 16;
 
-    // Stands in for the answer about a collection without a live replica: every retry would end in UNAVAILABLE.
+    // Used instead of a call for a collection without a live replica, because that call would only return UNAVAILABLE.
     private static readonly PlacementAnswer<ListWorkersForCollectionResponse> Nowhere = new(new ListWorkersForCollectionResponse(), "", 0);
 
     /// <summary>Reads the cluster from one node.</summary>
     /// <param name="address">host:port, plain text.</param>
-    /// <param name="timeout">For each call.</param>
+    /// <param name="timeout">The timeout of each call.</param>
     /// <param name="cancellationToken">Cancels the calls.</param>
-    /// <exception cref="PlacementDriverException">It does not answer, or refuses.</exception>
+    /// <exception cref="PlacementDriverException">The node does not answer, or refuses a call.</exception>
     public static async Task<FormerCluster> ReadAsync(string address, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [address], CallTimeout = timeout });
@@ -48,9 +48,9 @@ internal static class FormerDriver
 
     /// <summary>The unique id of a node's cluster; null if its driver has no such ids.</summary>
     /// <param name="address">host:port, plain text.</param>
-    /// <param name="timeout">For the call.</param>
+    /// <param name="timeout">The timeout of the call.</param>
     /// <param name="cancellationToken">Cancels the calls.</param>
-    /// <exception cref="PlacementDriverException">It does not answer, or refuses.</exception>
+    /// <exception cref="PlacementDriverException">The node does not answer, or refuses the call.</exception>
     public static async Task<string?> ClusterUidAsync(string address, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [address], CallTimeout = timeout });

@@ -11,7 +11,7 @@ internal static class ImportParts
     /// <summary>The highest id that can be taken over.</summary>
     public const ulong HighestId = uint.MaxValue - (2UL << 20);
 
-    // Half of what a part may hold, so that it fits into a message even with the longest addresses.
+    // Half of the allowed number, so that a part fits into a message even with the longest addresses.
     private const int MaxItems = 5_000;
 
     /// <summary>Parses an id; null if it cannot be taken over.</summary>
@@ -21,7 +21,7 @@ internal static class ImportParts
     /// <summary>Creates the parts, in order; at least one.</summary>
     /// <param name="cluster">The cluster, which must have no obstacles.</param>
     /// <param name="replicationFactor">The number of replicas that each shard should have.</param>
-    /// <param name="source">Where the cluster comes from, for people.</param>
+    /// <param name="source">The name of the other driver, for messages.</param>
     public static ImmutableArray<ImportClusterRequest> Of(FormerCluster cluster, int replicationFactor, string source)
     {
         var id = Guid.NewGuid().ToString("N");

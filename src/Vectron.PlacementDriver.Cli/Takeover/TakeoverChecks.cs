@@ -4,10 +4,10 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Cli.Takeover;
 
-/// <summary>Finds what makes it unsafe to take over a cluster, judging by what its driver reports.</summary>
+/// <summary>Checks whether a cluster can be imported safely, based on what its driver reports.</summary>
 /// <remarks>
-/// A shard's group has one membership, and a driver that starts with a different one would make it change. So each group must be
-/// complete and stable: all members are alive, no move is under way, and everything reported about them is consistent.
+/// If the new driver imported the wrong members for a shard, it would make the shard's Raft group change to match them.
+/// So every group must be complete and stable: all members are alive, no move is in progress, and all reports agree.
 /// </remarks>
 internal sealed class TakeoverChecks
 {
@@ -27,7 +27,7 @@ internal sealed class TakeoverChecks
     /// <summary>Checks a cluster.</summary>
     /// <param name="cluster">What its driver reports.</param>
     /// <param name="replicationFactor">The number of replicas that each shard should have.</param>
-    /// <returns>Sentences: what prevents the takeover, and what else is good to know.</returns>
+    /// <returns>The problems that prevent the import, and informational notes.</returns>
     public static (ImmutableArray<string> Obstacles, ImmutableArray<string> Notes) Run(FormerCluster cluster, int replicationFactor)
     {
         var checks = new TakeoverChecks(cluster, replicationFactor);

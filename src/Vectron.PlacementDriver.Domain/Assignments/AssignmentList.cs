@@ -9,8 +9,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Assignments;
 
 /// <summary>
-/// The JSON list of the shard replicas that a worker must host, sent as the message of a heartbeat response. Its bytes
-/// depend only on the worker's <see cref="Worker.AssignmentsRevision"/>.
+/// Writes the JSON list of the shard replicas that a worker must host. The list is sent in the heartbeat response. It
+/// changes only when the worker's <see cref="Worker.AssignmentsRevision"/> does.
 /// </summary>
 /// <remarks>
 /// <para>A worker stops each running shard that is missing from a non-empty list, and deletes its data. So a list is
@@ -73,7 +73,8 @@ public static class AssignmentList
         foreach (var member in shard.Replicas.Sort())
         {
             member.TryFormat(key, out var length, default, CultureInfo.InvariantCulture);
-            // A worker that lost its disk is gone with its last replica, but may still be a member of a deleted shard.
+            // A worker that lost its disk is unlisted once its last replica is gone, but a deleted shard may still name
+            // it.
             var worker = snapshot.Workers.GetValueOrDefault(member) ?? snapshot.AbsentWorkers.GetValueOrDefault(member)?.Worker;
             if (worker is not null)
             {

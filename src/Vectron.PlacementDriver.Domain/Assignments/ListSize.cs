@@ -17,18 +17,22 @@ public static class ListSize
     private const int MaxOfClients = 4 << 20;
 
     /// <summary>
-    /// The size up to which new shards may extend a list. It leaves room because epochs and leader ids in the list get
-    /// longer over time.
+    /// New shards may grow a list up to this size. The headroom is for epochs and leader ids, which get more digits
+    /// over time.
     /// </summary>
     internal const long MaxBytes = MaxOfClients - (128 << 10);
 
     /// <summary>This many shards always fit, whatever their names and addresses are.</summary>
     internal const int AlwaysFit = 1_000;
 
-    // JSON of a shard without its collection name, numbers and members, plus the longest values of the fields that change.
+    // The JSON size of a shard without its collection name, numbers and members, plus the maximum size of the fields
+    // that change.
     private const int FixedBytes = 236 + 40;
 
-    /// <summary>Workers whose clients reject their lists, ascending. Walks over the replicas of workers that have many.</summary>
+    /// <summary>
+    /// Finds the workers whose lists are too large for their clients, in order of id. Scans the replicas of large
+    /// workers.
+    /// </summary>
     public static ImmutableArray<ulong> FindUndeliverable(PlacementSnapshot snapshot)
     {
         var found = ImmutableArray.CreateBuilder<ulong>();
@@ -93,7 +97,7 @@ public static class ListSize
         return null;
     }
 
-    // Estimates are always too high, so only lists with a large estimate are written out to be measured.
+    // The estimate is an upper bound, so a list is serialized and measured only if its estimate exceeds the limit.
     private static long Measure(PlacementSnapshot snapshot, Worker worker)
     {
         var estimate = worker.IsSearchOnly ? snapshot.Shards.Values.Sum(shard => Of(snapshot, shard)) : Of(snapshot, worker);

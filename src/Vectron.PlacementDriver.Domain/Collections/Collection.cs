@@ -8,27 +8,32 @@ public sealed record Collection
     /// <summary>Unique; compared ordinally.</summary>
     public required string Name { get; init; }
 
-    /// <summary>Components of each vector, at least 1.</summary>
+    /// <summary>The number of components in each vector, at least 1.</summary>
     public required int Dimension { get; init; }
 
     /// <summary>How similarity is measured.</summary>
     public required Distance Distance { get; init; }
 
-    /// <summary>Replicas that each shard should have. A shard has fewer when too few workers were available at creation.</summary>
+    /// <summary>
+    /// The number of replicas that each shard should have. A shard has fewer if too few workers were available at
+    /// creation.
+    /// </summary>
     public required int ReplicationFactor { get; init; }
 
-    /// <summary>Where its replicas may be.</summary>
+    /// <summary>The rules for where its replicas may be placed.</summary>
     public CollectionPlacement Placement { get; init; } = CollectionPlacement.Anywhere;
 
     /// <summary>Maps keys to shards; also lists the shards in order of key range.</summary>
     public required RouteTable Routes { get; init; }
 
-    /// <summary>When it was created, cluster clock.</summary>
+    /// <summary>The creation time, by the cluster clock.</summary>
     public required long CreatedUnixMs { get; init; }
 
-    /// <summary>The number of shards that an operator chose, below which merges do not go; null for the cluster's setting.</summary>
+    /// <summary>
+    /// The shard count that an operator chose; null to use the cluster's setting. Merges never go below it.
+    /// </summary>
     public int? ChosenShards { get; init; }
 
-    /// <summary>Whether it cannot be deleted.</summary>
+    /// <summary>Whether the collection is protected from deletion.</summary>
     public bool IsDeleteProtected { get; init; }
 }

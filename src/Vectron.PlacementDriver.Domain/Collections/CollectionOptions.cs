@@ -2,12 +2,14 @@ using Vectron.PlacementDriver.Domain.Settings;
 
 namespace Vectron.PlacementDriver.Domain.Collections;
 
-/// <summary>What an operator may choose for a new collection in place of the cluster's settings.</summary>
+/// <summary>Options that override the cluster's settings for a new collection.</summary>
 /// <param name="Shards">The number of shards; 0 for the cluster's setting.</param>
 /// <param name="ReplicationFactor">1 to 7, odd unless forced; 0 for the cluster's setting.</param>
-/// <param name="Placement">Where the replicas may be.</param>
-/// <param name="DeleteProtected">Whether it cannot be deleted.</param>
-/// <param name="Forced">Whether to accept an even factor, and fewer suitable workers than the factor.</param>
+/// <param name="Placement">The rules for where the replicas may be placed.</param>
+/// <param name="DeleteProtected">Whether the collection is protected from deletion.</param>
+/// <param name="Forced">
+/// Whether to allow an even replication factor, or fewer suitable workers than the factor requires.
+/// </param>
 public sealed record CollectionOptions(int Shards, int ReplicationFactor, CollectionPlacement Placement, bool DeleteProtected, bool Forced)
 {
     private const string ShardsSetting = "shards_per_collection";

@@ -6,7 +6,9 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Collections;
 
-/// <summary>Where the replicas of a collection may be. Every list is in ordinal order without duplicates.</summary>
+/// <summary>
+/// The rules for where a collection's replicas may be placed. Every list is sorted ordinally and has no duplicates.
+/// </summary>
 /// <param name="RequiredCapabilities">Capabilities that a worker must announce, such as "gpu"; empty requires none.</param>
 /// <param name="UseZones">Allowed zones; empty allows all.</param>
 /// <param name="AvoidZones">Forbidden zones.</param>
@@ -52,7 +54,7 @@ public sealed record CollectionPlacement(
     internal ImmutableArray<Worker> Filter(ImmutableArray<Worker> workers) =>
         AllowsAll ? workers : workers.RemoveAll(worker => FindLack(worker.Capabilities, worker.Location.Zone) is not null);
 
-    /// <summary>The same rules with every list in order and without duplicates.</summary>
+    /// <summary>Returns the same rules with every list sorted and deduplicated.</summary>
     internal CollectionPlacement Normalize() => new(InOrder(RequiredCapabilities), InOrder(UseZones), InOrder(AvoidZones));
 
     /// <summary>Returns an error message for the first invalid rule; null when all are valid.</summary>

@@ -17,7 +17,10 @@ namespace Vectron.PlacementDriver.Domain.Collections;
 /// </summary>
 public sealed record CreateCollection(string Name, int Dimension, Distance Distance) : Command
 {
-    /// <summary>An operator's choices; null for the cluster's settings, and as many replicas as there are workers for.</summary>
+    /// <summary>
+    /// The operator's options. If null, the cluster's settings apply, and shards get fewer replicas when there are too
+    /// few workers.
+    /// </summary>
     public CollectionOptions? Options { get; init; }
 
     /// <inheritdoc/>
@@ -64,7 +67,7 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
                 MessageCode.NoWorkerForCollection.With(Name, eligible.ExplainOthers()));
         }
 
-        // Replicas that are added later may be empty, so an operator's choices have to be met now.
+        // Replicas that are added later may be empty, so there must be enough suitable workers right now.
         var suitable = Options?.Placement.Filter(eligible.Workers) ?? eligible.Workers;
         if (suitable.IsEmpty || (Options is { Forced: false } && suitable.Length < FactorIn(draft)))
         {

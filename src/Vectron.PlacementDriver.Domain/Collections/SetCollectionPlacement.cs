@@ -5,12 +5,12 @@ using Vectron.PlacementDriver.Domain.Messages;
 namespace Vectron.PlacementDriver.Domain.Collections;
 
 /// <summary>
-/// Sets how many replicas the shards of a collection should have and where they may be. Replicas that are elsewhere
-/// move. Rejected with <see cref="RejectionReason.NotFound"/>.
+/// Sets a collection's replication factor and placement rules. Replicas that violate the new rules will be moved.
+/// Rejected with <see cref="RejectionReason.NotFound"/>.
 /// </summary>
 /// <param name="Name">The collection.</param>
 /// <param name="ReplicationFactor">1 to 7, odd unless forced.</param>
-/// <param name="Placement">Where the replicas may be.</param>
+/// <param name="Placement">The rules for where the replicas may be placed.</param>
 /// <param name="Forced">
 /// Whether to accept an even factor. It tolerates no more failures than the odd number below it, and needs one more
 /// vote.

@@ -4,7 +4,9 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Collections;
 
-/// <summary>Protects a collection from deletion, or ends that. Rejected with <see cref="RejectionReason.NotFound"/>.</summary>
+/// <summary>
+/// Turns a collection's delete protection on or off. Rejected with <see cref="RejectionReason.NotFound"/>.
+/// </summary>
 public sealed record SetDeleteProtection(string Name, bool IsProtected) : Command
 {
     /// <inheritdoc/>

@@ -10,16 +10,18 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>
-/// An operator declares the present copies of one worker complete, after a scrub found nothing missing. This clears their marks. It says
-/// nothing about future copies. Accepted with the number of copies.
+/// Records an operator's confirmation that the current copies on one worker are complete, after a scrub found nothing
+/// missing. This clears their marks. Copies that the worker gets later are not covered. The outcome is the number of
+/// copies.
 /// </summary>
 /// <remarks>
-/// Refused as <see cref="RejectionReason.NotFound"/> for an unknown worker, and as <see cref="RejectionReason.Outdated"/> when the scrub
-/// no longer describes the worker: it restarted or fell silent meanwhile, or its shards or their members changed.
+/// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker. Rejected with
+/// <see cref="RejectionReason.Outdated"/> if the scrub is out of date: the worker restarted or went silent, or its
+/// shards or their members changed.
 /// </remarks>
 /// <param name="WorkerId">The worker; may be search-only.</param>
 /// <param name="Revision">The revision at which the scrub began.</param>
-/// <param name="Shards">The shards that the scrub has checked. They must include all that the worker holds.</param>
+/// <param name="Shards">The shards that the scrub checked. They must include every shard that the worker holds.</param>
 public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray<CheckedShard> Shards) : Command
 {
     /// <inheritdoc/>
@@ -59,7 +61,8 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
             }
         }
 
-        // The indexes from before a restart no longer matter. A later outage is measured from what the shards have now.
+        // The applied indexes from before a restart no longer matter. A later outage is compared with the shards'
+        // current indexes.
         draft.Put(worker with { EarlierIndexes = null, Indexes = worker.IsSearchOnly ? worker.Indexes : FindIndexes(draft, worker) });
         draft.Note(HistorySubject.Worker, MessageCode.CopiesConfirmed.With(WorkerId, held.Length), WorkerId);
         return CommandOutcome.Accepted((ulong)held.Length);
@@ -72,7 +75,8 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
             .Where(index => index.Applied > 0),
     ];
 
-    // The history has everything that could have cost the worker vectors: a restart, silence, a hang, or the mark of another scrub.
+    // The history records every event in which the worker could have lost vectors: a restart, silence, a hang, or a
+    // mark from another scrub.
     private CodedMessage? FindChangeOfWorker(PlacementDraft draft, Worker worker)
     {
         if (!worker.IsServing)

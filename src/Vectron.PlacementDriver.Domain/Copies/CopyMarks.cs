@@ -5,8 +5,9 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>
-/// Rules for copies that a scrub has marked because they lack vectors. They hold whatever <c>trust_replicas</c> says. A mark only ever
-/// keeps replicas in place: a marked replica may still hold vectors that no other has.
+/// Rules for copies that a scrub has marked because they lack vectors. They apply regardless of <c>trust_replicas</c>.
+/// A mark never causes a removal, it only prevents them: a marked replica may still hold vectors that no other replica
+/// has.
 /// </summary>
 internal static class CopyMarks
 {
@@ -25,8 +26,8 @@ internal static class CopyMarks
     }
 
     /// <summary>
-    /// Whether the marks allow a replica to leave. While a shard has a marked replica, only lost disks leave it, and marked replicas as
-    /// long as a complete one stays.
+    /// Whether the marks allow a replica to be removed. While a shard has a marked replica, only two kinds may be
+    /// removed: a replica whose disk is lost, and a marked replica if a complete one remains.
     /// </summary>
     public static bool MayLeave(IPlacementState state, Shard shard, ulong workerId)
     {
@@ -46,7 +47,7 @@ internal static class CopyMarks
         return false;
     }
 
-    /// <summary>Explains why the marks keep a replica in its shard; null when they do not.</summary>
+    /// <summary>Explains why the marks prevent a replica's removal; null if they do not.</summary>
     public static CodedMessage? FindObstacleToLeaving(IPlacementState state, Shard shard, ulong workerId) =>
         MayLeave(state, shard, workerId) ? null : MessageCode.ShardHasMarkedReplica.With(FindReplica(shard), shard.Id);
 }

@@ -8,8 +8,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>
-/// Marks copies on one worker that a scrub found to lack vectors. Shards that the worker no longer holds are skipped. Accepted with the
-/// number of new marks; refused as <see cref="RejectionReason.NotFound"/> for an unknown worker.
+/// Marks the copies on one worker in which a scrub found vectors missing. Skips shards that the worker no longer holds.
+/// The outcome is the number of new marks. Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker.
 /// </summary>
 /// <param name="WorkerId">The worker; may be search-only.</param>
 /// <param name="ShardIds">The shards.</param>
@@ -59,7 +59,7 @@ public sealed record MarkCopies(ulong WorkerId, ImmutableArray<ulong> ShardIds, 
         return CommandOutcome.Accepted((ulong)marked.Count);
     }
 
-    // A replica that is joining may have received its snapshot from the marked one, whoever leads now.
+    // A joining replica may have got its snapshot from the marked one, even if another replica leads now.
     private Shard Mark(Shard shard, string? missingId) => shard.WithMark(WorkerId, isMarked: true, missingId) with
     {
         Move = shard.Move is { SentVectors: true } move && shard.Replicas.Contains(WorkerId) ? move with { SentVectors = false } : shard.Move,

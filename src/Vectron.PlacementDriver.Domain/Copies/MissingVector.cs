@@ -2,7 +2,10 @@ using System.Text.Json.Serialization;
 
 namespace Vectron.PlacementDriver.Domain.Copies;
 
-/// <summary>A vector that proved a mark. Later scrubs look for it again, because a new sample would rarely contain it.</summary>
+/// <summary>
+/// A vector that a marked copy was missing. Later scrubs check it again, because a new random sample would rarely
+/// include it.
+/// </summary>
 /// <param name="WorkerId">The worker whose copy lacked it.</param>
 /// <param name="Id">The vector's id.</param>
 [method: JsonConstructor]

@@ -5,10 +5,13 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Copies;
 
-/// <summary>Says which workers hold a copy of which shards: as replicas, or for searches only.</summary>
+/// <summary>Looks up which workers hold copies of which shards, either as replicas or for searches only.</summary>
 public static class WorkerCopies
 {
-    /// <summary>The shards of which a worker holds a copy, ascending. Deleted shards, and those that serve no keys yet, are left out.</summary>
+    /// <summary>
+    /// The shards of which a worker holds a copy, in order of id. Excludes deleted shards and shards that serve no keys
+    /// yet.
+    /// </summary>
     public static IEnumerable<Shard> ShardsOf(IPlacementState state, Worker worker) =>
         (worker.IsSearchOnly ? worker.Copies : worker.Shards)
             .Select(state.FindShard)
@@ -21,8 +24,8 @@ public static class WorkerCopies
         : snapshot.SearchOnlyWorkerIds.Select(id => snapshot.Workers[id]).Where(worker => worker.Copies.Contains(shardId));
 
     /// <summary>
-    /// Whether heartbeats or an operator have shown that a replica is complete. <c>trust_replicas</c> does not count, and after a restart
-    /// it is unknown for a few seconds.
+    /// Whether heartbeats or an operator have shown that a replica is complete. Ignores <c>trust_replicas</c>. False
+    /// for a few seconds after a restart.
     /// </summary>
     public static bool IsProven(IPlacementState state, Shard shard, Worker worker) =>
         CopyRule.MayBeComplete(state, shard, worker.Id) && worker.EarlierIndexes is null && !shard.IsMarkedOn(worker.Id);

@@ -7,13 +7,16 @@ namespace Vectron.PlacementDriver.Domain.Freezing;
 /// <summary>
 /// An operator declares that this state was restored from a backup, which freezes the cluster. Has no effect when it is already frozen.
 /// </summary>
-/// <param name="Reason">The operator's words, for the history; may be empty.</param>
+/// <param name="Reason">The operator's comment, for the history; may be empty.</param>
 public sealed record DeclareRestore(string Reason) : Command
 {
     /// <inheritdoc/>
     public override string? Validate() => TextRule.Validate("reason", Reason);
 
-    /// <summary>The state with which a node starts from a backup: frozen before any worker is answered.</summary>
+    /// <summary>
+    /// Freezes a restored state, so that a node that starts from a backup never answers a worker with outdated
+    /// assignments.
+    /// </summary>
     public static PlacementSnapshot In(PlacementSnapshot restored, string reason)
     {
         var draft = new PlacementDraft(restored, restored.ClockUnixMs);

@@ -7,24 +7,28 @@ namespace Vectron.PlacementDriver.Domain.Freezing;
 
 /// <summary>Detects heartbeats which show that this state is outdated.</summary>
 /// <remarks>
-/// Only this state gives ids and raises epochs. A worker that knows a worker or shard id that was not given yet, or a shard epoch that
-/// was not reached yet, has it from a later state. So the driver has lost what came after this state, most likely because it was restored
-/// from a backup. The leader that a replica names is no evidence; the members that a shard's leader lists are.
+/// Only the driver assigns ids and raises epochs. If a worker reports a worker id, shard id or shard epoch that this
+/// state has not reached, it learned it from a newer state. The driver has therefore lost changes, most likely because
+/// it was restored from a backup. The members that a shard's leader lists count as evidence, but the leader id that a
+/// replica reports does not.
 /// </remarks>
 internal static class FreezeEvidence
 {
-    // Ids are sent as 32 bits, and ending a freeze adds a margin to the highest id seen. With an id in the upper half, which no cluster
-    // reaches, the freeze could not be ended. Nor does any epoch get this high in steps of one. Higher values are errors, not signs of a
-    // later state.
+    // Larger values are treated as errors, not as evidence, because no real cluster reaches them. Ids are sent as 32
+    // bits, and ending a freeze adds a margin to the highest id seen, so a huge id could make the freeze impossible to
+    // end.
     private const ulong HighestId = int.MaxValue;
     private const ulong HighestEpoch = long.MaxValue;
 
-    /// <summary>Checks a heartbeat, and freezes the cluster when it shows a later state.</summary>
+    /// <summary>Checks a heartbeat, and freezes the cluster if it shows a newer state.</summary>
     /// <remarks>
-    /// One worker may be wrong, or belong to another cluster. So from <see cref="FeatureLevels.ConfirmedFreezes"/> on, a second worker
-    /// has to show a later state too, unless there is no other, and a sender whose id was never given proves nothing.
+    /// A single worker may be wrong, or belong to another cluster. So from <see cref="FeatureLevels.ConfirmedFreezes"/>
+    /// on, a second worker must also show a newer state, unless there is only one worker. Heartbeats from unregistered
+    /// ids are ignored.
     /// </remarks>
-    /// <returns>Whether the sender must be held back because of what it shows; always false at a lower feature level.</returns>
+    /// <returns>
+    /// Whether the sender must get an empty list because it shows a newer state; always false at a lower feature level.
+    /// </returns>
     public static bool Take(PlacementDraft draft, RecordHeartbeat heartbeat)
     {
         var isAsked = draft.FeatureLevel >= FeatureLevels.ConfirmedFreezes;
@@ -113,7 +117,7 @@ internal static class FreezeEvidence
         return isAlone;
     }
 
-    // A worker's credentials prove its raft address, so the message names that.
+    // The message names the raft address, because that is what a worker's credentials prove.
     private static CodedMessage WithSender(PlacementDraft draft, ulong sender, CodedMessage seen) =>
         draft.FeatureLevel >= FeatureLevels.ConfirmedFreezes && draft.FindWorker(sender) is { } worker
             ? MessageCode.LaterStateSeenAt.With(seen, sender, worker.RaftAddress)
@@ -121,8 +125,8 @@ internal static class FreezeEvidence
 
     private static ulong Unknown(ulong id, ulong next) => id >= next && id <= HighestId ? id : 0;
 
-    // Shard ids that a restore skipped are evidence only during a freeze. Afterwards, only the worker that runs such a shard is held
-    // back.
+    // Shard ids that a restore skipped count as evidence only during a freeze. Afterwards, a worker that runs such a
+    // shard gets an empty list, and the others are unaffected.
     private static ulong UnknownShard(PlacementDraft draft, ulong id) =>
         draft.Freeze is not null && draft.FindShard(id) is null && IdRange.Contains(draft.SkippedShardIds, id)
             ? id

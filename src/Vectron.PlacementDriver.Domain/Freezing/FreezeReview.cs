@@ -5,35 +5,39 @@ using Vectron.PlacementDriver.Domain.SplitMerge;
 
 namespace Vectron.PlacementDriver.Domain.Freezing;
 
-/// <summary>What is known about a cluster whose frozen state may be outdated, and what prevents the freeze from being ended.</summary>
+/// <summary>
+/// Compares a frozen state with what the workers report, and lists the reasons why it is not yet safe to end the
+/// freeze.
+/// </summary>
 /// <remarks>
-/// After the freeze, the leader of each shard follows the list made from this state. If it has reported its members, the state adopts
-/// them. If not, it might be told to remove members that joined later, and these would delete data that only they hold. Shards that run
-/// but are unknown to this state would be deleted.
+/// After the freeze, each shard's leader follows the assignments from this state. If the leader has reported its
+/// members, the state adopts them. If not, the leader might be told to remove members that joined later, and they would
+/// delete data that only they hold. Workers would also delete any running shard that this state does not know.
 /// </remarks>
 public sealed record FreezeReview
 {
-    // Leaders report their members every 15 s (contract.md, section 1).
+    // Shard leaders report their members every 15 s.
     private const long ReportPeriodMs = 15_000;
 
     /// <summary>Shards whose leaders reported other members than this state has, ascending. The reported members are adopted.</summary>
     public required ImmutableArray<ulong> Differing { get; init; }
 
-    /// <summary>Those of <see cref="Differing"/> with members that this state cannot adopt, ascending.</summary>
+    /// <summary>The shards in <see cref="Differing"/> whose reported members cannot be adopted, ascending.</summary>
     public required ImmutableArray<ulong> Foreign { get; init; }
 
     /// <summary>Shards whose leaders have not reported their members since the freeze began, ascending.</summary>
     public required ImmutableArray<ulong> Unheard { get; init; }
 
     /// <summary>
-    /// Shards that a worker claims to lead although no replica names it, ascending. The members that it reports are not adopted.
+    /// Shards that a worker claims to lead without confirmation from a replica, ascending. The members that it reports
+    /// are not adopted.
     /// </summary>
     public required ImmutableArray<ulong> Claimed { get; init; }
 
-    /// <summary>Why the freeze should not be ended, as sentences for people; empty when it may be.</summary>
+    /// <summary>The reasons why the freeze should not be ended yet; empty if it is safe.</summary>
     public required ImmutableArray<CodedMessage> Obstacles { get; init; }
 
-    /// <summary>Reviews a frozen state. Walks over all shards.</summary>
+    /// <summary>Reviews a frozen state. Scans all shards.</summary>
     public static FreezeReview Of(PlacementSnapshot snapshot, ClusterFreeze freeze) =>
         Of(snapshot, snapshot.Shards.Values, freeze, snapshot.Incoming is not null);
 
@@ -84,11 +88,12 @@ public sealed record FreezeReview
         return review with { Obstacles = [.. review.FindObstacles(state, freeze, isRestoring)] };
     }
 
-    // Basic workers cannot report members, but the lost state has not changed those of their shards either.
+    // Basic workers cannot report members. But their shards never move, so the members cannot have changed in the lost
+    // state.
     private static bool HasFixedMembers(IPlacementState state, Shard shard) =>
         shard.Replicas.All(id => state.FindWorker(id) is { IsBasic: true } && shard.LeaderViewOf(id) != 0);
 
-    // If a shard that never had a known leader had one now, one of its founding members would have reported it.
+    // Every replica has had time to report. If the shard had elected its first leader, one of them would have said so.
     private static bool IsSettled(IPlacementState state, Shard shard, ClusterFreeze freeze)
     {
         foreach (var replica in shard.Replicas)

@@ -6,10 +6,12 @@ using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Freezing;
 
-/// <summary>Replaces the members of a shard in an outdated state with those that its leader reported.</summary>
+/// <summary>Updates an outdated shard with the members that its leader reported.</summary>
 internal static class GroupAdoption
 {
-    /// <summary>Whether a report matches the state: it shows the current replicas, or those before a change in progress.</summary>
+    /// <summary>
+    /// Whether the reported members match the shard's current replicas, or its replicas before the move in progress.
+    /// </summary>
     public static bool Agrees(Shard shard, ReportedGroup group)
     {
         if (IsSame(group.Members, shard.Replicas))
@@ -40,15 +42,15 @@ internal static class GroupAdoption
             }
         }
 
-        // Groups change by one member at a time and never shrink far, so a report of a much smaller group is wrong.
+        // Membership changes one member at a time and never shrinks much, so a report of a much smaller group is wrong.
         return group.Members.Length < shard.Replicas.Length - 1
             ? MessageCode.TooFewMembers.With(group.Members, shard.Replicas)
             : null;
     }
 
     /// <summary>
-    /// The shard with the reported members, as far as they can be adopted. A change in progress is then given up. Former hosts that are
-    /// not members stop being hosts.
+    /// Returns the shard with those reported members that can be adopted. If the members change, any move in progress
+    /// is dropped, and hosts that are not members lose the shard.
     /// </summary>
     public static Shard Adopt(PlacementDraft draft, Shard shard, ReportedGroup group)
     {
@@ -88,7 +90,7 @@ internal static class GroupAdoption
         };
     }
 
-    // A group accepts no former member again, so a report that names one is outdated or wrong.
+    // A removed member cannot rejoin, so a report that names one is outdated or wrong.
     private static bool CanHold(IPlacementState state, Shard shard, ulong workerId)
     {
         foreach (var former in shard.FormerHosts)

@@ -6,20 +6,21 @@ using Vectron.PlacementDriver.Domain.SplitMerge;
 namespace Vectron.PlacementDriver.Domain.Freezing;
 
 /// <summary>
-/// An operator ends a freeze. First the assignments epoch, all shard epochs and both id counters are raised above everything that was
-/// seen, with a margin for what was not. So no worker rejects its list as old, no outdated route is taken for a current one, and no id is
-/// given twice. Shards whose leaders reported other members adopt those.
+/// Ends a freeze at an operator's request. The assignments epoch, all shard epochs and both id counters are first
+/// raised above the highest values seen, plus a safety margin. This way no worker rejects its list as stale, no old
+/// route looks current, and no id is assigned twice. Shards adopt the members that their leaders reported.
 /// </summary>
 /// <remarks>
-/// Refused as <see cref="RejectionReason.FailedPrecondition"/> when the cluster is not frozen or a backup is being restored, when data
-/// may be lost (<see cref="FreezeReview.Obstacles"/>) unless forced, and when ids or epochs are used up.
+/// Rejected with <see cref="RejectionReason.FailedPrecondition"/> if the cluster is not frozen, a backup is being
+/// restored, or ids or epochs are used up. Unless forced, also rejected if data may be lost: see
+/// <see cref="FreezeReview.Obstacles"/>.
 /// </remarks>
 /// <param name="Force">Ends the freeze even if data may be lost.</param>
 public sealed record LeaveFreeze(bool Force) : Command
 {
     private const ulong Margin = RaisedState.Step;
 
-    // This epoch counts every change, so it may have advanced further than the others.
+    // The assignments epoch grows with every change in the cluster, so it needs a larger margin.
     private const ulong AssignmentsEpochMargin = 1UL << 40;
 
     internal override CommandOutcome Apply(PlacementDraft draft)

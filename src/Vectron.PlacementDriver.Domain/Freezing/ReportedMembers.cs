@@ -7,9 +7,10 @@ namespace Vectron.PlacementDriver.Domain.Freezing;
 
 /// <summary>Records the members that leaders report for their shards while the cluster is frozen.</summary>
 /// <remarks>
-/// A worker that is not a replica of a shard may still lead it, because the state is older than its move. Or it comes from another
-/// cluster, whose shards have the same ids. So from <see cref="FeatureLevels.ConfirmedFreezes"/> on, it is believed only when a replica
-/// names it as leader; until then its claim prevents the freeze from being ended.
+/// A worker may claim to lead a shard although this state does not list it as a replica. Either the shard moved there
+/// after the backup, or the worker belongs to another cluster that uses the same shard ids. So from
+/// <see cref="FeatureLevels.ConfirmedFreezes"/> on, the claim is accepted only once a known replica names that worker
+/// as leader. Until then, the claim blocks the end of the freeze.
 /// </remarks>
 internal static class ReportedMembers
 {
@@ -23,8 +24,8 @@ internal static class ReportedMembers
 
         foreach (var report in heartbeat.Memberships)
         {
-            // A worker that is not in the group that it reports does not lead it, and one that reports an older membership no longer
-            // does.
+            // Only the leader's report counts. Skip senders that are not in their own member list, and reports of an
+            // older membership.
             if (!report.Members.Contains(heartbeat.WorkerId)
                 || draft.FindShard(report.ShardId) is not { Retiring: false } shard
                 || !ShardReport.IsPossible(report.ConfigChangeId)
@@ -49,7 +50,7 @@ internal static class ReportedMembers
             }
 
             var group = new ReportedGroup(heartbeat.WorkerId, report.Members);
-            // The sender or another member may have led before any replica named it.
+            // Clear the claim if the claimant is a reported member: it may have led before any replica named it.
             var claimedBy = shard.ClaimedById is { } claimant && report.Members.Contains(claimant) ? null : shard.ClaimedById;
             if (!group.Equals(shard.Reported) || report.ConfigChangeId != shard.ConfigChangeId || claimedBy != shard.ClaimedById)
             {

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Domain.Messages;
 namespace Vectron.PlacementDriver.Domain.History;
 
 /// <summary>An event in the cluster, with its reason.</summary>
-/// <param name="Revision">The revision that it created; all entries of one command share it.</param>
+/// <param name="Revision">The revision of the event. All entries of one command share it.</param>
 /// <param name="UnixMs">When it happened, by the cluster clock.</param>
 /// <param name="Subject">What it is about.</param>
 /// <param name="WorkerId">The worker concerned; 0 for none.</param>

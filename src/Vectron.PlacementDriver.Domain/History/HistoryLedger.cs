@@ -22,7 +22,7 @@ public sealed record HistoryLedger
     public static HistoryLedger Of(IReadOnlyCollection<HistoryEntry> entries) =>
         new() { Entries = ImmutableQueue.CreateRange(entries), Count = entries.Count };
 
-    /// <summary>Adds an entry, and drops the oldest ones beyond <paramref name="kept"/>.</summary>
+    /// <summary>Adds an entry, and keeps only the newest <paramref name="kept"/> entries.</summary>
     internal HistoryLedger Add(HistoryEntry entry, int kept)
     {
         var (entries, count) = (Entries.Enqueue(entry), Count + 1);

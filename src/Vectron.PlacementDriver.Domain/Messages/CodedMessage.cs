@@ -8,8 +8,8 @@ using Vectron.PlacementDriver.Domain.Validation;
 namespace Vectron.PlacementDriver.Domain.Messages;
 
 /// <summary>
-/// A message for people that the state stores without its wording: a code with arguments, which becomes text when
-/// somebody reads it. Or plain text: what people wrote, and what clusters at feature level 1 store.
+/// A human-readable message. Usually it is stored as a code with arguments, and turned into text when it is read. It
+/// can also be plain text, which is used for operators' comments and by clusters at feature level 1.
 /// </summary>
 [JsonConverter(typeof(CodedMessageConverter))]
 public sealed class CodedMessage : IEquatable<CodedMessage>
@@ -32,7 +32,9 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
     /// <summary>Plain text; empty when there is a code.</summary>
     internal string Text { get; } = "";
 
-    /// <summary>Creates a message from plain text, which stays as it is: what people wrote, or what an earlier version stored.</summary>
+    /// <summary>
+    /// Creates a message from plain text, such as an operator's comment or a message that an earlier version stored.
+    /// </summary>
     public static CodedMessage OfText(string text) => text.Length == 0 ? Empty : new(text);
 
     /// <summary>Whether it says that a move, a split or a merge was completed.</summary>
@@ -57,13 +59,18 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
     /// <inheritdoc/>
     public override int GetHashCode() => ((int)(Code ?? 0) * 31) + Text.Length;
 
-    /// <summary>Validates plain text. A code is valid whatever its words are, because nodes may word it differently.</summary>
+    /// <summary>
+    /// Validates plain text. Coded messages are always valid, because their wording may differ between nodes.
+    /// </summary>
     internal string? Validate(string field, int maxBytes) => Code is null ? TextRule.Validate(field, Text, maxBytes) : null;
 
     /// <summary>Whether the message has this code, or is the text that a cluster at feature level 1 stored instead.</summary>
     internal bool Is(MessageCode code) => Code is null ? Text == Level1Messages.Table.Find(code) : Code == code;
 
-    /// <summary>Returns the message in the form that a cluster at a feature level stores: as text, if that level lacks a code.</summary>
+    /// <summary>
+    /// Converts the message to the form that is stored at the given feature level: plain text if that level does not
+    /// know its code.
+    /// </summary>
     internal CodedMessage At(int featureLevel) =>
         Code is null ? this
         : featureLevel < FeatureLevels.CodedMessages ? OfText(Level1Messages.Table.Render(this))

@@ -3,7 +3,7 @@ namespace Vectron.PlacementDriver.Domain.Messages;
 /// <summary>Messages about complete and incomplete copies.</summary>
 internal static partial class EnglishMessages
 {
-    /// <summary>The advice for replicas that do not exist yet.</summary>
+    /// <summary>Points operators to the manual when a new replica might be empty.</summary>
     public const string FutureCopiesAdvice = "See docs/vectron-workers.md";
 
     private const string WhyEmpty = "the workers do not announce full_snapshots, or no replica is known to be complete";

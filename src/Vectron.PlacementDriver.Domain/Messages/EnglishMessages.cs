@@ -3,8 +3,8 @@ using Vectron.PlacementDriver.Domain.Validation;
 namespace Vectron.PlacementDriver.Domain.Messages;
 
 /// <summary>
-/// The English text of every message, and the only place that turns codes into English. Texts may be reworded at any
-/// time, because no state depends on them. "{0}" is the first argument, "{0:q}" the same in quotes.
+/// The English text of every message. "{0}" is the first argument, and "{0:q}" is the same in quotes. Texts may be
+/// reworded, because the state hash does not depend on them.
 /// </summary>
 internal static partial class EnglishMessages
 {

@@ -33,7 +33,9 @@ public readonly struct MessageArgument : IEquatable<MessageArgument>
     /// <summary>A number, such as a count.</summary>
     public static implicit operator MessageArgument(int number) => (long)number;
 
-    /// <summary>A nested message. Plain text becomes what it is read back as: text.</summary>
+    /// <summary>
+    /// A nested message. A plain-text message becomes a text argument, because that is how it is deserialized.
+    /// </summary>
     public static implicit operator MessageArgument(CodedMessage message) => message.Code is null ? new(message.Text) : new(message);
 
     /// <summary>Ids.</summary>

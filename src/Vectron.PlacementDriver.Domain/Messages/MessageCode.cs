@@ -12,7 +12,8 @@ internal enum MessageCode
     MoveOfShard, MoveFrom, MoveTo, MoveFromTo, SplitOfShard, MergeOfShards, ReshapeCopying, ReshapeSealing, OneShard,
     TwoShards,
 
-    // Why workers get no replica; the text follows their number. Drain rejections list the reasons in this order.
+    // Why workers cannot get a replica. Each text follows a count of workers. Drain rejections list the reasons in this
+    // order.
     WorkersAgainstRules, WorkersBusy, WorkersStaying, WorkersThatFailed, WorkersFormerMembers, WorkersHavingShard,
     WorkersJoining, WorkersInReserve, WorkersOfAnotherHistory, WorkersSearchOnly, WorkersTooClose, WorkersUnhealthy,
     WorkersWithFullDisk,

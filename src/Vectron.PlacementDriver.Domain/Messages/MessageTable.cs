@@ -9,7 +9,7 @@ internal sealed class MessageTable
     private readonly ImmutableArray<string?> templates;
     private readonly Func<string, string> quote;
 
-    /// <summary>Creates a table of templates in which "{0}" is the first argument and "{0:q}" the same in quotes.</summary>
+    /// <summary>Creates a table of templates. "{0}" is the first argument, and "{0:q}" is the same in quotes.</summary>
     public MessageTable(Func<string, string> quote, ReadOnlySpan<(MessageCode Code, string Template)> templates)
     {
         var byCode = new string?[Enum.GetValues<MessageCode>().Length];
@@ -46,7 +46,7 @@ internal sealed class MessageTable
             return message.Text;
         }
 
-        // A code without a template here belongs to a later feature level than this table.
+        // If this table has no template for the code, the code was added at a later feature level.
         var template = Find(code) ?? EnglishMessages.Table.Find(code) ?? code.ToString();
         var text = new StringBuilder(template.Length + 32);
         for (var i = 0; i < template.Length; i++)

@@ -2,7 +2,10 @@ using System.Collections.Immutable;
 
 namespace Vectron.PlacementDriver.Domain.Rerankers;
 
-/// <summary>Finds rerankers that have become silent. Only for the leader, which knows how long it has been listening.</summary>
+/// <summary>
+/// Finds rerankers that have gone silent. Runs on the leader, which knows how long it has been able to receive
+/// heartbeats.
+/// </summary>
 public static class RerankerLivenessCheck
 {
     /// <summary>Finds the rerankers that <see cref="MarkRerankersSilent"/> would change.</summary>

@@ -5,13 +5,13 @@ using Vectron.PlacementDriver.Domain.Validation;
 namespace Vectron.PlacementDriver.Domain.Restoring;
 
 /// <summary>
-/// Gives up a restore in progress: the parts that have arrived are discarded, and the cluster is as new as before.
-/// Refused as <see cref="RejectionReason.FailedPrecondition"/> when that restore is not in progress, and as
-/// <see cref="RejectionReason.Outdated"/> when more parts have arrived since.
+/// Abandons a restore in progress and discards its parts, which leaves the cluster empty again. Rejected with
+/// <see cref="RejectionReason.FailedPrecondition"/> if that restore is not in progress, and with
+/// <see cref="RejectionReason.Outdated"/> if more parts have arrived in the meantime.
 /// </summary>
-/// <param name="RestoreId">What <see cref="BeginRestore"/> was accepted with.</param>
-/// <param name="Parts">How many parts had arrived when this was decided.</param>
-/// <param name="Reason">Why, for the history; may be empty.</param>
+/// <param name="RestoreId">The id that <see cref="BeginRestore"/> returned.</param>
+/// <param name="Parts">The number of parts that had arrived when the command was created.</param>
+/// <param name="Reason">The reason, for the history; may be empty.</param>
 public sealed record AbandonRestore(ulong RestoreId, int Parts, string Reason) : Command
 {
     /// <inheritdoc/>

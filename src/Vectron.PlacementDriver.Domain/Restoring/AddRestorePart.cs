@@ -7,13 +7,14 @@ using Vectron.PlacementDriver.Domain.Serialization;
 namespace Vectron.PlacementDriver.Domain.Restoring;
 
 /// <summary>
-/// Adds the next part of a backup that is being restored. Sending the same part again changes nothing. Refused as
-/// <see cref="RejectionReason.FailedPrecondition"/> when that restore is not in progress or another part is expected, and as
-/// <see cref="RejectionReason.LimitReached"/> beyond <see cref="RestoreRule.MaxBytes"/> or <see cref="RestoreRule.MaxParts"/>.
+/// Adds the next part of a backup that is being restored. Sending the same part again changes nothing. Rejected with
+/// <see cref="RejectionReason.FailedPrecondition"/> if that restore is not in progress or the part is out of order, and
+/// with <see cref="RejectionReason.LimitReached"/> beyond <see cref="RestoreRule.MaxBytes"/> or
+/// <see cref="RestoreRule.MaxParts"/>.
 /// </summary>
-/// <param name="RestoreId">What <see cref="BeginRestore"/> was accepted with.</param>
+/// <param name="RestoreId">The id that <see cref="BeginRestore"/> returned.</param>
 /// <param name="Number">The part's number, from 0.</param>
-/// <param name="Data">Its bytes, 1 to <see cref="RestoreRule.MaxPartBytes"/>: a piece of the gzip-compressed file.</param>
+/// <param name="Data">A piece of the gzip-compressed file, 1 to <see cref="RestoreRule.MaxPartBytes"/> bytes.</param>
 public sealed record AddRestorePart(
     ulong RestoreId,
     int Number,

@@ -5,12 +5,12 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain.Restoring;
 
 /// <summary>
-/// Checks whether this program could have produced the state in a backup. The checksum only shows that nobody changed the state since it
-/// was written.
+/// Checks that the state in a backup is consistent. The checksum alone only shows that the file has not changed since
+/// it was written.
 /// </summary>
 internal static class BackupCheck
 {
-    /// <summary>Names the first fault in a sentence; null when there is none.</summary>
+    /// <summary>Describes the first inconsistency; null if there is none.</summary>
     public static CodedMessage? Validate(PlacementSnapshot state)
     {
         if (state.Identity is null)

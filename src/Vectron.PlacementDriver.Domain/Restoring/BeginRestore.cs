@@ -6,12 +6,12 @@ using Vectron.PlacementDriver.Domain.Validation;
 namespace Vectron.PlacementDriver.Domain.Restoring;
 
 /// <summary>
-/// Starts to restore a backup, which arrives in parts, into this new cluster. Replaces a restore in progress. Accepted with the restore's
-/// id; refused as <see cref="RejectionReason.FailedPrecondition"/> when the cluster is not new: see
-/// <see cref="RestoreRule.FindObstacle(PlacementSnapshot)"/>.
+/// Starts to restore a backup into a new cluster; the backup then arrives in parts. Replaces any restore in progress.
+/// The outcome is the restore's id. Rejected with <see cref="RejectionReason.FailedPrecondition"/> if the cluster is
+/// not new: see <see cref="RestoreRule.FindObstacle(PlacementSnapshot)"/>.
 /// </summary>
-/// <remarks>The cluster is frozen from here on so that it stays new: no ids are given meanwhile.</remarks>
-/// <param name="Reason">The operator's words, for the history; may be empty.</param>
+/// <remarks>This freezes the cluster, so that it assigns no ids during the restore.</remarks>
+/// <param name="Reason">The operator's comment, for the history; may be empty.</param>
 public sealed record BeginRestore(string Reason) : Command
 {
     /// <inheritdoc/>

@@ -6,15 +6,15 @@ using Vectron.PlacementDriver.Domain.Validation;
 namespace Vectron.PlacementDriver.Domain.Restoring;
 
 /// <summary>
-/// Completes a restore once all parts have arrived. The backup's state becomes this cluster's, with every counter and epoch raised
-/// (<see cref="RaisedState"/>), and the cluster stays frozen until an operator ends the freeze. What distinguishes this cluster from
-/// others is kept: its identity, its nodes and the outcomes of its recent writes. Accepted with the number of the backup's cluster.
+/// Completes a restore once all parts have arrived. The backup's state replaces this cluster's, with every counter and
+/// epoch raised (see <see cref="RaisedState"/>). The cluster keeps its identity, its nodes and the outcomes of its
+/// recent writes, and stays frozen until an operator ends the freeze. The outcome is the cluster number in the backup.
 /// </summary>
 /// <remarks>
-/// Refused, with nothing changed, as <see cref="RejectionReason.FailedPrecondition"/> when that restore is not in progress, parts are
+/// Rejected with <see cref="RejectionReason.FailedPrecondition"/> if that restore is not in progress, parts are
 /// missing, the cluster is not new, or the bytes are not a valid backup.
 /// </remarks>
-/// <param name="RestoreId">What <see cref="BeginRestore"/> was accepted with.</param>
+/// <param name="RestoreId">The id that <see cref="BeginRestore"/> returned.</param>
 /// <param name="Parts">How many parts there are.</param>
 /// <param name="Sha256">SHA-256 of the bytes of all parts, in lower-case hex.</param>
 public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : Command
@@ -68,7 +68,8 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
         };
         draft.SetFreeze(freeze with
         {
-            // Before the restore, every id was unknown. Now only those count as seen that the backup does not know either.
+            // Before the restore, every reported id looked unknown. Keep only the ids that the backup does not know
+            // either.
             SeenWorkerId = freeze.SeenWorkerId >= backup.NextWorkerId ? freeze.SeenWorkerId : 0,
             SeenShardId = freeze.SeenShardId >= backup.NextShardId ? freeze.SeenShardId : 0,
         });

@@ -4,18 +4,18 @@ using System.Text.Json.Serialization;
 namespace Vectron.PlacementDriver.Domain.Restoring;
 
 /// <summary>
-/// A backup that is being sent to this cluster: the parts of its file that have arrived. It is part of the state, so
-/// sending continues whichever node leads, and is removed once the backup is restored or given up.
+/// The parts of a backup that this cluster has received so far. They are part of the replicated state, so the upload
+/// survives a leader change. They are removed when the restore is finished or abandoned.
 /// </summary>
 public sealed record IncomingBackup
 {
-    /// <summary>Distinguishes this attempt from others: the revision that began it.</summary>
+    /// <summary>The id of this restore, which is the revision at which it began.</summary>
     public required ulong Id { get; init; }
 
-    /// <summary>The operator's words, for the history; may be empty.</summary>
+    /// <summary>The operator's comment, for the history; may be empty.</summary>
     public required string Reason { get; init; }
 
-    /// <summary>When it began, cluster clock.</summary>
+    /// <summary>When the restore began, by the cluster clock.</summary>
     public required long SinceUnixMs { get; init; }
 
     /// <summary>The parts of the compressed file, in order; none is empty.</summary>

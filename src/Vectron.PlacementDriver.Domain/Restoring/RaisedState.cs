@@ -4,20 +4,22 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain.Restoring;
 
 /// <summary>
-/// A backup's state with every counter and epoch raised above anything that the cluster may have reached since the backup. So no id is
-/// given twice, and nothing that is sent now looks outdated.
+/// Raises every counter and epoch in a backup above any value that the cluster may have reached since the backup was
+/// taken. This way no id is assigned twice, and new assignments do not look stale.
 /// </summary>
 internal static class RaisedState
 {
-    /// <summary>How far each one is raised.</summary>
+    /// <summary>The amount by which each counter and epoch is raised.</summary>
     public const ulong Step = 1 << 20;
 
     private const ulong HighestId = uint.MaxValue;
     private const ulong HighestEpoch = long.MaxValue;
 
-    /// <summary>The raised state, or a message that names the counter that is used up.</summary>
+    /// <summary>Returns the raised state, or a message that names the counter that would overflow.</summary>
     /// <param name="backup">The backup's state.</param>
-    /// <param name="revision">The revision of the cluster that is restored into, which must not go back either.</param>
+    /// <param name="revision">
+    /// The current revision of the target cluster. The result's revision is higher than this too.
+    /// </param>
     public static (PlacementSnapshot? State, CodedMessage? Overflow) Of(PlacementSnapshot backup, long revision)
     {
         var overflow = FindOverflow(MessageCode.NextWorkerIdName.With(), backup.NextWorkerId, HighestId)
@@ -31,7 +33,7 @@ internal static class RaisedState
         return overflow is null ? (Raise(backup, revision), null) : (null, overflow);
     }
 
-    /// <summary>Names a counter that is too high to be raised; null when it can be.</summary>
+    /// <summary>Returns an error message if a counter is too high to be raised; otherwise null.</summary>
     public static CodedMessage? FindOverflow(CodedMessage name, ulong value, ulong highest) => value <= highest - Step
         ? null
         : MessageCode.CounterUsedUp.With(name, value, Step, highest);

@@ -2,7 +2,7 @@ using Vectron.PlacementDriver.Domain.Messages;
 
 namespace Vectron.PlacementDriver.Domain.Restoring;
 
-/// <summary>What may be restored, into what, and how large it may be.</summary>
+/// <summary>The preconditions and size limits of a restore.</summary>
 public static class RestoreRule
 {
     /// <summary>
@@ -11,7 +11,7 @@ public static class RestoreRule
     public const int MaxPartBytes = 256 * 1024;
 
     /// <summary>
-    /// The maximum size of a compressed backup. The largest cluster, 1,000,000 shards, needs about a third.
+    /// The maximum size of a compressed backup. The largest cluster, with 1,000,000 shards, needs about a third of it.
     /// </summary>
     public const long MaxBytes = 256L * 1024 * 1024;
 
@@ -21,13 +21,13 @@ public static class RestoreRule
     /// <summary>The maximum number of parts.</summary>
     public const int MaxParts = 16_384;
 
-    /// <summary>How long a restore waits for its next part before it is given up.</summary>
+    /// <summary>How long a restore waits for its next part before it is abandoned.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
 
-    /// <summary>Why no backup can be restored into a cluster now; null when one can.</summary>
+    /// <summary>Explains why a backup cannot be restored into a cluster now; null if it can.</summary>
     /// <remarks>
-    /// Nobody can know what should become of a cluster's own workers and shards, so it must never have had any. The
-    /// counters show this even when they are gone again.
+    /// A restore would overwrite the cluster's own workers and shards, so the cluster must never have had any. The id
+    /// counters show this even after they were removed.
     /// </remarks>
     public static CodedMessage? FindObstacle(PlacementSnapshot state) =>
         FindObstacle(state.Identity, state.NextWorkerId, state.NextShardId, state.NextRerankerId);
@@ -37,10 +37,10 @@ public static class RestoreRule
         ? draft.Freeze.Reason
         : FindObstacle(draft.Identity, draft.NextWorkerId, draft.NextShardId, draft.NextRerankerId);
 
-    /// <summary>Whether a cluster has never given an id.</summary>
+    /// <summary>Whether a cluster has never assigned an id.</summary>
     internal static bool IsNew(PlacementDraft draft) => (draft.NextWorkerId, draft.NextShardId, draft.NextRerankerId) == (1, 1, 1);
 
-    /// <summary>Refuses a command for another restore than the one in progress.</summary>
+    /// <summary>Returns a rejection unless the id belongs to the restore in progress.</summary>
     internal static CommandOutcome? Refuse(IncomingBackup? incoming, ulong restoreId) => incoming?.Id == restoreId
         ? null
         : CommandOutcome.Rejected(

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Domain.Restoring;
 /// <summary>Reads the state from the parts of a backup.</summary>
 internal static class SentBackup
 {
-    /// <summary>The state, or a sentence that says why there is none.</summary>
+    /// <summary>Returns the state, or a message that explains why it cannot be read.</summary>
     public static (PlacementSnapshot? State, CodedMessage? Damage) Read(IncomingBackup incoming, string sha256, int featureLevel)
     {
         var bytes = new byte[incoming.Bytes];

@@ -7,22 +7,22 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.SplitMerge;
 
 /// <summary>
-/// Finds splits and merges that are in progress in an outdated state, but had ended in the state that was lost. The origins were deleted
-/// then, and all their vectors are with the successors.
+/// Finds splits and merges that an outdated state shows as in progress, although the workers have already completed
+/// them. Their origins are deleted by now, and the successors hold all the vectors.
 /// </summary>
 /// <remarks>
-/// Workers drop an origin only after the end. They start all shards of a list together, so one that runs a successor or another shard,
-/// but not the origin, has dropped it.
+/// Workers drop an origin only after the split or merge has completed. They also start all shards of a list together.
+/// So if a worker runs other shards but not the origin, it has dropped the origin.
 /// </remarks>
 internal static class LostEnd
 {
-    /// <summary>The splits and merges that had ended, ascending.</summary>
+    /// <summary>Finds the splits and merges that the workers have already completed, in order of id.</summary>
     public static ImmutableArray<ShardReshape> Find(IPlacementState state, ClusterFreeze freeze) =>
         state.FeatureLevel >= FeatureLevels.LostEnds ? [.. state.Reshapes.Values.Where(reshape => HadEnded(state, freeze, reshape))] : [];
 
     /// <summary>
-    /// Whether a shard is only to take over the keys of others, and these serve. It may be gone because the split or merge was given up,
-    /// and nothing is lost with it.
+    /// Whether a shard is an unfinished successor whose origins are still serving. If such a shard is gone, the split
+    /// or merge was given up and no data is lost.
     /// </summary>
     public static bool IsSpare(IPlacementState state, Shard shard) => state.FeatureLevel >= FeatureLevels.LostEnds
         && shard.IsForming

@@ -2,12 +2,13 @@ using System.Text.Json.Serialization;
 
 namespace Vectron.PlacementDriver.Domain.SplitMerge;
 
-/// <summary>How far a shard has got in taking over the vectors of another, as its worker reports it.</summary>
+/// <summary>A worker's report of how far a successor has got in copying the vectors of an origin.</summary>
 /// <param name="ShardId">The successor.</param>
-/// <param name="OriginId">The shard whose keys it takes over.</param>
-/// <param name="IsFollowing">Whether it has everything that the origin had a moment ago, and keeps taking what is written there.</param>
+/// <param name="OriginId">The shard that it copies from.</param>
+/// <param name="IsFollowing">Whether the successor has caught up with the origin and keeps copying new writes.</param>
 /// <param name="SealedEpoch">
-/// The epoch at which the origin was sealed, once the successor's group has committed everything written before; 0 until then.
+/// The epoch at which the origin was sealed. It is 0 until the successor has committed every write from before the
+/// seal.
 /// </param>
 [method: JsonConstructor]
 public readonly record struct OriginReport(ulong ShardId, ulong OriginId, bool IsFollowing, ulong SealedEpoch);

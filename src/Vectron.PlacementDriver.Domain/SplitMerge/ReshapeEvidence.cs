@@ -4,10 +4,10 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.SplitMerge;
 
-/// <summary>What heartbeats prove about splits and merges, and the steps that follow.</summary>
+/// <summary>Advances splits and merges based on what workers report in heartbeats.</summary>
 /// <remarks>
-/// Only the leader of a successor speaks for its group. Its report that it has everything counts only for the epoch at
-/// which each origin is sealed now. A report about an earlier seal that was lifted proves nothing.
+/// Only reports from a successor's leader count. A report that the copy is complete must name the epoch of each
+/// origin's current seal, because a report about an earlier, lifted seal proves nothing.
 /// </remarks>
 internal static class ReshapeEvidence
 {
@@ -26,7 +26,7 @@ internal static class ReshapeEvidence
         }
     }
 
-    // Gateways are told the epoch of the seal once the origin's leader has shown that it knows it.
+    // Publishes the sealed epoch to gateways once the origin's leader has reported that epoch.
     private static void Publish(PlacementDraft draft, ShardReshape reshape, Worker worker, RecordHeartbeat heartbeat)
     {
         foreach (var id in reshape.Origins)
@@ -56,7 +56,8 @@ internal static class ReshapeEvidence
             }
         }
 
-        // The successors may have copied from a marked replica. The review gives the split or merge up.
+        // Do not advance if an origin has a marked replica: the successors may have copied from it. The next review
+        // gives up the split or merge.
         if (ready.Length == reshape.Ready.Length || reshape.Origins.Any(id => draft.FindShard(id) is { } origin && CopyMarks.FindReplica(origin) != 0))
         {
             return;

@@ -1,11 +1,11 @@
 namespace Vectron.PlacementDriver.Domain.SplitMerge;
 
-/// <summary>How shards take over the keys of others. Persisted by name.</summary>
+/// <summary>Whether shards are split or merged. Persisted by name.</summary>
 public enum ReshapeKind
 {
-    /// <summary>Two shards take over the halves of one.</summary>
+    /// <summary>Two shards replace one, each with half of its key range.</summary>
     Split,
 
-    /// <summary>One shard takes over two neighbours.</summary>
+    /// <summary>One shard replaces two neighbours.</summary>
     Merge,
 }

@@ -2,10 +2,10 @@ using Vectron.PlacementDriver.Domain.Messages;
 
 namespace Vectron.PlacementDriver.Domain.SplitMerge;
 
-/// <summary>What a split or a merge waits for.</summary>
+/// <summary>Explains what a split or merge is waiting for.</summary>
 public static class ReshapeObstacle
 {
-    /// <summary>Describes it in a sentence for people.</summary>
+    /// <summary>Describes the next thing that must happen.</summary>
     public static CodedMessage Find(IPlacementState state, ShardReshape reshape)
     {
         foreach (var id in reshape.Successors)

@@ -1,17 +1,17 @@
 namespace Vectron.PlacementDriver.Domain.SplitMerge;
 
-/// <summary>What a split or merge waits for. Persisted by name; in the order in which the phases follow each other.</summary>
+/// <summary>The phases of a split or merge, in order. Persisted by name.</summary>
 public enum ReshapePhase
 {
     /// <summary>
-    /// The successors are founded, copy and follow their origins, which keep serving. Waits until the leader of each successor reports
-    /// that it keeps up.
+    /// The successors start and copy from their origins, which keep serving. The phase ends when each successor's
+    /// leader reports that it has caught up.
     /// </summary>
     Copying,
 
     /// <summary>
-    /// The origins accept no more writes. Waits until the leader of each successor reports that it has everything. Then the routes of all
-    /// keys switch to the successors at once.
+    /// The origins accept no more writes. The phase ends when each successor's leader reports that it has all the data.
+    /// All routes then switch to the successors at once.
     /// </summary>
     Sealing,
 }

@@ -4,12 +4,14 @@ using Vectron.PlacementDriver.Domain.Moves;
 
 namespace Vectron.PlacementDriver.Domain.SplitMerge;
 
-/// <summary>Judges splits and merges that take too long or no longer make sense. Has no side effects.</summary>
+/// <summary>
+/// Decides whether to give up a split or merge that is overdue or can no longer succeed. Has no side effects.
+/// </summary>
 /// <remarks>
-/// Nothing depends on the successors before the end: the origins have all data, and serve again once they are unsealed. So giving up
-/// costs only the copies and happens early, because the repair of a dead replica has to wait for the split or merge. But it happens only
-/// while the origins have leaders: a state from a backup may not know that the end was reached, the origins were deleted, and all their
-/// vectors are with the successors.
+/// Until a split or merge completes, the origins hold all the data, so giving up only wastes the copies. It is done
+/// early, because a dead replica cannot be repaired during a split or merge. But it is done only while the origins have
+/// leaders: after a restore, the workers may already have completed it and deleted the origins, and then only the
+/// successors hold the vectors.
 /// </remarks>
 public static class ReshapeReview
 {
@@ -17,7 +19,7 @@ public static class ReshapeReview
     public static ImmutableArray<ulong> FindDue(PlacementSnapshot snapshot, long nowUnixMs) =>
         [.. snapshot.Reshapes.Values.Where(reshape => FindEnd(snapshot, reshape, nowUnixMs) is not null).Select(reshape => reshape.Id)];
 
-    /// <summary>Why a split or merge should be given up; null while it should go on.</summary>
+    /// <summary>Explains why a split or merge should be given up; null if it should continue.</summary>
     public static CodedMessage? FindEnd(IPlacementState state, ShardReshape reshape, long nowUnixMs)
     {
         if (!reshape.Origins.All(id => IsLed(state, id)))

@@ -7,19 +7,19 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.SplitMerge;
 
-/// <summary>Which splits and merges may begin.</summary>
+/// <summary>The conditions for starting a split or merge.</summary>
 public static class ReshapeRule
 {
     /// <summary>The maximum number of shards into which a collection is split.</summary>
     public const int MaxShardsOfACollection = 4_096;
 
-    /// <summary>How long shards are left alone after their split or merge was given up, in milliseconds.</summary>
+    /// <summary>How long to wait before a failed split or merge of a shard is tried again, in milliseconds.</summary>
     public const long SparedAfterFailureMs = 600_000;
 
     /// <summary>Finds what prevents a split or merge from starting.</summary>
     /// <param name="context">The state.</param>
     /// <param name="start">The requested split or merge.</param>
-    /// <returns>A sentence, or null.</returns>
+    /// <returns>The reason; null if it may start.</returns>
     public static CodedMessage? FindObstacle(PlacementContext context, ReshapeStart start)
     {
         var state = context.State;
@@ -74,7 +74,7 @@ public static class ReshapeRule
                 return MessageCode.WorkerCannotSplit.With(id, origin.Id, WorkerCapability.Split);
             }
 
-            // A new shard copies its data at once. A member that starts a moment later gets a snapshot of it.
+            // A new shard starts copying at once, so a member that starts later needs a full snapshot to get that data.
             if (CopyRule.IsAsked(state) && !worker.HasFullSnapshots)
             {
                 return MessageCode.WorkerCannotSplit.With(id, origin.Id, WorkerCapability.FullSnapshots);

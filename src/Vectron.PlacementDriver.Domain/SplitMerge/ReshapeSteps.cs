@@ -7,10 +7,10 @@ using Vectron.PlacementDriver.Routing;
 
 namespace Vectron.PlacementDriver.Domain.SplitMerge;
 
-/// <summary>The steps of splits and merges. Callers must know that a step is allowed.</summary>
+/// <summary>The state changes of a split or merge. Callers must check that a step is allowed.</summary>
 internal static class ReshapeSteps
 {
-    /// <summary>Founds the successors on the workers of an origin.</summary>
+    /// <summary>Creates the successors on the workers of one origin.</summary>
     public static void Begin(PlacementDraft draft, ReshapeStart start)
     {
         ImmutableArray<Shard> origins = [.. start.Origins.Select(id => draft.FindShard(id)!)];
@@ -58,7 +58,9 @@ internal static class ReshapeSteps
         }
     }
 
-    /// <summary>Switches the routes to the successors. The origins leave their workers like the shards of a deleted collection.</summary>
+    /// <summary>
+    /// Switches the routes to the successors, and retires the origins like the shards of a deleted collection.
+    /// </summary>
     public static void Complete(PlacementDraft draft, ShardReshape reshape)
     {
         var collection = draft.FindCollection(reshape.Collection)!;
@@ -85,7 +87,7 @@ internal static class ReshapeSteps
             ReshapeName.Of(reshape), (draft.ClockUnixMs - reshape.StartedUnixMs) / 1_000));
     }
 
-    /// <summary>Removes the successors again; the origins continue as before.</summary>
+    /// <summary>Retires the successors and unseals the origins, which continue as before.</summary>
     public static void GiveUp(PlacementDraft draft, ShardReshape reshape, CodedMessage why)
     {
         Dissolve(draft, reshape);
@@ -106,8 +108,9 @@ internal static class ReshapeSteps
     }
 
     /// <summary>
-    /// Retires the successors, which are in no routes. This is all that a deleted collection needs. The successors keep their origins, so
-    /// that a worker that hears of one only now does not found a group that seems to be the only one with its keys.
+    /// Retires the successors, which no route uses yet. Nothing more is needed when the collection is deleted. The
+    /// successors keep their list of origins, so that a worker that starts one late does not mistake it for an ordinary
+    /// shard that owns its keys.
     /// </summary>
     public static void Dissolve(PlacementDraft draft, ShardReshape reshape)
     {

@@ -4,10 +4,10 @@ using Vectron.PlacementDriver.Domain.Messages;
 namespace Vectron.PlacementDriver.Domain.SplitMerge;
 
 /// <summary>
-/// Reviews splits and merges that the leader found to take too long or to make no sense any more. Each is judged again by the current
-/// state, and left alone if nothing is wrong with it any more.
+/// Gives up the splits and merges that the leader found overdue or unable to succeed. Each is checked again against the
+/// current state, and continues if the problem is gone.
 /// </summary>
-/// <param name="Ids">The splits and merges that are reviewed.</param>
+/// <param name="Ids">The splits and merges to review.</param>
 public sealed record ReviewReshapes(ImmutableArray<ulong> Ids) : Command
 {
     /// <inheritdoc/>

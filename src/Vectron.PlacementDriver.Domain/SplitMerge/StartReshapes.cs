@@ -7,10 +7,11 @@ using Vectron.PlacementDriver.Domain.Validation;
 namespace Vectron.PlacementDriver.Domain.SplitMerge;
 
 /// <summary>
-/// Starts the splits and merges that a plan asks for. Each is checked again against the current state, and skipped if no longer allowed.
-/// Accepted with the number started. When all were skipped, refused with the first reason, as <see cref="RejectionReason.Outdated"/>, or
-/// as <see cref="RejectionReason.LimitReached"/> when there are too many shards. Refused as
-/// <see cref="RejectionReason.FailedPrecondition"/> while the cluster is frozen.
+/// Starts planned splits and merges. Each is checked again against the current state, and skipped if it is no longer
+/// allowed. The outcome is the number started. If all are skipped, the command is rejected with the first reason:
+/// <see cref="RejectionReason.LimitReached"/> if there are too many shards, otherwise
+/// <see cref="RejectionReason.Outdated"/>. Rejected with <see cref="RejectionReason.FailedPrecondition"/> while the
+/// cluster is frozen.
 /// </summary>
 /// <param name="Reshapes">The requested splits and merges, the most urgent first.</param>
 public sealed record StartReshapes(ImmutableArray<ReshapeStart> Reshapes) : Command

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Domain.Takeover;
 /// <summary>Checks whether the state can accept a part of an import.</summary>
 internal static class ImportCheck
 {
-    /// <summary>The refusal, or null.</summary>
+    /// <summary>Returns a rejection; null if the part can be imported.</summary>
     public static CommandOutcome? Of(PlacementDraft draft, ImportCluster part) =>
         Refuse(FindDisorder(draft, part) ?? FindContradiction(draft, part), RejectionReason.FailedPrecondition)
         ?? Refuse(FindLimit(draft, part), RejectionReason.LimitReached);
@@ -30,7 +30,7 @@ internal static class ImportCheck
                     draft.WorkerCount, draft.CollectionCount, draft.NextWorkerId - 1, draft.NextShardId - 1);
     }
 
-    // The first part replaces what an earlier import left, so it can contradict only itself.
+    // The first part replaces any earlier import, so it is not compared with the existing state.
     private static CodedMessage? FindContradiction(PlacementDraft draft, ImportCluster part)
     {
         var isFirst = part.Part == 0;

@@ -13,22 +13,24 @@ using Vectron.PlacementDriver.Routing;
 namespace Vectron.PlacementDriver.Domain.Takeover;
 
 /// <summary>
-/// Fills an empty cluster with the workers and collections of another driver, so that running workers keep their ids and their data. Ids
-/// stay the same; epochs and counters are raised above anything that the other driver may still give. Scheduling is paused until an
-/// operator resumes it, once the workers have switched over.
+/// Fills an empty cluster with the workers and collections of another driver, so that running workers keep their ids
+/// and their data. Epochs and id counters are raised above anything that the other driver may still assign. Scheduling
+/// is paused; an operator resumes it once the workers have switched over.
 /// </summary>
 /// <remarks>
-/// <para>An import comes in parts, because messages and log entries are limited in size. The cluster is frozen from the first part to the
-/// last, so no worker follows half of an import. If an import was cut short, the first part of another one replaces it.</para>
-/// <para>Refused as <see cref="RejectionReason.FailedPrecondition"/> when the cluster is not empty, a part is out of order, or
-/// something in it contradicts an earlier part; as <see cref="RejectionReason.LimitReached"/> beyond the cluster's
-/// limits.</para>
+/// <para>An import arrives in parts, because messages and log entries are limited in size. The cluster is frozen from
+/// the first part to the last, so no worker acts on half an import. The first part of a new import replaces an
+/// interrupted one.</para> <para>Rejected with <see cref="RejectionReason.FailedPrecondition"/> if the cluster is not
+/// empty, or the part is out of order or contradicts an earlier part. Rejected with
+/// <see cref="RejectionReason.LimitReached"/> if it exceeds the cluster's limits.</para>
 /// </remarks>
 /// <param name="ImportId">Identifies the parts of one import: 32 lower-case hex digits.</param>
-/// <param name="Source">Where it comes from, for people.</param>
+/// <param name="Source">The name of the other driver, for messages.</param>
 /// <param name="Part">The number of this part, from 0.</param>
 /// <param name="Parts">How many parts there are.</param>
-/// <param name="Workers">The workers of this part. A worker must not come later than its replicas.</param>
+/// <param name="Workers">
+/// The workers of this part. A worker must be in the same part as its shards, or in an earlier one.
+/// </param>
 /// <param name="Rerankers">The rerankers of this part.</param>
 /// <param name="Collections">The collections of this part, each with all its shards.</param>
 public sealed record ImportCluster(
@@ -41,7 +43,8 @@ public sealed record ImportCluster(
     ImmutableArray<ImportedCollection> Collections) : Command
 {
     /// <summary>
-    /// How far ids and shard epochs are raised above the imported ones: more than the other driver gives during the switch.
+    /// The amount by which ids and shard epochs are raised. It exceeds anything that the other driver can use during
+    /// the switch.
     /// </summary>
     public const ulong Margin = RaisedState.Step;
 
@@ -59,7 +62,7 @@ public sealed record ImportCluster(
         + (BytesOfEach * (Workers.Length + Rerankers.Length + Collections.Sum(collection => 1 + collection.Shards.Length)));
 
     /// <summary>Explains why a state cannot accept this part.</summary>
-    /// <returns>A sentence, or null.</returns>
+    /// <returns>The reason; null if it can.</returns>
     public string? FindObstacle(PlacementSnapshot state) => ImportCheck.Of(new PlacementDraft(state, state.ClockUnixMs), this)?.Message;
 
     internal override CommandOutcome Apply(PlacementDraft draft)
@@ -163,8 +166,9 @@ public sealed record ImportCluster(
         });
     }
 
-    // The other driver raises the epoch with each change of the members, from 1, and lists new members last. Those may be empty. A
-    // single replica holds everything that is left of its shard.
+    // The other driver starts a shard at epoch 1, adds one for each membership change, and lists new members last. New
+    // members may be empty, so only the ones before them count as complete. A shard's only replica always counts as
+    // complete.
     private static ImmutableArray<ulong>? FindComplete(ImportedShard shard)
     {
         var changes = shard.Epoch <= 1 || shard.Replicas.Length == 1 ? 0 : shard.Epoch - 1;

@@ -4,7 +4,7 @@ namespace Vectron.PlacementDriver.Domain.Takeover;
 /// The progress of an import of several parts. The cluster is frozen until the last part has arrived.
 /// </summary>
 /// <param name="ImportId">The import that these parts belong to.</param>
-/// <param name="Source">Where it comes from, for people.</param>
-/// <param name="NextPart">The part that comes next.</param>
-/// <param name="Parts">How many there are.</param>
+/// <param name="Source">The name of the other driver, for messages.</param>
+/// <param name="NextPart">The number of the next expected part.</param>
+/// <param name="Parts">The total number of parts.</param>
 public sealed record ImportProgress(string ImportId, string Source, int NextPart, int Parts);

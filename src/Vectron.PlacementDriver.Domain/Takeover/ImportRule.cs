@@ -5,18 +5,21 @@ using Vectron.PlacementDriver.Routing;
 
 namespace Vectron.PlacementDriver.Domain.Takeover;
 
-/// <summary>Checks one part of an import, whatever the state.</summary>
+/// <summary>Validates one part of an import, independent of the cluster's state.</summary>
 public static class ImportRule
 {
     /// <summary>
-    /// The maximum number of workers, rerankers and shards in one part together: what fits into one message and one log entry.
+    /// The maximum total of workers, rerankers and shards in one part, so that it fits into one message and one log
+    /// entry.
     /// </summary>
     public const int MaxItems = 10_000;
 
     /// <summary>The maximum number of parts.</summary>
     public const int MaxParts = 1_000;
 
-    /// <summary>The highest id that can be imported: ids are sent as 32 bits, and some must be left to give.</summary>
+    /// <summary>
+    /// The highest id that can be imported. Ids are sent as 32 bits, and some must remain for new workers and shards.
+    /// </summary>
     public const ulong HighestId = uint.MaxValue - (2 * ImportCluster.Margin);
 
     /// <summary>The highest epoch that can be imported.</summary>
@@ -24,8 +27,8 @@ public static class ImportRule
 
     private const int MaxReplicas = 7;
 
-    /// <summary>Finds what is wrong with a part.</summary>
-    /// <returns>A sentence that names field, value and bound, or null.</returns>
+    /// <summary>Validates a part.</summary>
+    /// <returns>An error message with the field, the value and the bound; null when valid.</returns>
     public static string? Validate(ImportCluster part) =>
         part.Workers.IsDefault || part.Rerankers.IsDefault || part.Collections.IsDefault ? "a list is missing"
         : part.Workers.Contains(null!) || part.Rerankers.Contains(null!) || part.Collections.Contains(null!) ? "a list holds a null"

@@ -5,9 +5,9 @@ namespace Vectron.PlacementDriver.Domain.Takeover;
 
 /// <summary>A collection of the other driver.</summary>
 /// <param name="Name">Its name.</param>
-/// <param name="Dimension">Components of each vector.</param>
+/// <param name="Dimension">The number of components in each vector.</param>
 /// <param name="Distance">The distance metric.</param>
-/// <param name="ReplicationFactor">Replicas that each shard should have; no shard has more.</param>
+/// <param name="ReplicationFactor">The number of replicas that each shard should have. No shard may have more.</param>
 /// <param name="Shards">All its shards; together they cover the key space exactly.</param>
 public sealed record ImportedCollection(
     string Name, int Dimension, Distance Distance, int ReplicationFactor, ImmutableArray<ImportedShard> Shards);

@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Routing;
 
 namespace Vectron.PlacementDriver.Domain.Takeover;
 
-/// <summary>A shard of the other driver, where its group was founded.</summary>
+/// <summary>A shard of the other driver. Its Raft group is already running.</summary>
 /// <param name="Id">The id that it keeps, 1 to <see cref="ImportRule.HighestId"/>.</param>
 /// <param name="Range">The key hashes that belong to it.</param>
 /// <param name="Epoch">The newest known epoch, 0 to <see cref="ImportRule.HighestEpoch"/>.</param>

@@ -5,5 +5,7 @@ namespace Vectron.PlacementDriver.Domain.Takeover;
 /// <param name="GrpcAddress">host:port that gateways dial.</param>
 /// <param name="RaftAddress">host:port of its shard groups. Identifies the worker.</param>
 /// <param name="SearchOnly">Whether it only serves searches and holds no replicas.</param>
-/// <param name="Healthy">Whether the other driver heard from it recently. If not, it must not hold replicas.</param>
+/// <param name="Healthy">
+/// Whether the other driver received a heartbeat from it recently. An unhealthy worker must not hold replicas.
+/// </param>
 public sealed record ImportedWorker(ulong Id, string GrpcAddress, string RaftAddress, bool SearchOnly, bool Healthy);

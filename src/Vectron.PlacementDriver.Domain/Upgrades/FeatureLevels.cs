@@ -25,22 +25,26 @@ public static class FeatureLevels
     /// </summary>
     public const int CodedMessages = 2;
 
-    /// <summary>A replica that may hold the only complete copy is not replaced by one that is not proven to be complete.</summary>
+    /// <summary>
+    /// A replica that may hold the only complete copy is replaced only by a replica that is proven complete.
+    /// </summary>
     public const int CompleteCopies = 2;
 
-    /// <summary>A group never readmits the id of a former member, but it accepts another worker at the same address.</summary>
+    /// <summary>
+    /// A removed member's id cannot rejoin a shard's group, but a new worker at the same address can.
+    /// </summary>
     public const int FormerMembersById = 2;
 
     /// <summary>
-    /// A single caller cannot freeze the cluster, and only leaders that replicas know can report the members of a
-    /// shard.
+    /// A single caller cannot freeze the cluster, and a shard's members are adopted only from a leader that its
+    /// replicas confirm.
     /// </summary>
     public const int ConfirmedFreezes = 2;
 
-    /// <summary>When a worker loses all its remaining shards at once, its list keeps showing one of them.</summary>
+    /// <summary>When a worker loses all its remaining shards at once, one of them stays in its list.</summary>
     public const int NoEmptiedLists = 2;
 
-    /// <summary>Replicas that do not serve, although their workers send heartbeats, are avoided.</summary>
+    /// <summary>Routes and placement avoid replicas that do not serve although their workers send heartbeats.</summary>
     public const int HungReplicas = 2;
 
     /// <summary>No worker gets so many shards that its client would reject its list.</summary>
@@ -49,28 +53,34 @@ public static class FeatureLevels
     /// <summary>Heartbeats that change nothing but times and loads need no log entry of their own.</summary>
     public const int SteadyHeartbeats = 2;
 
-    /// <summary>Snapshots leave out every member of a shard or worker that still has its first value.</summary>
+    /// <summary>Snapshots omit the properties of shards and workers that still have their initial values.</summary>
     public const int ShortSnapshots = 2;
 
-    /// <summary>The removal of a surplus replica is given up when the collection wants it again.</summary>
+    /// <summary>The removal of a surplus replica is given up if the replication factor is raised again.</summary>
     public const int UnwantedTrims = 2;
 
-    /// <summary>A shard remembers a worker that did not start it once, not for every attempt.</summary>
+    /// <summary>A shard records a worker that failed to start it only once, not once per attempt.</summary>
     public const int OneFormerHost = 2;
 
-    /// <summary>A first member that lives but does not start its shard for long counts as dead.</summary>
+    /// <summary>
+    /// An initial member counts as dead if its worker is alive but does not start the shard for a long time.
+    /// </summary>
     public const int IdleFirstMembers = 2;
 
-    /// <summary>The replicas of a worker that keeps restarting without ever running them are replaced.</summary>
+    /// <summary>A worker's replicas are replaced if it keeps restarting without running them.</summary>
     public const int FailingWorkers = 2;
 
-    /// <summary>A worker in maintenance keeps its replicas also when it sends heartbeats without running them.</summary>
+    /// <summary>A worker in maintenance keeps its replicas even if it sends heartbeats without running them.</summary>
     public const int KeptInMaintenance = 2;
 
-    /// <summary>The end of a freeze also ends splits and merges whose end a backup did not have yet.</summary>
+    /// <summary>
+    /// Ending a freeze also completes the splits and merges that workers completed after the backup was taken.
+    /// </summary>
     public const int LostEnds = 2;
 
-    /// <summary>The driver can have five nodes; below this level an added one may only replace another.</summary>
+    /// <summary>
+    /// The driver can have five nodes. Below this level, a node can be added only to replace another.
+    /// </summary>
     public const int FiveNodes = 2;
 
     /// <summary>Nodes keep their log in segments. A node converts its log when it starts at this level.</summary>
@@ -79,13 +89,16 @@ public static class FeatureLevels
     /// <summary>A scrub can mark replicas that lack vectors, and an operator can confirm the copies of one worker.</summary>
     public const int MarkedCopies = 3;
 
-    /// <summary>Workers that send only the fields of the specification are recognized. Their replicas run, and do not move.</summary>
+    /// <summary>
+    /// Workers that send only the fields of the original specification are recognized. Their replicas count as running,
+    /// and never move.
+    /// </summary>
     public const int BasicWorkers = 3;
 
     /// <summary>Balancing may use the last worker that was never a member of a shard.</summary>
     public const int LastSpareWorker = 3;
 
-    /// <summary>A memory size that is too small for a machine counts as not reported.</summary>
+    /// <summary>An implausibly small memory size is treated as not reported.</summary>
     public const int PlausibleMemory = 3;
 
     /// <summary>A worker whose maintenance has ended returns to the routes with its next heartbeat.</summary>

@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.Domain.Validation;
 namespace Vectron.PlacementDriver.Domain.Upgrades;
 
 /// <summary>
-/// Raises the cluster's feature level after the leader found that every member supports it. The level never goes down
-/// again. Accepted with the cluster's level; changes nothing when the cluster already has that level.
+/// Raises the cluster's feature level once the leader has found that every member supports it. The level never goes
+/// down. The outcome is the resulting level. Changes nothing if the cluster is already at that level.
 /// </summary>
 /// <param name="Level">From <see cref="FeatureLevels.First"/> + 1 to <see cref="FeatureLevels.Newest"/>.</param>
 public sealed record RaiseFeatureLevel(int Level) : Command

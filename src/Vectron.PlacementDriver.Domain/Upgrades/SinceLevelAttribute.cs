@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Domain.Upgrades;
 
-/// <summary>Marks a persisted member that snapshots contain from a feature level on. Below that level it is never written.</summary>
+/// <summary>Marks a persisted member that is written to snapshots only from a given feature level on.</summary>
 /// <param name="level">The level.</param>
 [AttributeUsage(AttributeTargets.Property)]
 internal sealed class SinceLevelAttribute(int level) : Attribute

@@ -8,8 +8,8 @@ using Vectron.PlacementDriver.Domain.Serialization;
 namespace Vectron.PlacementDriver.Server.Backups;
 
 /// <summary>
-/// The scheduled backups of one node. Other nodes and clusters may use the same folder, and people may keep files there, so a file
-/// counts as this node's only if its name says so. Names start with the time, so that the newest backup is listed last.
+/// Manages the scheduled backup files of one node. The folder may also hold other nodes' backups and unrelated files,
+/// so only files with this node's name pattern are touched. Names start with the time, so the newest backup sorts last.
 /// </summary>
 internal sealed partial class BackupFolder(string path, ulong nodeId)
 {
@@ -17,15 +17,15 @@ internal sealed partial class BackupFolder(string path, ulong nodeId)
     private const string UnfinishedSuffix = ".unfinished";
     private const int BufferBytes = 1 << 20;
 
-    // The second line of a backup names the cluster, and ends well within this many bytes.
+    // The cluster's identity is on the second line of a backup, which ends well within this many bytes.
     private const int StartBytes = 1 << 20;
 
     /// <summary>When this node took its newest backup of a cluster; null when there is none.</summary>
     public DateTimeOffset? FindNewest(ClusterIdentity cluster) =>
         Directory.Exists(path) ? List(cluster).Max(backup => (DateTimeOffset?)backup.Time) : null;
 
-    /// <summary>Writes a backup and checks it. It gets its name only after it has passed the check.</summary>
-    /// <returns>Its path.</returns>
+    /// <summary>Writes a backup to a temporary file, verifies it, and then renames it.</summary>
+    /// <returns>The path of the backup.</returns>
     /// <exception cref="IOException">It cannot be written, or the file does not hold what was written.</exception>
     public string Save(PlacementSnapshot state, DateTimeOffset now)
     {
@@ -59,12 +59,12 @@ internal sealed partial class BackupFolder(string path, ulong nodeId)
     }
 
     /// <summary>
-    /// Deletes this node's oldest backups of a cluster. Those with a higher index than the new one stay and do not count: the cluster was
-    /// reset to older data, and they may be the only record of what it lost.
+    /// Deletes this node's oldest backups of a cluster. Backups with a higher log index than the new one are kept and
+    /// not counted: the cluster was reset to older data, and they may be the only record of what it lost.
     /// </summary>
     /// <param name="state">The state that was just saved.</param>
-    /// <param name="saved">The backup that was just saved, which always stays.</param>
-    /// <param name="keep">How many backups stay, that one included.</param>
+    /// <param name="saved">The backup that was just saved. It is never deleted.</param>
+    /// <param name="keep">How many backups to keep, including the new one.</param>
     public void Trim(PlacementSnapshot state, string saved, int keep)
     {
         var cluster = state.Identity!;
@@ -122,7 +122,7 @@ internal sealed partial class BackupFolder(string path, ulong nodeId)
     private string Owner(ClusterIdentity cluster) =>
         string.Create(CultureInfo.InvariantCulture, $"cluster-{cluster.Number}-{cluster.Uid}-node-{nodeId}");
 
-    // Newest first. The log index decides, because the clock may have been set back.
+    // Newest first, by log index, because the clock may have been set back.
     private IEnumerable<(string Path, DateTimeOffset Time, long Index)> List(ClusterIdentity cluster)
     {
         var found = new List<(string Path, DateTimeOffset Time, long Index)>();

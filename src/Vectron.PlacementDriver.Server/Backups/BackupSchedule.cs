@@ -8,8 +8,8 @@ using Vectron.PlacementDriver.Server.Settings;
 namespace Vectron.PlacementDriver.Server.Backups;
 
 /// <summary>
-/// Saves a backup every <c>-backup-interval</c>. Every node that has a <c>-backup-dir</c> does so, whether it leads or not, so that
-/// backups survive the loss of any host. A failed backup never stops the node.
+/// Saves a backup every <c>-backup-interval</c>. This runs on every node that has a <c>-backup-dir</c>, not just the
+/// leader, so that backups survive the loss of any host. A failed backup never stops the node.
 /// </summary>
 internal sealed partial class BackupSchedule : BackgroundService
 {
@@ -25,7 +25,7 @@ internal sealed partial class BackupSchedule : BackgroundService
     private DateTimeOffset? newest;
     private long? failedAt;
 
-    // The age counts from the newest backup, or else from the last moment at which there was nothing to save.
+    // The time of the newest backup or, if there is none, the last time that the cluster was seen empty.
     private long ageFromUnixMs;
 
     public BackupSchedule(
@@ -56,7 +56,8 @@ internal sealed partial class BackupSchedule : BackgroundService
             return;
         }
 
-        // A new cluster may be waiting for a restore. A backup of its empty state would then be the newest file in the folder.
+        // Skip an empty cluster. It may be waiting for a restore, and its empty backup would become the newest file in
+        // the folder.
         if (RestoreRule.FindObstacle(replica.Current) is null)
         {
             CountAgeFrom(time.GetUtcNow());
@@ -73,7 +74,8 @@ internal sealed partial class BackupSchedule : BackgroundService
         }
         catch (ReplicaException)
         {
-            // The cluster has no leader, which is reported elsewhere. This node's own state might be stale.
+            // There is no leader, which is reported elsewhere. Skip the backup, because this node's own state might be
+            // stale.
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
@@ -93,7 +95,8 @@ internal sealed partial class BackupSchedule : BackgroundService
         }
     }
 
-    // The schedule goes on after a restart, so that a node that restarts often neither skips backups nor replaces all old ones.
+    // The schedule continues from the newest file, so that frequent restarts neither skip backups nor push out all the
+    // old ones.
     private bool IsDue(BackupFolder backups, ClusterIdentity cluster)
     {
         newest ??= backups.FindNewest(cluster);

@@ -66,8 +66,8 @@ internal sealed partial class BackupService
         return new AbandonRestoreResponse();
     }
 
-    // A new cluster is at the first level for some seconds, until its leader has asked every node what it supports. A restore
-    // need not wait for that.
+    // A new cluster stays at the first feature level for a few seconds, until its leader has checked every node. Raise
+    // the level here, so that a restore does not have to wait.
     private async Task RequireLevelAsync(BeginRestoreRequest request, ServerCallContext context)
     {
         var level = (await calls.ReadAsync(context)).FeatureLevel;
@@ -89,7 +89,7 @@ internal sealed partial class BackupService
 
         if (!request.DryRun)
         {
-            // Without the call's idempotency key, which belongs to the restore.
+            // Do not pass the call's idempotency key: it belongs to the restore command.
             await replica.ProposeAsync(new RaiseFeatureLevel((int)request.Version), key: null, context.Deadline, calls.DeadlineOf(context));
         }
     }

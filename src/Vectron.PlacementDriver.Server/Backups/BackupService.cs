@@ -9,7 +9,7 @@ using Vectron.PlacementDriver.Server.Rpc;
 
 namespace Vectron.PlacementDriver.Server.Backups;
 
-/// <summary>Sends a snapshot of the state in the format that it has on disk.</summary>
+/// <summary>Streams a backup: a snapshot of the state in its on-disk format.</summary>
 internal sealed partial class BackupService(ReplicaCalls calls, IReplica replica) : Protocol.Admin.V1.BackupService.BackupServiceBase
 {
     private const int PartBytes = 256 * 1024;

@@ -23,7 +23,7 @@ internal sealed class RestoreWatch(IReplica replica, TimeProvider time) : ISched
             return null;
         }
 
-        // Counts only the time that this leader itself has seen: a clock jump or an outage is no reason to abandon a restore.
+        // Measure the time on this leader only, so that a clock jump or an outage does not abandon a restore.
         if (incoming.Id != restoreId || incoming.Parts.Length != parts)
         {
             (restoreId, parts, since) = (incoming.Id, incoming.Parts.Length, time.GetTimestamp());

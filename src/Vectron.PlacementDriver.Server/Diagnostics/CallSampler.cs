@@ -4,7 +4,7 @@ using OpenTelemetry.Trace;
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 
 /// <summary>
-/// Samples the traces that start on this node: a share of the calls from clients. Heartbeats between nodes start none.
+/// Samples a fraction of the traces that client calls start on this node. Heartbeats between nodes never start a trace.
 /// </summary>
 internal sealed class CallSampler(double share) : Sampler
 {

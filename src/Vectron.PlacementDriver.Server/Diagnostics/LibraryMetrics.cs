@@ -4,8 +4,8 @@ using OpenTelemetry.Metrics;
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 
 /// <summary>
-/// Selects the Raft library's instruments to export and gives them our names. They time what happens inside the library, which
-/// nothing outside could measure.
+/// Selects and renames the Raft library's instruments for export. They measure work inside the library that we cannot
+/// measure ourselves.
 /// </summary>
 internal static class LibraryMetrics
 {
@@ -16,7 +16,8 @@ internal static class LibraryMetrics
 
     /// <summary>How an instrument is exported; null for one that does not belong to the library.</summary>
     public static MetricStreamConfiguration? Configure(Instrument instrument) =>
-        // This one changes up and down with every call, with four labels, for a queue in which no request ever waits.
+        // Drop this Kestrel metric: it is updated twice per call with four labels, and requests never wait in that
+        // queue.
         instrument.Name == "kestrel.queued_requests" ? MetricStreamConfiguration.Drop
         : !instrument.Meter.Name.StartsWith("DotNext.", StringComparison.Ordinal) ? null : instrument.Name switch
         {
@@ -31,7 +32,7 @@ internal static class LibraryMetrics
             _ => MetricStreamConfiguration.Drop,
         };
 
-    // Drops the library's tags: its own address or folder, which have one value per process.
+    // Drops the library's tags. They hold the node's address or folder, which never change within a process.
     private static MetricStreamConfiguration Named(string name, string description) =>
         new() { Name = name, Description = description, TagKeys = [] };
 

@@ -2,7 +2,7 @@ using Vectron.PlacementDriver.Replication;
 
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 
-/// <summary>How roles are spelled outside the program.</summary>
+/// <summary>The names of Raft roles in responses and metrics.</summary>
 internal static class RoleName
 {
     /// <summary>The role in lower case.</summary>

@@ -10,7 +10,9 @@ internal static class HealthProbe
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
 
-    /// <summary>Asks <c>/readyz</c> and prints the answer. Settings that only a node needs may be wrong or missing.</summary>
+    /// <summary>
+    /// Calls <c>/readyz</c> and prints the response. Ignores errors in settings that the probe does not need.
+    /// </summary>
     public static async Task<ServerExitCode> RunAsync(SettingValues values, TextWriter output, TextWriter error)
     {
         var errors = new SettingErrors();
@@ -62,8 +64,8 @@ internal static class HealthProbe
         return answer.IsSuccessStatusCode ? ServerExitCode.Ok : ServerExitCode.Unexpected;
     }
 
-    // Anyone may learn whether a node is ready, but only known callers learn why it is not. So the probe presents the node's
-    // own certificate if it can read it, and also works without.
+    // Only authenticated callers are told why a node is not ready. So the probe presents the node's own certificate if
+    // it can read it, and calls anonymously otherwise.
     private static X509Certificate2? FindCertificate(SettingReader reader)
     {
         try

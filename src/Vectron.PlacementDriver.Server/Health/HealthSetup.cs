@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Server.Health;
 /// <summary>Wires the gRPC health service, <c>/healthz</c> and <c>/readyz</c>.</summary>
 internal static class HealthSetup
 {
-    // The longest that watchers of the gRPC health service wait for news.
+    // How often the gRPC health service publishes the status to its watchers.
     private static readonly TimeSpan PublishEvery = TimeSpan.FromSeconds(1);
 
     // Some load balancers send HEAD requests.
@@ -34,7 +34,7 @@ internal static class HealthSetup
     {
         var readiness = endpoints.ServiceProvider.GetRequiredService<Readiness>();
 
-        // A node ends itself when its Raft log breaks, so one that answers is alive.
+        // A node exits when its Raft log breaks, so any node that answers is alive.
         endpoints.MapMethods("/healthz", Methods, context => context.Response.WriteAsync("ok\n"));
         endpoints.MapMethods("/readyz", Methods, async context =>
         {

@@ -1,11 +1,11 @@
 namespace Vectron.PlacementDriver.Server.Health;
 
 /// <summary>Why a node is not ready.</summary>
-/// <param name="Reason">The reason in words; may name other nodes and their addresses.</param>
-/// <param name="ForStrangers">The reason for callers who may not know about the cluster.</param>
+/// <param name="Reason">The full reason. It may name other nodes and their addresses.</param>
+/// <param name="ForStrangers">The reason that is shown to unauthenticated callers.</param>
 internal sealed record Obstacle(string Reason, string ForStrangers)
 {
-    /// <summary>A reason that everybody may know.</summary>
+    /// <summary>Creates an obstacle whose reason is safe to show to any caller.</summary>
     public Obstacle(string reason)
         : this(reason, reason)
     {

@@ -3,12 +3,14 @@ using Vectron.PlacementDriver.Server.Hosting;
 
 namespace Vectron.PlacementDriver.Server.Health;
 
-/// <summary>Whether this node can serve calls now.</summary>
+/// <summary>Checks whether this node can serve calls now.</summary>
 internal sealed class Readiness(IReplica replica, CallGate gate, TimeProvider time)
 {
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>Why the node is not ready; null when it is, because a linearizable read has just succeeded.</summary>
+    /// <summary>
+    /// Explains why the node is not ready; null if it is. A node is ready if a linearizable read succeeds.
+    /// </summary>
     public async Task<Obstacle?> FindObstacleAsync(CancellationToken cancellationToken)
     {
         if (gate.IsClosed)

@@ -19,7 +19,7 @@ internal static class OfflineCommands
     private const string Salvage = "salvage";
     private const string AcceptLoss = "--accept-loss";
 
-    /// <summary>Their usage, for the help text.</summary>
+    /// <summary>The usage of these subcommands, for the help text.</summary>
     public const string Usage =
         $"""
           vectron-placementdriver {Inspect} PATH [INDEX]

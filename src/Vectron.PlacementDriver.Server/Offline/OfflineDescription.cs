@@ -2,11 +2,11 @@ namespace Vectron.PlacementDriver.Server.Offline;
 
 /// <summary>What <c>inspect</c> prints.</summary>
 /// <param name="Kind"><c>directory</c> or <c>backup</c>.</param>
-/// <param name="NodeId">Whose directory it is; 0 for a backup.</param>
+/// <param name="NodeId">The node that owns the directory; 0 for a backup.</param>
 /// <param name="OldestIndex">The first index whose state can be shown.</param>
 /// <param name="CommitIndex">The last index that the node knew to be committed.</param>
 /// <param name="LastIndex">The last index in the log.</param>
-/// <param name="StateIndex">The last entry with commands that the described state reflects.</param>
+/// <param name="StateIndex">The index of the last applied entry that had commands.</param>
 /// <param name="Revision">The state's revision: the number of changes that it reflects.</param>
 /// <param name="ClockUnixMs">The cluster's clock.</param>
 /// <param name="ClusterNumber">The cluster's number.</param>

@@ -6,12 +6,12 @@ namespace Vectron.PlacementDriver.Server.Offline;
 /// <summary>Finds the objects that differ between two states.</summary>
 internal static class StateDifference
 {
-    // The last line of a state is its checksum, which means nothing to people.
+    // The last line of a serialized state is its checksum, which is of no use in a diff.
     private const string LastLine = "{\"end\"";
 
     /// <summary>
-    /// The lines that only one of the two canonical forms contains: first those of the earlier state after "- ", then those of
-    /// the later one after "+ ", each in the order of the form.
+    /// Serializes both states and returns the lines that differ: first the old ones, prefixed with "- ", then the new
+    /// ones, prefixed with "+ ".
     /// </summary>
     public static IEnumerable<string> Between(PlacementSnapshot before, PlacementSnapshot after)
     {

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Replication;
 
 namespace Vectron.PlacementDriver.Server.Rpc;
 
-/// <summary>Finds the raft address that the cluster knows, whatever the letter case, without a walk over all workers.</summary>
+/// <summary>A case-insensitive index of the workers' raft addresses.</summary>
 internal sealed class AddressSpellings
 {
     private const int MaxOutdated = 10_000;
@@ -13,7 +13,7 @@ internal sealed class AddressSpellings
 
     public AddressSpellings(IReplica replica) => replica.Observe(Follow);
 
-    /// <summary>Returns an address as the cluster spells it; null when no worker has it.</summary>
+    /// <summary>Returns the address in the letter case that the cluster has stored; null if no worker has it.</summary>
     public string? Find(PlacementSnapshot state, string address)
     {
         if (state.WorkerIdsByRaftAddress.ContainsKey(address))
@@ -31,7 +31,7 @@ internal sealed class AddressSpellings
     {
         lock (sync)
         {
-            // Addresses that became free are forgotten now and then. Until then, Find does not give them.
+            // Rebuild the index occasionally to drop unused addresses. Until then, Find filters them out.
             if (changes is null || spellings.Count > (2 * state.WorkerIdsByRaftAddress.Count) + MaxOutdated)
             {
                 spellings.Clear();

@@ -4,13 +4,13 @@ using Vectron.PlacementDriver.Domain;
 
 namespace Vectron.PlacementDriver.Server.Rpc;
 
-/// <summary>Sets the trailer that says which state an answer shows.</summary>
+/// <summary>Sets the response trailer that holds the log index of the state that a call saw.</summary>
 internal static class AppliedIndexTrailer
 {
-    // Cached, because thousands of answers between two writes show the same state.
+    // Cached, because thousands of responses between two writes carry the same index.
     private static IndexTrailer newest = new(0);
 
-    /// <summary>Sets the state that the answer shows, and replaces any that was set before.</summary>
+    /// <summary>Sets the trailer, replacing any previous value.</summary>
     public static void Set(ServerCallContext call, PlacementSnapshot snapshot)
     {
         var trailers = call.ResponseTrailers;
@@ -25,7 +25,7 @@ internal static class AppliedIndexTrailer
         trailers.Add(TrailerOf(snapshot.AppliedIndex));
     }
 
-    /// <summary>Sets the state unless one was set before.</summary>
+    /// <summary>Sets the trailer unless it is already set.</summary>
     public static void SetDefault(ServerCallContext call, PlacementSnapshot snapshot)
     {
         foreach (var trailer in call.ResponseTrailers)

@@ -14,7 +14,7 @@ internal sealed class ClusterService(IReplica replica, ReplicaCalls calls) : Pro
     public override async Task<GetClusterStatusResponse> GetClusterStatus(
         GetClusterStatusRequest request, ServerCallContext context)
     {
-        // Both run at the same time: without a leader, the members' own answers are what an operator needs most.
+        // Query the members while the read runs: when there is no leader, an operator needs their answers most.
         var members = calls.WithDeadlineAsync(
             context, cancellationToken => new ValueTask<ImmutableArray<MemberReport>>(replica.DescribeMembersAsync(cancellationToken)));
         var snapshot = await calls.ReadAsync(context);
@@ -53,8 +53,9 @@ internal sealed class ClusterService(IReplica replica, ReplicaCalls calls) : Pro
             : SettingDescription.Of((long)committed.Outcome.Id, committed.Snapshot.SettingsHistory);
     }
 
-    // A silent worker first becomes unhealthy, then loses its replicas, then its place in the list. Each limit is compared
-    // with the one before it only when it changes itself: raising only the first says nothing about the second.
+    // A silent worker first becomes unhealthy, then down, then forgotten, so the timeouts must be in that order. A
+    // timeout is compared with the previous one only when it is changed itself, so that the first can be raised on its
+    // own.
     private static void RequireOrder(ClusterSettings settings, ImmutableArray<Domain.Settings.SettingChange> changes)
     {
         string[] order = ["unhealthy_after_ms", "down_after_ms", "forgotten_after_ms"];

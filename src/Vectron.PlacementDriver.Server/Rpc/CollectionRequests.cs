@@ -7,17 +7,17 @@ using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Rpc;
 
-/// <summary>Maps requests about collections.</summary>
+/// <summary>Converts collection requests to commands.</summary>
 internal static class CollectionRequests
 {
-    /// <summary>A creation.</summary>
+    /// <summary>Converts and validates a request to create a collection.</summary>
     public static CreateCollection ToCommand(CreateCollectionRequest request)
     {
         var check = new RequestCheck();
         return check.Pass(new CreateCollection(request.Name, request.Dimension, check.Distance(request.Distance)));
     }
 
-    /// <summary>A deletion.</summary>
+    /// <summary>Converts and validates a request to delete a collection.</summary>
     public static DeleteCollection ToCommand(DeleteCollectionRequest request) =>
         new RequestCheck().Pass(new DeleteCollection(request.Name));
 
@@ -27,12 +27,12 @@ internal static class CollectionRequests
         : name;
 
     /// <summary>
-    /// Carries out a creation, unless the name would garble the lines in which it is shown. The command itself accepts such names,
-    /// because existing Raft logs contain collections that have one.
+    /// Creates a collection, unless its name contains characters that would garble logs and tables. The command itself
+    /// must accept such names, because existing Raft logs contain them.
     /// </summary>
     public static async Task CreateAsync(ReplicaCalls calls, CreateCollection command, IMessage request, ServerCallContext context)
     {
-        // An existing collection passes, so that the client still gets ALREADY_EXISTS.
+        // Let the name of an existing collection through, so that the client still gets ALREADY_EXISTS.
         if (VisibleText.IsDisruptive(command.Name) && !(await calls.ReadAsync(context)).Collections.ContainsKey(command.Name))
         {
             throw RpcStatus.InvalidArgument($"collection name {VisibleText.Of(QuotedText.Of(command.Name))} holds a line separator or a direction mark");
@@ -41,6 +41,6 @@ internal static class CollectionRequests
         await calls.CarryOutAsync(command, request, context);
     }
 
-    /// <summary>There is no such collection.</summary>
+    /// <summary>Creates the error for a collection that does not exist.</summary>
     public static RpcException Unknown(string name) => RpcStatus.NotFound(CollectionRule.NotFound(name));
 }

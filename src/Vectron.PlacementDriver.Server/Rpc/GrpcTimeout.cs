@@ -4,7 +4,7 @@ using Microsoft.Extensions.Primitives;
 namespace Vectron.PlacementDriver.Server.Rpc;
 
 /// <summary>
-/// The request header that says how long a caller waits: up to eight digits and a unit
+/// The request header with the caller's timeout: up to eight digits and a unit
 /// (https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md).
 /// </summary>
 internal static class GrpcTimeout
@@ -16,8 +16,8 @@ internal static class GrpcTimeout
 
     /// <summary>Reads the header.</summary>
     /// <returns>
-    /// Null when it is not a valid timeout. Zero when no time is left or the timeout is too short to represent: a client
-    /// sends one nanosecond when its deadline passes while it sends.
+    /// Null if the header is invalid. Zero if the timeout is zero or too short to represent: a client sends one
+    /// nanosecond if its deadline expires while it is sending.
     /// </returns>
     public static TimeSpan? Parse(StringValues header)
     {

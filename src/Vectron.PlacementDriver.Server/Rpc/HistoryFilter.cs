@@ -4,7 +4,7 @@ using HistoryEntry = Vectron.PlacementDriver.Domain.History.HistoryEntry;
 
 namespace Vectron.PlacementDriver.Server.Rpc;
 
-/// <summary>Which part of the history an operator wants to see.</summary>
+/// <summary>Selects the history entries that an operator asked for.</summary>
 internal sealed record HistoryFilter(
     ulong WorkerId, ulong ShardId, string Collection, HistorySubject? Subject, long AfterRevision, int Limit)
 {

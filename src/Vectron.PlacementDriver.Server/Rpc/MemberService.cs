@@ -78,7 +78,8 @@ internal sealed class MemberService(ReplicationHost replica, ReplicaCalls calls)
             MemberChangeOutcome.Done => result.Message,
             MemberChangeOutcome.UnknownNode => throw RpcStatus.NotFound(result.Message),
 
-            // The operator decides whom to ask again. With UNAVAILABLE, clients would repeat the call for as long as they may.
+            // Not UNAVAILABLE, because clients would retry until their deadline. The operator should decide whether to
+            // try again.
             MemberChangeOutcome.Refused or MemberChangeOutcome.Unreachable =>
                 throw new RpcException(new Status(StatusCode.FailedPrecondition, result.Message)),
             _ => throw RpcStatus.Unavailable(result.Message),

@@ -10,8 +10,8 @@ using Vectron.PlacementDriver.Replication;
 namespace Vectron.PlacementDriver.Server.Rpc;
 
 /// <summary>
-/// Reads and writes on behalf of a call. Honours its deadline, consistency and idempotency key, and records for the trailers
-/// which state the answer shows.
+/// Performs reads and writes for a gRPC call. Honours the call's deadline, consistency and idempotency key, and sets
+/// the trailer with the applied index.
 /// </summary>
 internal sealed class ReplicaCalls(IReplica replica, TimeProvider time)
 {
@@ -20,7 +20,7 @@ internal sealed class ReplicaCalls(IReplica replica, TimeProvider time)
     /// <summary>How long a call without a deadline may take.</summary>
     public static readonly TimeSpan DefaultDeadline = TimeSpan.FromSeconds(30);
 
-    /// <summary>The state to answer a read from.</summary>
+    /// <summary>Reads the state with the consistency that the call asks for.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<PlacementSnapshot> ReadAsync(ServerCallContext call)
     {
@@ -37,8 +37,8 @@ internal sealed class ReplicaCalls(IReplica replica, TimeProvider time)
     }
 
     /// <summary>
-    /// Proposes a command, which the state machine carries out or refuses. In a <see cref="DryRunContext"/>, it
-    /// runs on a copy of the state.
+    /// Proposes a command and returns its outcome, even a rejection. In a <see cref="DryRunContext"/>, the command runs
+    /// on a copy of the state.
     /// </summary>
     public async ValueTask<CommittedCommand> ProposeAsync(Command command, IMessage request, ServerCallContext call)
     {
@@ -48,7 +48,7 @@ internal sealed class ReplicaCalls(IReplica replica, TimeProvider time)
             return dryRun.Run(command, state, time.GetUtcNow().ToUnixTimeMilliseconds());
         }
 
-        // Consistency means nothing for a write, but an invalid value should not go unnoticed.
+        // Writes ignore the consistency header, but an invalid value is still an error.
         _ = RpcMetadata.WantsLocal(call);
         var key = KeyOf(request, call);
         var committed = await replica.ProposeAsync(command, key, call.Deadline, DeadlineOf(call));
@@ -56,14 +56,14 @@ internal sealed class ReplicaCalls(IReplica replica, TimeProvider time)
         return committed;
     }
 
-    /// <summary>Proposes a command; a refusal ends the call.</summary>
+    /// <summary>Proposes a command, and throws if it is rejected.</summary>
     public async ValueTask<CommittedCommand> CarryOutAsync(Command command, IMessage request, ServerCallContext call)
     {
         var committed = await ProposeAsync(command, request, call);
         return committed.Outcome.IsAccepted ? committed : throw RpcStatus.Rejected(committed.Outcome);
     }
 
-    // A stopped node is not part of the cluster, or its state cannot be trusted, so it must not answer.
+    // A stopped node must not answer: it has left the cluster, or its state cannot be trusted.
     private PlacementSnapshot Local() => replica.Status is { Role: ReplicaRole.Stopped } stopped
         ? throw new ReplicaException(ReplicaFailure.Unavailable, stopped.WaitingFor)
         : replica.Current;
@@ -80,16 +80,19 @@ internal sealed class ReplicaCalls(IReplica replica, TimeProvider time)
     }
 
     /// <summary>
-    /// Fires at the call's deadline, or after about <see cref="DefaultDeadline"/> without one. If a caller without a
-    /// deadline disconnects, this goes unnoticed until then: watching each of them would cost more than answering.
+    /// Returns a token that is cancelled at the call's deadline, or after about <see cref="DefaultDeadline"/> if the
+    /// call has none. In that case a disconnect does not cancel it, because watching for one would cost more than
+    /// answering the call.
     /// </summary>
-    /// <exception cref="RpcException">No time was left when the call arrived. The library treats that as no deadline.</exception>
+    /// <exception cref="RpcException">
+    /// The deadline had passed when the call arrived. The gRPC library would treat that as no deadline.
+    /// </exception>
     public CancellationToken DeadlineOf(ServerCallContext call) =>
         call.Deadline != DateTime.MaxValue ? call.CancellationToken
         : GrpcTimeout.Parse(call.GetHttpContext().Request.Headers[GrpcTimeout.Header]) == TimeSpan.Zero ? throw RpcStatus.TooLate()
         : sharedDeadline.Token;
 
-    /// <summary>Runs something within <see cref="DeadlineOf"/>.</summary>
+    /// <summary>Runs an operation with the token from <see cref="DeadlineOf"/>.</summary>
     public ValueTask<T> WithDeadlineAsync<T>(ServerCallContext call, Func<CancellationToken, ValueTask<T>> work) =>
         work(DeadlineOf(call));
 

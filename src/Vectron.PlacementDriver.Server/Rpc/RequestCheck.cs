@@ -8,14 +8,14 @@ using Vectron.PlacementDriver.Server.Settings;
 namespace Vectron.PlacementDriver.Server.Rpc;
 
 /// <summary>
-/// Converts the fields of one request that have another form in a command, and collects everything that is wrong with the
-/// request: field, value and bound. An invalid field is read as a harmless value, so that the rest is still checked.
+/// Validates and converts the fields of one request, and collects all errors. Each error names the field, the value and
+/// the bound. An invalid field is converted to a harmless value, so that the remaining fields are still checked.
 /// </summary>
 internal sealed class RequestCheck
 {
     private readonly List<string> faults = [];
 
-    /// <summary>Ends the call when anything is wrong with the request.</summary>
+    /// <summary>Throws INVALID_ARGUMENT if any field was invalid.</summary>
     public void Pass()
     {
         if (faults.Count > 0)
@@ -24,7 +24,7 @@ internal sealed class RequestCheck
         }
     }
 
-    /// <summary>Ends the call when anything is wrong with the request or with the command made of it.</summary>
+    /// <summary>Returns the command, or throws INVALID_ARGUMENT if it or any field is invalid.</summary>
     public T Pass<T>(T command)
         where T : Command
     {
@@ -33,17 +33,17 @@ internal sealed class RequestCheck
         return command;
     }
 
-    /// <summary>A worker's id as the driver returned it: decimal, from 1, without sign or leading zero.</summary>
+    /// <summary>Parses a worker id: a decimal number from 1, without a sign or leading zeros.</summary>
     public ulong WorkerId(string text) => Id("worker_id", text);
 
-    /// <summary>An id as the driver returned it: decimal, from 1, without sign or leading zero.</summary>
+    /// <summary>Parses an id: a decimal number from 1, without a sign or leading zeros.</summary>
     public ulong Id(string field, string text)
     {
         Add(WorkerRule.FindIdFault(text, out var id, field));
         return id;
     }
 
-    /// <summary>An address that can be dialled, so no wildcard. The command checks whether it is valid.</summary>
+    /// <summary>Rejects a wildcard address. The command validates the address format.</summary>
     public string Dialable(string field, string address)
     {
         if (HostPort.TryParse(address, out var parsed) && parsed is { Host.Length: > 0, IsWildcard: true })
@@ -54,7 +54,7 @@ internal sealed class RequestCheck
         return address;
     }
 
-    /// <summary>A number that must not be negative.</summary>
+    /// <summary>Rejects a negative number.</summary>
     public long NotNegative(string field, long value)
     {
         if (value < 0)
@@ -66,16 +66,16 @@ internal sealed class RequestCheck
     }
 
     /// <summary>
-    /// A percentage in thousandths, 0 to 100,000. Values above 100 count as 100: a worker that rounds up or adds up its
-    /// cores is busy, not dead, and its heartbeat must not be refused for it.
+    /// Converts a percentage to thousandths, 0 to 100,000. Values above 100 % are capped instead of rejected, so that a
+    /// busy worker that rounds up or adds up its cores does not lose its heartbeats.
     /// </summary>
     public int MilliPercent(string field, float percent) => (int)Math.Min(
         Thousandths(field, percent, RequestBounds.HighestPercent), RequestBounds.FullMilliPercent);
 
-    /// <summary>A rate in thousandths.</summary>
+    /// <summary>Converts a rate to thousandths.</summary>
     public long MilliRate(string field, float rate) => Thousandths(field, rate, RequestBounds.HighestRate);
 
-    /// <summary>The distance function; empty means cosine.</summary>
+    /// <summary>Parses the distance function; empty means cosine.</summary>
     public Distance Distance(string text)
     {
         if (!DistanceName.TryParse(text, out var distance))

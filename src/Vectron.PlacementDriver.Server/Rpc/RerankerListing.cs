@@ -5,10 +5,12 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Server.Rpc;
 
-/// <summary>The answer to ListRerankers.</summary>
+/// <summary>Builds the response to ListRerankers.</summary>
 internal static class RerankerListing
 {
-    /// <summary>Every reranker in order of id. The metadata is left out if the list would outgrow what clients accept.</summary>
+    /// <summary>
+    /// Lists every reranker in order of id. Omits the metadata if the response would be too large for clients.
+    /// </summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="mostBytes">The largest message that clients accept.</param>
     public static ListRerankersResponse Of(PlacementSnapshot snapshot, int mostBytes = WorkerListing.MaxBytes)

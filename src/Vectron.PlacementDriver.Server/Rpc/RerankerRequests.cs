@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Server.Rpc;
 /// <summary>Maps rerankers' requests to commands.</summary>
 internal static class RerankerRequests
 {
-    /// <summary>A registration. The reranker's own clock, <c>timestamp</c>, is not used.</summary>
+    /// <summary>Converts a registration. Ignores <c>timestamp</c>, which comes from the reranker's own clock.</summary>
     public static RegisterReranker ToCommand(RegisterRerankerRequest request)
     {
         var check = new RequestCheck();
@@ -18,7 +18,7 @@ internal static class RerankerRequests
             new WorkerLocation(request.Rack, request.Zone, request.Region)));
     }
 
-    /// <summary>A heartbeat.</summary>
+    /// <summary>Converts a heartbeat.</summary>
     public static RecordRerankerHeartbeat ToCommand(RerankerHeartbeatRequest request)
     {
         var check = new RequestCheck();

@@ -3,13 +3,13 @@ using Vectron.PlacementDriver.Domain.Rerankers;
 
 namespace Vectron.PlacementDriver.Server.Rpc;
 
-/// <summary>Picks healthy rerankers in turn (round robin). Each node keeps its own turn.</summary>
+/// <summary>Picks healthy rerankers in round-robin order. Each node keeps its own position.</summary>
 internal sealed class RerankerRoundRobin
 {
     private readonly Lock sync = new();
     private ulong last;
 
-    /// <summary>The healthy reranker with the next higher id than the last one; after the highest, the first again.</summary>
+    /// <summary>Returns the healthy reranker with the next higher id, wrapping around after the highest.</summary>
     /// <returns>Null when none is healthy.</returns>
     public Reranker? Next(PlacementSnapshot snapshot)
     {

@@ -9,7 +9,7 @@ internal static class RpcMetadata
     /// <summary>Request: how fresh a read must be, <see cref="Local"/> or <see cref="Linearizable"/>.</summary>
     public const string Consistency = "consistency";
 
-    /// <summary>This node's own state, which may lag behind.</summary>
+    /// <summary>The read uses this node's own state, which may lag behind.</summary>
     public const string Local = "local";
 
     /// <summary>The read sees every write acknowledged before the call. This is the default.</summary>
@@ -18,13 +18,13 @@ internal static class RpcMetadata
     /// <summary>Request: identifies one intended write, 1 to 128 printable ASCII characters without spaces.</summary>
     public const string IdempotencyKey = "idempotency-key";
 
-    /// <summary>Trailer: log index of the state that the answer shows.</summary>
+    /// <summary>Trailer: the log index of the state that the response is based on.</summary>
     public const string AppliedIndex = "vectron-applied-index";
 
     /// <summary>Trailer: the role of the node that answered, in lower case.</summary>
     public const string Role = "vectron-role";
 
-    /// <summary>Trailer of a failed write: <see cref="UnknownOutcome"/> when it may have been carried out.</summary>
+    /// <summary>Trailer of a failed write: <see cref="UnknownOutcome"/> if the write may have been applied.</summary>
     public const string Outcome = "vectron-outcome";
 
     /// <summary>Trailer of a call that only the leader serves: the leader's client address.</summary>

@@ -5,13 +5,13 @@ using Vectron.PlacementDriver.Replication;
 
 namespace Vectron.PlacementDriver.Server.Rpc;
 
-/// <summary>The one place where refusals and failures become gRPC statuses.</summary>
+/// <summary>Maps all rejections and failures to gRPC statuses.</summary>
 internal static class RpcStatus
 {
-    /// <summary>The request is wrong, whatever the state of the cluster.</summary>
+    /// <summary>The request is invalid, regardless of the cluster's state.</summary>
     public static RpcException InvalidArgument(string message) => new(new Status(StatusCode.InvalidArgument, message));
 
-    /// <summary>The request names something that is not there.</summary>
+    /// <summary>The request names something that does not exist.</summary>
     public static RpcException NotFound(string message) => new(new Status(StatusCode.NotFound, message));
 
     /// <summary>The call cannot be served now; trying again, here or on another node, is safe.</summary>
@@ -21,7 +21,7 @@ internal static class RpcStatus
     public static RpcException TooLate() =>
         new(new Status(StatusCode.DeadlineExceeded, "the deadline had passed before the call arrived; nothing was done"));
 
-    /// <summary>The state machine refused the command.</summary>
+    /// <summary>The state machine rejected the command.</summary>
     public static RpcException Rejected(CommandOutcome outcome) => new(new Status(
         outcome.Reason switch
         {
@@ -35,7 +35,7 @@ internal static class RpcStatus
         },
         outcome.Message));
 
-    /// <summary>Maps an exception that left a handler to a status for the caller.</summary>
+    /// <summary>Maps an exception from a handler to a status for the caller.</summary>
     /// <param name="exception">The exception.</param>
     /// <param name="call">The call.</param>
     /// <param name="deadlinePassed">Whether the caller's deadline has passed.</param>
@@ -55,7 +55,7 @@ internal static class RpcStatus
                 ? string.Create(CultureInfo.InvariantCulture, $"no answer within {ReplicaCalls.DefaultDeadline.TotalSeconds} s, the limit for calls without a deadline; a write may still have happened")
                 : "the deadline passed; a write may still have happened")),
 
-        // The exception may have come after the write was carried out, while the answer was put together.
+        // The write may already have been applied, if the exception occurred while the response was being built.
         _ => new(
             new Status(StatusCode.Internal, "unexpected error, see the log of this node; a write may still have happened"),
             new Metadata { { RpcMetadata.Outcome, RpcMetadata.UnknownOutcome } }),

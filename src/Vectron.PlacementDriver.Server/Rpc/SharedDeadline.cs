@@ -1,7 +1,9 @@
 namespace Vectron.PlacementDriver.Server.Rpc;
 
-/// <summary>A deadline for calls that have none, with one timer for all that begin within the same second.</summary>
-/// <param name="after">How long calls may take. It fires up to a second early.</param>
+/// <summary>
+/// Provides a deadline for calls that have none. All calls that begin within the same second share one timer.
+/// </summary>
+/// <param name="after">How long calls may take. The deadline may fire up to a second early.</param>
 /// <param name="time">The clock.</param>
 internal sealed class SharedDeadline(TimeSpan after, TimeProvider time)
 {
@@ -24,6 +26,6 @@ internal sealed class SharedDeadline(TimeSpan after, TimeProvider time)
         }
     }
 
-    // The source is never disposed of: its timer ends when it fires, and calls may hold the token until then.
+    // The token source is never disposed: calls may hold the token until it fires, which also releases its timer.
     private sealed record Shared(long Began, CancellationToken Token);
 }

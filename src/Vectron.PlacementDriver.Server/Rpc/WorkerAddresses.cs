@@ -5,15 +5,15 @@ using Vectron.PlacementDriver.Server.Diagnostics;
 namespace Vectron.PlacementDriver.Server.Rpc;
 
 /// <summary>
-/// Checks the addresses with which workers register. The raft address identifies a worker, whatever its letter case. Two
-/// workers with the same one, for example after a configuration was copied, look like one worker that moves back and forth,
-/// and routes lead to each of them in turn.
+/// Checks the addresses with which workers register. A worker is identified by its raft address, ignoring case. If two
+/// workers share one, for example because a configuration was copied, they look like a single worker that keeps
+/// changing its gRPC address, and routes alternate between them. This class detects that and warns the operator.
 /// </summary>
 internal sealed partial class WorkerAddresses(AddressSpellings spellings, OperatorNotices notices, TimeProvider time, ILogger<WorkerAddresses> logger)
 {
     private const int MaxRemembered = 10_000;
 
-    // A worker that has moved for good does not return to its old address this soon.
+    // A worker that really moved does not return to its old address this soon.
     private static readonly TimeSpan Suspicious = TimeSpan.FromMinutes(30);
 
     private readonly Lock sync = new();

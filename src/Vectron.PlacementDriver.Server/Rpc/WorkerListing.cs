@@ -6,17 +6,17 @@ using WorkerState = Vectron.PlacementDriver.Domain.Workers.WorkerState;
 
 namespace Vectron.PlacementDriver.Server.Rpc;
 
-/// <summary>The answer to ListWorkers.</summary>
+/// <summary>Builds the response to ListWorkers.</summary>
 internal static class WorkerListing
 {
-    /// <summary>The largest message that today's clients accept, less room for framing.</summary>
+    /// <summary>The largest message that existing clients accept, minus room for framing.</summary>
     public const int MaxBytes = (4 * 1024 * 1024) - 1024;
 
     private const string Role = "role";
 
     /// <summary>
-    /// Every worker in order of id. If the list would outgrow what clients accept, the workers' collections and all metadata
-    /// but their role are left out: clients take the first node that answers this call, so it has to be answered.
+    /// Lists every worker in order of id. If the response would be too large for clients, the workers' collections and
+    /// all metadata except the role are omitted. The call must succeed, because clients use it to find a working node.
     /// </summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="mostBytes">The largest message that clients accept.</param>

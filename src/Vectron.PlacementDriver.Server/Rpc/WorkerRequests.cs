@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Server.Rpc;
 /// <summary>Maps workers' requests to commands.</summary>
 internal static class WorkerRequests
 {
-    /// <summary>A registration. The worker's own clock, <c>timestamp</c>, is not used.</summary>
+    /// <summary>Converts a registration. Ignores <c>timestamp</c>, which comes from the worker's own clock.</summary>
     public static RegisterWorker ToCommand(RegisterWorkerRequest request)
     {
         var check = new RequestCheck();
@@ -21,9 +21,9 @@ internal static class WorkerRequests
     }
 
     /// <summary>
-    /// A heartbeat. Invalid metrics of a replica are left out and those beyond the bounds count as the bound: a worker must
-    /// not be given up for a wrong metric. Latencies are ignored because nothing is planned by them, and leader transfer
-    /// acknowledgements because the next leader's own report is the proof.
+    /// Converts a heartbeat. Invalid shard metrics are dropped and oversized ones are capped, so that a bad metric does
+    /// not cost a worker its heartbeat. Latencies are ignored because no planner uses them. Leader transfer
+    /// acknowledgements are ignored because the new leader reports the transfer itself.
     /// </summary>
     public static RecordHeartbeat ToCommand(HeartbeatRequest request)
     {

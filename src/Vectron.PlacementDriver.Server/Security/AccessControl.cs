@@ -11,8 +11,8 @@ namespace Vectron.PlacementDriver.Server.Security;
 internal sealed class AccessControl(
     Callers callers, RateLimits rates, RefusalLog refusals, AuditLog audit, SecurityMetrics metrics)
 {
-    // Not async, because nothing is left to do here once a call is passed on.
-    /// <summary>Passes a call on or answers it.</summary>
+    // Not async, which saves a state machine: nothing runs here after the next handler.
+    /// <summary>Calls the next handler, or refuses the call.</summary>
     public Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
         if (context.GetEndpoint() is not { } endpoint)
@@ -46,7 +46,7 @@ internal sealed class AccessControl(
         return next(context);
     }
 
-    // Callers without an identity must not be able to fill the audit log.
+    // Only authenticated callers go to the audit log, so that anonymous ones cannot fill it.
     private void Tell(HttpContext context, string called, AccessRule? rule, Identity? caller, Status refusal)
     {
         var address = context.Connection.RemoteIpAddress ?? IPAddress.None;
@@ -81,13 +81,13 @@ internal sealed class AccessControl(
                     $"{identity} may not call {NameOf(context, endpoint)}: that needs the role {Identity.NameOf(rule.Roles)}");
         }
 
-        // The framework's placeholder endpoints only say that nobody serves the method.
+        // Let the framework's placeholder endpoints through: they only answer that the method is not implemented.
         return IsPlaceholder(context, endpoint)
             ? null
             : new Status(StatusCode.PermissionDenied, $"{context.Request.Path} has no access policy, so nobody may call it");
     }
 
-    // The registered name of a gRPC method, however the caller spelt it.
+    // The registered name of the gRPC method, which may be spelled differently from the request path.
     private static string NameOf(HttpContext context, Endpoint endpoint) =>
         endpoint.Metadata.GetMetadata<GrpcMethodMetadata>()?.Method.FullName ?? context.Request.Path;
 

@@ -4,7 +4,7 @@ using Grpc.AspNetCore.Server;
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// The whole policy: who may call what, on every listener. Once TLS is on, nobody may call what is not listed here.
+/// The access rules for every listener. With TLS on, any method or path that is not listed here is denied.
 /// </summary>
 internal static class AccessPolicy
 {
@@ -41,7 +41,7 @@ internal static class AccessPolicy
                 ("RemoveMember", new(Role.Operator, Audited: true)),
                 ("TransferLeadership", new(Role.Operator, Audited: true)),
             ]),
-        // It reports only what workers and gateways may read elsewhere too.
+        // Watch exposes only data that workers and gateways can also read through other calls.
         Service("vectron.placementdriver.admin.v1.WatchService", [("Watch", new(Clients))]),
         Service("vectron.placementdriver.admin.v1.ImportService", [("ImportCluster", new(Role.Operator, Audited: true))]),
         Service(
@@ -98,7 +98,7 @@ internal static class AccessPolicy
                 ("LeaveFreeze", new(Role.Operator, Audited: true)),
             ]),
         Service("vectron.placementdriver.admin.v1.DryRunService", [("DryRun", new(Role.Operator))]),
-        // Probes have no identity; they learn no more than whether the node serves.
+        // Health probes are anonymous. They only learn whether the node is serving.
         Service("grpc.health.v1.Health", [("Check", new(Role.Anyone)), ("Watch", new(Role.Anyone))]),
         Service("grpc.reflection.v1.ServerReflection", [("ServerReflectionInfo", new(Clients))]),
         Service("grpc.reflection.v1alpha.ServerReflection", [("ServerReflectionInfo", new(Clients))]),
@@ -122,7 +122,7 @@ internal static class AccessPolicy
             ]),
     }.SelectMany(rules => rules).ToFrozenDictionary(StringComparer.Ordinal);
 
-    // Paths of -http-addr.
+    // The paths on -http-addr.
     private static readonly FrozenDictionary<string, AccessRule> Paths = new Dictionary<string, AccessRule>
     {
         ["/healthz"] = new(Role.Anyone),
@@ -137,11 +137,11 @@ internal static class AccessPolicy
     }.ToFrozenDictionary(StringComparer.Ordinal);
 
     /// <summary>
-    /// The rule of a call, given as <c>/package.Service/Method</c>; null when there is none, and then nobody may make the call.
+    /// Finds the rule for a method such as <c>/package.Service/Method</c>. Null means that access is denied.
     /// </summary>
     public static AccessRule? OfCall(string method) => Calls.GetValueOrDefault(method);
 
-    /// <summary>The rule of whatever an endpoint serves, or null.</summary>
+    /// <summary>Finds the rule for an endpoint; null if it has none.</summary>
     public static AccessRule? Of(Endpoint endpoint) => endpoint.Metadata.GetMetadata<GrpcMethodMetadata>() is { } call
         ? OfCall(call.Method.FullName)
         : Paths.GetValueOrDefault((endpoint as RouteEndpoint)?.RoutePattern.RawText ?? "");

@@ -5,8 +5,8 @@ using Grpc.Core;
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// Records who did what with which outcome, for every call that changes something operators are responsible for. Written
-/// under <see cref="Category"/>, whatever the log level.
+/// Logs the caller, request and outcome of every audited call. Entries use <see cref="Category"/> and are written
+/// regardless of the log level.
 /// </summary>
 internal sealed partial class AuditLog(ILoggerFactory loggers)
 {
@@ -18,7 +18,7 @@ internal sealed partial class AuditLog(ILoggerFactory loggers)
 
     private readonly ILogger logger = loggers.CreateLogger(Category);
 
-    /// <summary>A call has ended.</summary>
+    /// <summary>Logs a finished call.</summary>
     public void Ended(Identity? caller, ServerCallContext call, IMessage request, StatusCode outcome, string detail)
     {
         var text = request.ToString()!;
@@ -26,7 +26,7 @@ internal sealed partial class AuditLog(ILoggerFactory loggers)
             logger, caller?.ToString() ?? Nobody, call.Peer, call.Method, text.Length <= LongestRequest ? text : text[..LongestRequest] + "…", outcome, detail);
     }
 
-    /// <summary>A call was refused, and its request was not read.</summary>
+    /// <summary>Logs a call that was refused before its request was read.</summary>
     public void Refused(Identity caller, IPAddress from, string method, Status status) => Log.Refused(
         logger, caller.ToString(), from.ToString(), method, status.StatusCode, status.Detail);
 

@@ -4,7 +4,10 @@ using Grpc.Core.Interceptors;
 
 namespace Vectron.PlacementDriver.Server.Security;
 
-/// <summary>Writes the calls that the policy marks to the audit log, with TLS or without.</summary>
+/// <summary>
+/// Writes audited calls to the audit log, whether or not TLS is on. <see cref="AccessPolicy"/> says which calls are
+/// audited.
+/// </summary>
 internal sealed class AuditedCalls(AuditLog audit) : Interceptor
 {
     /// <inheritdoc/>
@@ -32,7 +35,7 @@ internal sealed class AuditedCalls(AuditLog audit) : Interceptor
             ? AuditAsync(request, context, () => continuation(request, responseStream, context))
             : continuation(request, responseStream, context);
 
-    // Most calls are not audited, those of peers among them, and pass straight through.
+    // Most calls, including those between nodes, are not audited and pass straight through.
     private static bool IsAudited(ServerCallContext context) => AccessPolicy.OfCall(context.Method) is { Audited: true };
 
     private async Task AuditAsync<TRequest>(TRequest request, ServerCallContext context, Func<Task> call)

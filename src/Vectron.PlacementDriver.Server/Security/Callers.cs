@@ -16,7 +16,7 @@ internal sealed class Callers(Credentials credentials, TimeProvider time)
     /// <summary>The caller of a call that passed access control; null while TLS is off.</summary>
     public static Identity? Of(ServerCallContext call) => call.GetHttpContext().Features.Get<Identity>();
 
-    /// <summary>Whether TLS is on and the caller of an open path did not prove who it is.</summary>
+    /// <summary>Whether TLS is on and the caller is not authenticated.</summary>
     public static bool IsStranger(HttpContext context) =>
         context.Features.Get<CallerFeature>() is not null && context.Features.Get<Identity>() is null;
 
@@ -26,7 +26,7 @@ internal sealed class Callers(Credentials credentials, TimeProvider time)
         var connection = context.Features.Get<CallerFeature>();
         if (connection is { Credentials.Superseded.IsCompleted: true })
         {
-            // Closes gracefully, after the calls in flight. The next connection is made with the current credentials.
+            // Close the connection gracefully, so that the client reconnects with the current credentials.
             context.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
         }
 
@@ -54,7 +54,8 @@ internal sealed class Callers(Credentials credentials, TimeProvider time)
             return null;
         }
 
-        // RFC 7617: user:password. Browsers and scrapers that support nothing else ask for these two.
+        // RFC 7617: user:password. The token is the password, for browsers and scrapers that support only Basic
+        // authentication.
         var bytes = new byte[authorization.Length];
         return Convert.TryFromBase64String(authorization[Basic.Length..].Trim(), bytes, out var length)
             && Encoding.UTF8.GetString(bytes, 0, length) is var pair

@@ -6,8 +6,8 @@ using Vectron.PlacementDriver.Domain.Validation;
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// Finds out whom a certificate identifies. It must be signed by an authority of this cluster, valid now and usable for
-/// the purpose, and name exactly one identity of this cluster. Revocation lists are not checked: use short-lived
+/// Validates a certificate and reads its identity. It must be signed by a trusted authority, be currently valid for the
+/// purpose, and name exactly one identity of this cluster. Revocation lists are not checked: use short-lived
 /// certificates, or remove the authority.
 /// </summary>
 internal static class CertificateValidator
@@ -19,7 +19,7 @@ internal static class CertificateValidator
     public static readonly Oid Server = new("1.3.6.1.5.5.7.3.1");
 
     /// <summary>Checks a certificate.</summary>
-    /// <param name="certificate">What the other side presented.</param>
+    /// <param name="certificate">The certificate that the other side presented.</param>
     /// <param name="presented">The chain that it came with; null when there is none.</param>
     /// <param name="trust">The authorities that this node trusts.</param>
     /// <param name="clusterId">This cluster's number.</param>

@@ -6,8 +6,9 @@ using Vectron.PlacementDriver.Server.Settings;
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// How this program's own commands talk to a node. A node is identified by the name in its certificate, not by its host
-/// name: <c>healthcheck</c> dials localhost, and <c>readmit</c> whatever address it is given for the leader.
+/// TLS settings for the subcommands that connect to a node. They identify a node by the identity in its certificate,
+/// not by its host name, because <c>healthcheck</c> connects to localhost and <c>readmit</c> to any address of the
+/// leader.
 /// </summary>
 internal static class ClientTls
 {
@@ -34,10 +35,10 @@ internal static class ClientTls
         return handler;
     }
 
-    /// <summary>The address with the scheme that the settings ask for.</summary>
+    /// <summary>Prefixes an address with https if TLS is configured, and with http otherwise.</summary>
     public static string Url(string? authorities, string address) => $"{(authorities is null ? "http" : "https")}://{address}";
 
-    /// <summary>The token in a file, without the white space around it; null without a file.</summary>
+    /// <summary>Reads a token from a file and trims it; null if no file is given.</summary>
     /// <exception cref="CredentialException">The file cannot be read or is empty.</exception>
     public static string? ReadToken(string? file)
     {

@@ -4,28 +4,30 @@ using Microsoft.AspNetCore.Connections.Features;
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// Ends a connection when the client's certificate expires. The client is asked to reconnect a minute before, so that no
-/// call fails if it has renewed its certificate. Whatever is still open a minute after, such as a watch, is cut off.
+/// Closes a connection when the client's certificate expires. The client is asked to reconnect a minute before the
+/// expiry, so that no call fails if it has renewed its certificate. Streams that are still open a minute after the
+/// expiry, such as watches, are aborted.
 /// </summary>
 internal sealed class ConnectionEnd(TimeProvider time)
 {
     private static readonly TimeSpan Margin = TimeSpan.FromMinutes(1);
 
-    // Timers take at most 49 days.
+    // A timer cannot wait longer than 49 days.
     private static readonly TimeSpan LongestWait = TimeSpan.FromDays(30);
 
     /// <summary>Watches a connection until it ends.</summary>
     /// <param name="connection">The connection, after its handshake.</param>
     /// <param name="notAfter">When the client's certificate expires.</param>
     /// <param name="isCutOff">
-    /// Whether open streams are cut off too. Those between nodes are not: if nobody renewed the certificates, the cluster
-    /// keeps its majority until a connection breaks.
+    /// Whether to abort open streams too. False between nodes, so that expired certificates do not cost the cluster its
+    /// majority while the connections last.
     /// </param>
     public async Task WatchAsync(ConnectionContext connection, DateTimeOffset notAfter, bool isCutOff)
     {
         try
         {
-            // A client that connects shortly before the expiry has no new certificate yet.
+            // A client that connects shortly before the expiry has no new certificate yet, so do not ask it to
+            // reconnect early.
             var isEarly = notAfter - time.GetUtcNow() > 2 * Margin;
             await WaitUntilAsync(isEarly ? notAfter - Margin : notAfter, connection.ConnectionClosed);
             connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();

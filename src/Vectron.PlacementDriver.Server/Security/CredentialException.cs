@@ -1,4 +1,6 @@
 namespace Vectron.PlacementDriver.Server.Security;
 
-/// <summary>A file with certificates or tokens cannot be used; the message names it and says why, without its content.</summary>
+/// <summary>
+/// A certificate or token file cannot be used. The message names the file and the reason, but never quotes the content.
+/// </summary>
 internal sealed class CredentialException(string message, Exception? cause = null) : Exception(message, cause);

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Server.Security;
 
-/// <summary>Credentials that were read from the files at one time.</summary>
+/// <summary>One version of the credentials, loaded from the files together.</summary>
 internal sealed class CredentialSet(TlsMaterial tls, TokenList tokens)
 {
     private readonly TaskCompletionSource superseded = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -11,9 +11,9 @@ internal sealed class CredentialSet(TlsMaterial tls, TokenList tokens)
     /// <summary>Bearer tokens.</summary>
     public TokenList Tokens { get; } = tokens;
 
-    /// <summary>Completes when these are replaced.</summary>
+    /// <summary>Completes when newer credentials replace these.</summary>
     public Task Superseded => superseded.Task;
 
-    /// <summary>Marks these as replaced.</summary>
+    /// <summary>Marks these credentials as replaced.</summary>
     public void Supersede() => superseded.TrySetResult();
 }

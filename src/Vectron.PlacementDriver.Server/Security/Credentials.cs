@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.Server.Settings;
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// The certificate, authorities and tokens in use. They change together: <see cref="Current"/> is replaced as a whole when
-/// the files have changed and are valid. Until then, the old ones stay in use.
+/// Holds the current certificate, authorities and tokens. When the files change and are valid, <see cref="Current"/> is
+/// replaced as a whole. If they are invalid, the old credentials stay in use.
 /// </summary>
 internal sealed class Credentials
 {
@@ -38,14 +38,16 @@ internal sealed class Credentials
     public ulong ClusterId => clusterId;
 
     /// <summary>Reads the files that the settings name; null when TLS is off.</summary>
-    /// <exception cref="CredentialException">They cannot be used.</exception>
+    /// <exception cref="CredentialException">The files cannot be used.</exception>
     public static Credentials? Open(PlacementDriverOptions options) => options.Tls is { } files
         ? new Credentials(files, options)
         : null;
 
     /// <summary>Checks the files again, and loads them if they have changed.</summary>
     /// <returns>Whether they have changed.</returns>
-    /// <exception cref="CredentialException">They cannot be used. Thrown only once for the same content.</exception>
+    /// <exception cref="CredentialException">
+    /// The files cannot be used. Thrown only once for the same content.
+    /// </exception>
     public bool Refresh()
     {
         var found = Fingerprint();
@@ -81,8 +83,8 @@ internal sealed class Credentials
         return new CredentialSet(tls, tokenFile is null ? TokenList.Empty : TokenList.Parse(tokenFile, ReadTokens()));
     }
 
-    // A node that starts alone calls no other node, so its certificate may be for servers only. A renewed certificate must be good
-    // for everything that the former one was, because nodes may have been added since.
+    // A single node calls no other nodes, so a server-only certificate is enough. But a renewed certificate must
+    // support every usage of the previous one, because nodes may have been added since the start.
     private string? FindMissingUse(TlsMaterial tls, TlsMaterial? former)
     {
         if (FindClientFault(tls) is { } fault && (hasPeers || (former is not null && FindClientFault(former) is null)))

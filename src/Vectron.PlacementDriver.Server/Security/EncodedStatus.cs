@@ -4,9 +4,11 @@ using Grpc.Core;
 
 namespace Vectron.PlacementDriver.Server.Security;
 
-/// <summary>A status as written into headers (https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md).</summary>
-/// <param name="Code">The number.</param>
-/// <param name="Message">Percent-encoded.</param>
+/// <summary>
+/// A gRPC status in the form that headers carry (https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md).
+/// </summary>
+/// <param name="Code">The status code as a decimal number.</param>
+/// <param name="Message">The percent-encoded message.</param>
 internal sealed record EncodedStatus(string Code, string Message)
 {
     /// <summary>Encodes a status.</summary>

@@ -5,12 +5,12 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// Refuses a gRPC call whose path is not exactly the method's name. Routing ignores letter case and a trailing slash, but
-/// the audit log, the metrics and the lanes identify a call by its exact name.
+/// Refuses a gRPC call whose path is not exactly the method's name. Routing ignores letter case and a trailing slash,
+/// but the audit log, the metrics and load shedding look up a call by its exact name.
 /// </summary>
 internal static class ExactCallNames
 {
-    /// <summary>Passes a call on or answers it. Stands between routing and the endpoints.</summary>
+    /// <summary>Calls the next handler, or refuses the call. Runs between routing and the endpoints.</summary>
     public static Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
         if (context.GetEndpoint()?.Metadata.GetMetadata<GrpcMethodMetadata>() is not { } call || IsExact(context, call.Method.FullName))

@@ -4,15 +4,15 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// Decides whether a worker may register a gRPC address that another worker has: gateways would send it the other one's
-/// requests. An identity proves a worker's raft address and with it the host, so an address on that host is its own. If
-/// neither worker proves more than the other, the present owner keeps the address while it is heard from: hosts and
-/// addresses are reassigned over time.
+/// Prevents a worker from registering another worker's gRPC address and receiving its requests. A worker's identity
+/// proves its raft address, so the worker whose raft host matches the gRPC host wins. If both or neither match, the
+/// current owner keeps the address as long as it sends heartbeats. After that it is free, because addresses get
+/// reassigned.
 /// </summary>
 internal static class GrpcAddressClaim
 {
-    /// <summary>The worker whose address the caller has no right to take; null when there is none.</summary>
-    /// <param name="state">The workers.</param>
+    /// <summary>Finds another worker that has a better claim to the address; null if there is none.</summary>
+    /// <param name="state">The cluster's state.</param>
     /// <param name="caller">The identity of the worker that registers.</param>
     /// <param name="address">The gRPC address that it registers.</param>
     public static Worker? FindOwner(PlacementSnapshot state, Identity caller, string address)

@@ -6,7 +6,8 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// <summary>Who a caller is within this cluster.</summary>
 /// <param name="Role">Exactly one of worker, gateway, operator and peer.</param>
 /// <param name="Name">
-/// The raft address of a worker, the gRPC address of a reranker, the node id of a peer; for others a name for the audit log.
+/// The raft address of a worker, the gRPC address of a reranker, or the node id of a peer. For other roles, any name
+/// for the audit log.
 /// </param>
 internal sealed record Identity(Role Role, string Name)
 {
@@ -16,7 +17,7 @@ internal sealed record Identity(Role Role, string Name)
     /// <summary>The prefix of such a name.</summary>
     public const string Scheme = "vectron://";
 
-    // As long as the longest host:port.
+    // The length of the longest host:port.
     private const int LongestName = 260;
 
     private static readonly Role[] Roles = [Role.Worker, Role.Gateway, Role.Operator, Role.Peer];
@@ -50,7 +51,7 @@ internal sealed record Identity(Role Role, string Name)
         return identity is not null;
     }
 
-    /// <summary>The written form of one or several roles.</summary>
+    /// <summary>Formats one or several roles in lower case.</summary>
     public static string NameOf(Role roles) => roles.ToString().ToLowerInvariant();
 
     /// <inheritdoc/>

@@ -3,13 +3,13 @@ using System.Net;
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// Keeps web pages from reading a node that serves plain text on loopback only. The owner of a page can point its host name
-/// to 127.0.0.1, and the browser then takes the node for the page's own server (DNS rebinding). The name stays in the Host
-/// header, so only requests to localhost or to an IP address are answered.
+/// Protects a plain-text loopback node from DNS rebinding. In that attack, a web page points its own host name to
+/// 127.0.0.1, so that the browser lets it read from the node. Such requests still carry the page's name in the Host
+/// header, so only requests to localhost or an IP address are served.
 /// </summary>
 internal static class LoopbackHosts
 {
-    /// <summary>Passes a request on or refuses it.</summary>
+    /// <summary>Calls the next handler, or refuses the request.</summary>
     public static Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
         // Browsers always send the header, so an empty host is harmless.

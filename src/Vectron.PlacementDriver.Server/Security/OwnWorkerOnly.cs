@@ -9,8 +9,9 @@ using Vectron.PlacementDriver.Replication;
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// Lets a worker speak only for itself. Its identity is its raft address, to which its id is bound for ever. So an identity
-/// can be issued before the driver has assigned an id, and neither restarts nor other nodes need to learn it.
+/// Ensures that a worker only registers and sends heartbeats for itself. A worker's identity is its raft address, which
+/// is permanently bound to its id. So a certificate or token can be issued before the worker has an id, and the driver
+/// needs no extra state to check it.
 /// </summary>
 internal sealed class OwnWorkerOnly(IReplica replica) : Interceptor
 {
@@ -44,7 +45,7 @@ internal sealed class OwnWorkerOnly(IReplica replica) : Interceptor
     private static bool TryRead(string id, out ulong value) =>
         ulong.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out value);
 
-    // Empty values and unknown ids belong to nobody. The service refuses them with its own message.
+    // Let empty values and unknown ids through: the service rejects them with a better message.
     private static void Require(Identity caller, string address, string what)
     {
         if (address.Length > 0 && address != caller.Name)
@@ -76,7 +77,8 @@ internal sealed class OwnWorkerOnly(IReplica replica) : Interceptor
     private async ValueTask<string> AddressOfAsync(
         Func<PlacementSnapshot, ulong, string?> find, ulong id, ServerCallContext context)
     {
-        // The address of an id never changes, so a state that lags behind will do, unless the caller is new.
+        // An id's address never changes, so the local state is good enough. A linearizable read is needed only for a
+        // new id.
         return find(replica.Current, id) ?? find(await ReadAsync(context), id) ?? "";
     }
 

@@ -5,13 +5,15 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Vectron.PlacementDriver.Server.Security;
 
-/// <summary>TLS of this node's connections to other nodes: both sides prove that they are nodes of this cluster.</summary>
+/// <summary>
+/// Mutual TLS for this node's connections to other nodes. Both sides must prove that they belong to this cluster.
+/// </summary>
 internal sealed class PeerTls(Credentials credentials, RefusalLog refusals)
 {
-    /// <summary>When the certificate in use or an authority above it expires, whichever is first.</summary>
+    /// <summary>When the current certificate or one of its issuers expires, whichever is first.</summary>
     public DateTimeOffset CertificateEnd => credentials.Current.Tls.CertificateEnd;
 
-    /// <summary>Makes a handler connect to one node only.</summary>
+    /// <summary>Configures a handler to accept only the certificate of one node.</summary>
     /// <param name="handler">The handler, not used yet.</param>
     /// <param name="nodeId">The node to connect to.</param>
     public void Secure(SocketsHttpHandler handler, ulong nodeId)
@@ -23,8 +25,8 @@ internal sealed class PeerTls(Credentials credentials, RefusalLog refusals)
             AllowTlsResume = false,
             AllowRenegotiation = false,
             LocalCertificateSelectionCallback = (_, _, _, _, _) => credentials.Current.Tls.Certificate,
-            // The certificate is checked right after the handshake, before a byte is sent. If it were refused here, the
-            // other side would not get this node's own certificate and could not say what is wrong.
+            // Accept any certificate here, and check it right after the handshake, before any data is sent. Rejecting
+            // it here would keep the other side from receiving our certificate, and it could not log what is wrong.
             RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null,
         };
         handler.PlaintextStreamFilter = (context, _) =>

@@ -6,8 +6,8 @@ using Microsoft.AspNetCore.Connections;
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// Tells a client that speaks plain text to a listener with TLS what is wrong, in its own protocol. TLS itself would close the
-/// connection without a word, and the node would look as if it were down.
+/// Sends a readable error to a client that uses plain text on a TLS listener. Otherwise the connection would just
+/// close, and the node would seem to be down.
 /// </summary>
 internal static class PlainTextRefusal
 {
@@ -18,21 +18,21 @@ internal static class PlainTextRefusal
     private const byte GoAwayFrame = 7;
     private const int InadequateSecurity = 0xc;
 
-    // The first letters of every HTTP/2 connection.
+    // The first bytes of every HTTP/2 connection.
     private static readonly byte[] Http2Preface = "PRI"u8.ToArray();
 
     private static readonly byte[] OverHttp1 =
         "HTTP/1.1 400 Bad Request\r\nConnection: close\r\nContent-Type: text/plain\r\n\r\nthis address speaks TLS: use https\n"u8.ToArray();
 
-    // A server must begin with this frame, RFC 9113, section 3.4. It is empty.
+    // An empty SETTINGS frame. A server must send one first (RFC 9113, section 3.4).
     private static readonly byte[] Http2Settings = [0, 0, 0, SettingsFrame, 0, 0, 0, 0, 0];
     private static readonly byte[] Http2GoAway = GoAway("this address speaks TLS"u8);
 
-    /// <summary>Passes a connection on unless its client begins with plain text.</summary>
+    /// <summary>Passes a connection on, unless the client starts with plain text.</summary>
     /// <param name="connection">A connection whose TLS handshake has not begun.</param>
     /// <param name="limit">How long the client may take to send something, and to read the answer.</param>
     /// <param name="refused">Called when the client speaks plain text.</param>
-    /// <param name="next">The TLS handshake, and all that follows.</param>
+    /// <param name="next">The next handler, which starts the TLS handshake.</param>
     public static async Task ServeAsync(ConnectionContext connection, TimeSpan limit, Action refused, ConnectionDelegate next)
     {
         bool isPlain;
@@ -60,7 +60,7 @@ internal static class PlainTextRefusal
         }
     }
 
-    // A TLS record begins with a control character, a request in plain text with a method in capital letters.
+    // A TLS record starts with a control character. A plain-text request starts with an upper-case method name.
     private static async ValueTask<bool> BeginsWithPlainTextAsync(PipeReader input, CancellationToken cancellationToken)
     {
         var read = await input.ReadAsync(cancellationToken);
@@ -95,7 +95,7 @@ internal static class PlainTextRefusal
         }
     }
 
-    // A client that is told before it sends a request does not pass the reason on to the caller.
+    // Wait for the first request. If GOAWAY arrives earlier, the client does not report the reason to its caller.
     private static async Task SkipToRequestAsync(PipeReader input, CancellationToken cancellationToken)
     {
         var skipped = Http2PrefaceLength;

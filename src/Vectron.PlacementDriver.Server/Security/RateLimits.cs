@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Server.Settings;
 
 namespace Vectron.PlacementDriver.Server.Security;
 
-/// <summary>Limits how often each identity may call: a token bucket of one second's calls, refilled evenly.</summary>
+/// <summary>Limits the call rate of each identity with a token bucket that holds one second's worth of calls.</summary>
 internal sealed class RateLimits : IDisposable
 {
     private readonly PartitionedRateLimiter<object> limiter;
@@ -12,16 +12,18 @@ internal sealed class RateLimits : IDisposable
     public RateLimits(PlacementDriverOptions options) => limiter = PartitionedRateLimiter.Create<object, object>(
         caller => caller switch
         {
-            // Consensus sets its own pace, and slowing it down would make the cluster unavailable to everybody.
+            // Never limit other nodes: slowing down Raft would make the whole cluster unavailable.
             Identity { Role: Role.Peer } => RateLimitPartition.GetNoLimiter(caller),
             Identity { Role: Role.Gateway or Role.Operator } => Bucket(caller, options.GatewayRateLimit),
             _ => Bucket(caller, options.WorkerRateLimit),
         });
 
-    /// <summary>Whether a caller may call now.</summary>
-    /// <param name="identity">The caller's identity; null for callers without one, who share a bucket per address.</param>
-    /// <param name="address">Where it comes from.</param>
-    /// <param name="isOpen">Whether the call is open to everybody.</param>
+    /// <summary>Takes a token from the caller's bucket; false if the caller is over its limit.</summary>
+    /// <param name="identity">
+    /// The caller's identity; null for anonymous callers, which share one bucket per address.
+    /// </param>
+    /// <param name="address">The caller's address.</param>
+    /// <param name="isOpen">Whether the call allows anonymous access.</param>
     public bool TryTake(Identity? identity, IPAddress? address, bool isOpen)
     {
         var from = address ?? IPAddress.None;

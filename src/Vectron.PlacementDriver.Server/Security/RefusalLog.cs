@@ -4,8 +4,9 @@ using Vectron.PlacementDriver.Server.Hosting;
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// Tells the operator who was refused, each reason from each address at most once a minute. Refused clients try again, and
-/// must neither fill the log nor keep others out of it: the lines per address are limited, and the rest is counted.
+/// Logs refused connections and calls, at most once a minute for each address and reason. Refused clients keep
+/// retrying, so the number of lines per address is limited and further refusals are only counted. One client can thus
+/// neither flood the log nor crowd out others.
 /// </summary>
 internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> logger) : IDisposable
 {
@@ -30,7 +31,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
         }
     }
 
-    /// <summary>This node refused to talk to what answered at another node's address.</summary>
+    /// <summary>This node rejected the certificate of the server at another node's address.</summary>
     public void Node(ulong nodeId, string reason)
     {
         if (IsNews($"node {nodeId}", reason, isStranger: false))
@@ -60,7 +61,9 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
         }
     }
 
-    /// <summary>A connection must wait, because earlier ones from its address only caused load.</summary>
+    /// <summary>
+    /// A connection is delayed, because earlier ones from its address ended without completing a call.
+    /// </summary>
     public void Tarpit(EndPoint? from)
     {
         var address = Address(from);
@@ -70,7 +73,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
         }
     }
 
-    /// <summary>A client spoke TLS to a listener in plain text.</summary>
+    /// <summary>A client used TLS on a plain-text listener.</summary>
     public void Handshake(EndPoint? from, ListenerKind kind)
     {
         var address = Address(from);
@@ -80,7 +83,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
         }
     }
 
-    /// <summary>A client spoke plain text to a listener with TLS.</summary>
+    /// <summary>A client used plain text on a TLS listener.</summary>
     public void PlainText(EndPoint? from, ListenerKind kind)
     {
         var address = Address(from);
@@ -90,7 +93,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
         }
     }
 
-    /// <summary>A connection was closed, because no more can be served.</summary>
+    /// <summary>A connection was closed because the connection limit is reached.</summary>
     public void TooMany(int limit)
     {
         if (IsNews("too many connections", "", isStranger: false))

@@ -1,13 +1,15 @@
 namespace Vectron.PlacementDriver.Server.Security;
 
-/// <summary>What a caller is, which decides what it may do. Rules that admit several roles combine them.</summary>
+/// <summary>
+/// The role of a caller, which determines its permissions. Access rules combine several roles as flags.
+/// </summary>
 [Flags]
 internal enum Role
 {
-    /// <summary>Nobody.</summary>
+    /// <summary>No role.</summary>
     None = 0,
 
-    /// <summary>A worker or a reranker: speaks only for itself.</summary>
+    /// <summary>A worker or a reranker. It may act only for itself.</summary>
     Worker = 1,
 
     /// <summary>A gateway: reads, and creates and deletes collections for its users.</summary>
@@ -19,6 +21,6 @@ internal enum Role
     /// <summary>Another node of this cluster.</summary>
     Peer = 8,
 
-    /// <summary>Whoever reaches the listener, known or not.</summary>
+    /// <summary>Any caller, including anonymous ones.</summary>
     Anyone = 16,
 }

@@ -19,6 +19,6 @@ internal sealed class SecurityMetrics
             description: "When this node's certificate expires, or an authority above it if that is sooner, as Unix time.");
     }
 
-    /// <summary>A call was not let in.</summary>
+    /// <summary>Counts a refused call.</summary>
     public void Refused(StatusCode status) => refused.Add(1, new KeyValuePair<string, object?>("status", status.ToString()));
 }

@@ -1,7 +1,8 @@
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// Sets up access control. Without TLS, the default on loopback, everybody may do everything and only the audit log is kept.
+/// Sets up access control. Without TLS, which is the default on loopback, all calls are allowed and only the audit log
+/// is active.
 /// </summary>
 internal static class SecuritySetup
 {

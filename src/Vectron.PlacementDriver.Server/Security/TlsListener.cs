@@ -10,8 +10,9 @@ using Vectron.PlacementDriver.Server.Hosting;
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// TLS of a listener. Each new connection gets the current certificate. Other nodes must prove in the handshake that they
-/// are nodes of this cluster. Clients of the other listeners may also present a token later, or get a refusal that says why.
+/// Configures TLS on a listener. Each new connection gets the current certificate. On the Raft listener, the handshake
+/// fails unless the client is a node of this cluster. The other listeners accept any handshake, so that a client can
+/// still send a token or get a readable error.
 /// </summary>
 internal sealed class TlsListener(Credentials credentials, ListenerKind kind, RefusalLog refusals, TimeProvider time)
 {
@@ -21,7 +22,7 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Grace = TimeSpan.FromMinutes(1);
 
-    /// <summary>Puts TLS on a listener.</summary>
+    /// <summary>Enables TLS on a listener.</summary>
     public void Secure(ListenOptions listener)
     {
         listener.Use(next => connection => PlainTextRefusal.ServeAsync(connection, HandshakeTimeout, () => refusals.PlainText(connection.RemoteEndPoint, kind), next));
@@ -42,8 +43,8 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
         });
     }
 
-    // With new credentials, a connection closes gracefully at its next call (see Callers). If no call comes, because it is
-    // idle or has an endless watch, it must not outlive the credentials that let it in by more than this.
+    // After the credentials change, a connection closes gracefully at its next call (see Callers). An idle connection
+    // or an endless watch makes no further call, so it is aborted after a grace period.
     private async Task EndWithCredentialsAsync(ConnectionContext connection)
     {
         try

@@ -16,20 +16,22 @@ internal sealed class TlsMaterial
         CertificateEnd = EndOf(certificate, [.. chain, .. authorities.Intermediates, .. authorities.Roots]);
     }
 
-    /// <summary>With its private key.</summary>
+    /// <summary>The node's certificate, with its private key.</summary>
     public X509Certificate2 Certificate { get; }
 
-    /// <summary>When the certificate or an authority above it expires, whichever is first.</summary>
+    /// <summary>When the certificate or one of its issuers expires, whichever is first.</summary>
     public DateTimeOffset CertificateEnd { get; }
 
-    /// <summary>What the node presents to those who connect.</summary>
+    /// <summary>The certificate chain that the node presents to clients.</summary>
     public SslStreamCertificateContext ServerContext { get; }
 
     /// <summary>The trusted authorities.</summary>
     public TrustedAuthorities Authorities { get; }
 
     /// <summary>Reads the files.</summary>
-    /// <exception cref="CredentialException">A file cannot be read, or they do not belong together.</exception>
+    /// <exception cref="CredentialException">
+    /// A file cannot be read, or the key does not match the certificate.
+    /// </exception>
     public static TlsMaterial Load(TlsFiles files)
     {
         var chain = TrustedAuthorities.ReadCertificates(files.Certificate);
@@ -38,7 +40,7 @@ internal sealed class TlsMaterial
         return new TlsMaterial(certificate, chain, TrustedAuthorities.Load(files.Authorities));
     }
 
-    // A renewed authority is listed beside its old certificate, so the later expiry counts.
+    // A renewed authority is listed next to its old certificate, so use the later expiry.
     private static DateTimeOffset EndOf(X509Certificate2 certificate, X509Certificate2Collection issuers)
     {
         var (end, below) = (certificate.NotAfter, certificate);
@@ -56,8 +58,10 @@ internal sealed class TlsMaterial
         return new DateTimeOffset(end);
     }
 
-    /// <summary>A certificate with its key.</summary>
-    /// <exception cref="CredentialException">A file cannot be read, or they do not belong together.</exception>
+    /// <summary>Reads a certificate and its key.</summary>
+    /// <exception cref="CredentialException">
+    /// A file cannot be read, or the key does not match the certificate.
+    /// </exception>
     public static X509Certificate2 ReadPair(string certificate, string key)
     {
         try

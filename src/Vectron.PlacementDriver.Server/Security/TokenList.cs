@@ -9,8 +9,8 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// <c>ROLE NAME SHA256</c>; empty lines and those that begin with # are skipped.
 /// </summary>
 /// <remarks>
-/// A plain hash suffices because tokens are random and long. A hash does not show whether they are, so docs/security.md says
-/// how to make them. Unlike a comparison of tokens, the lookup of a hash reveals nothing through its timing.
+/// An unsalted hash is enough because tokens are long and random. The node cannot verify that, so docs/security.md
+/// explains how to create them. Looking up a hash, unlike comparing tokens, leaks nothing through timing.
 /// </remarks>
 internal sealed class TokenList
 {
@@ -20,7 +20,7 @@ internal sealed class TokenList
     // Longer tokens are not hashed.
     private const int LongestToken = 4_096;
 
-    // What remains when the commands that make a token fail: the hash of nothing, or of an empty line.
+    // If the command that creates a token fails, the file ends up with the hash of an empty string or an empty line.
     private static readonly FrozenSet<string> BlankHashes =
         new[] { "", "\n", "\r\n" }.Select(HashOf).ToFrozenSet(StringComparer.Ordinal);
 
@@ -36,7 +36,7 @@ internal sealed class TokenList
     public int Count => byHash.Count;
 
     /// <summary>Reads the file's text.</summary>
-    /// <param name="path">Where it came from, for messages.</param>
+    /// <param name="path">The file's path, for messages.</param>
     /// <param name="text">The text.</param>
     /// <exception cref="CredentialException">A line is malformed, or a token is given twice.</exception>
     public static TokenList Parse(string path, string text)
@@ -77,7 +77,7 @@ internal sealed class TokenList
         return new TokenList(identities.ToFrozenDictionary(StringComparer.Ordinal));
     }
 
-    /// <summary>Finds out whose token this is.</summary>
+    /// <summary>Finds the identity that a token belongs to.</summary>
     public AuthenticationResult Authenticate(string token) =>
         string.IsNullOrWhiteSpace(token) ? Blank
         : token.Length <= LongestToken && byHash.TryGetValue(HashOf(token), out var known) ? known

@@ -7,8 +7,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// Makes a TLS handshake in memory, with a certificate on both sides. A certificate with a valid chain may still be of no use to the
-/// TLS library, because of the kind or size of its key.
+/// Tests a certificate with an in-memory TLS handshake. Even if its chain is valid, the TLS library may reject the type
+/// or size of its key.
 /// </summary>
 internal static class TrialHandshake
 {

@@ -12,10 +12,10 @@ internal sealed class TrustedAuthorities
         Intermediates = intermediates;
     }
 
-    /// <summary>Where every chain must end.</summary>
+    /// <summary>The root certificates. Every chain must end in one of them.</summary>
     public X509Certificate2Collection Roots { get; }
 
-    /// <summary>Certificates that may stand in between.</summary>
+    /// <summary>The intermediate certificates.</summary>
     public X509Certificate2Collection Intermediates { get; }
 
     /// <summary>Reads a PEM file: self-signed certificates are roots, the others are intermediates.</summary>

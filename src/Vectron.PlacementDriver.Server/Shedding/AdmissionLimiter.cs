@@ -4,26 +4,28 @@ using Vectron.PlacementDriver.Server.Security;
 namespace Vectron.PlacementDriver.Server.Shedding;
 
 /// <summary>
-/// Counts the calls of one kind in flight and decides whether to admit more. The time that a new call would take is the
-/// number in flight divided by the number finished per second (Little's law). A burst is carried out, however large. Only
-/// when that time has been too long for half a second without a break are the calls beyond the limit refused, until none had
-/// to be refused for as long (after CoDel, RFC 8289: a good queue empties by itself, a bad one stays).
+/// Limits the number of calls of one kind in flight under sustained overload. The expected latency of a new call is the
+/// number in flight divided by the number finished per second (Little's law). Short bursts of any size are admitted.
+/// Shedding starts once that latency has been too high for half a second, and stops after half a second without a
+/// refusal. This follows CoDel (RFC 8289).
 /// </summary>
 /// <remarks>
-/// Measures only when a call ends, so it costs nothing while there are no calls. While no call ends, as during an election,
-/// it neither begins to refuse nor learns anything.
+/// The limiter measures only when a call ends, so it costs nothing while idle. If no call ends, as during an election,
+/// it neither starts shedding nor updates its measurements.
 /// </remarks>
 /// <param name="what">The kind of calls, for messages: "writes".</param>
 /// <param name="time">The clock.</param>
 internal sealed class AdmissionLimiter(string what, TimeProvider time)
 {
-    /// <summary>The longest that a call should take because of those before it.</summary>
+    /// <summary>The target for how long a call waits behind other calls.</summary>
     public static readonly TimeSpan LongestWait = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>How long that time must have been too long, or fine again, before anything changes.</summary>
+    /// <summary>
+    /// How long the overload must last before shedding starts, and how long it must be over before shedding stops.
+    /// </summary>
     public static readonly TimeSpan ReactionTime = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>This many calls may always be in flight, however slowly they are answered.</summary>
+    /// <summary>The limit never drops below this, however slow the calls are.</summary>
     public const int MinLimit = 512;
 
     private const double Smoothing = 0.25;
@@ -49,11 +51,11 @@ internal sealed class AdmissionLimiter(string what, TimeProvider time)
     /// <summary>Calls refused so far.</summary>
     public long Refused => Volatile.Read(ref refused);
 
-    /// <summary>Whether calls are refused.</summary>
+    /// <summary>Whether the limiter is shedding load.</summary>
     public bool IsShedding => limit != int.MaxValue;
 
     /// <summary>
-    /// The status with which to refuse a further call; null to admit it. Bulk operations are refused from half of the limit on.
+    /// Returns the status with which to refuse a new call; null to admit it. Bulk operations get half the limit.
     /// </summary>
     public EncodedStatus? FindRefusal(bool isBulk)
     {
@@ -67,13 +69,13 @@ internal sealed class AdmissionLimiter(string what, TimeProvider time)
         return refusal;
     }
 
-    /// <summary>A call has come in.</summary>
+    /// <summary>Counts a call as in flight.</summary>
     public void Enter() => Interlocked.Increment(ref underWay);
 
-    /// <summary>Takes a call back, as if it had never come in.</summary>
+    /// <summary>Undoes <see cref="Enter"/> without counting the call as finished.</summary>
     public void Withdraw() => Interlocked.Decrement(ref underWay);
 
-    /// <summary>A call has ended, at a timestamp of the clock.</summary>
+    /// <summary>Counts a call as finished at the given timestamp.</summary>
     public void Leave(long now)
     {
         Interlocked.Decrement(ref underWay);
@@ -105,7 +107,7 @@ internal sealed class AdmissionLimiter(string what, TimeProvider time)
         refusedBefore += turnedAway;
         if (length > Window * WindowsOfRest)
         {
-            // The node stood still or nobody called, so earlier measurements say nothing about now.
+            // The node was paused or idle, so the earlier measurements are stale.
             Admit();
         }
         else if (IsShedding)

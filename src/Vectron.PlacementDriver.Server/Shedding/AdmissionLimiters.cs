@@ -29,7 +29,8 @@ internal sealed class AdmissionLimiters
     /// <summary>The rule of a call by its path, "/package.Service/Method"; null when it has none.</summary>
     public AdmissionRule? Find(string path) => rules.GetValueOrDefault(path);
 
-    // Decided by what a client loses: a worker without heartbeats is given up, but a collection can be created later.
+    // Bulk calls are those that can safely be retried later. Heartbeats are not: a worker that misses them is declared
+    // down.
     private static AdmissionRule RuleOf(string method, AdmissionLimiter reads, AdmissionLimiter writes) => method switch
     {
         nameof(PlacementService.PlacementServiceBase.CreateCollection)

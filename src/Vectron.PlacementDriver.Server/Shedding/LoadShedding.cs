@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.Server.Security;
 namespace Vectron.PlacementDriver.Server.Shedding;
 
 /// <summary>
-/// Refuses calls that would have to wait too long, as early as possible: before a call is routed and its message read.
-/// <see cref="Rpc.RpcInterceptor"/> counts the calls that come in.
+/// Refuses calls that would wait too long. It runs as early as possible, before routing and before the request is read.
+/// <see cref="Rpc.RpcInterceptor"/> counts the admitted calls.
 /// </summary>
 internal sealed class LoadShedding
 {
@@ -22,7 +22,7 @@ internal sealed class LoadShedding
             "Calls refused because they would have waited too long, by kind: reads or writes.");
     }
 
-    /// <summary>Passes a call on, or answers it.</summary>
+    /// <summary>Calls the next handler, or refuses the call.</summary>
     public Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
         if (!limiters.IsShedding
