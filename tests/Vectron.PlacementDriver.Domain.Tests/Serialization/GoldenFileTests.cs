@@ -84,7 +84,7 @@ public sealed class GoldenFileTests
 
         state.FeatureLevel.Should().Be(2);
         state.History.Entries.Select(entry => entry.Text.ToString()).Should().Equal(
-            SampleSnapshot.WithCodedMessages.History.Entries.Select(entry => entry.Text.At(1).ToString()));
+            SampleSnapshot.WithCodedMessages.History.Entries.Select(entry => entry.Text.ToString()));
         SampleSnapshot.Write(state).Should().Equal(golden);
     }
 
