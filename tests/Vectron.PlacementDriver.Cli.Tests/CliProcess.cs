@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Vectron.PlacementDriver.Cluster.Tests;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
@@ -6,11 +7,10 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 internal static class CliProcess
 {
     /// <summary>The command line, for <see cref="Host"/>.</summary>
-    public static readonly string Program = Path.Combine(AppContext.BaseDirectory, "vectron-pd.dll");
+    public static readonly string Program = TestedPrograms.Cli;
 
-    /// <summary>What runs programs.</summary>
-    public static readonly string Host =
-        Environment.ProcessPath is { } host && Path.GetFileName(host) == "dotnet" ? host : "dotnet";
+    /// <summary>The command that runs <see cref="Program"/>.</summary>
+    public static readonly string Host = TestedPrograms.HostOf(Program);
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 

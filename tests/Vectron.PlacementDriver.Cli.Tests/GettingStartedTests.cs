@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 /// <summary>The commands of <c>docs/getting-started.md</c> work in their order. They run in namespaces of their own, on the page's ports.</summary>
 public sealed partial class GettingStartedTests : IDisposable
 {
-    // "dotnet run" starts the programs that were built with the tests.
+    // "dotnet run" starts the programs that were built with the tests. Like the page, it never uses native ones.
     private const string Prelude = """
         PATH=$PATH:/usr/sbin:/sbin
         ip link set lo up
@@ -77,7 +77,7 @@ public sealed partial class GettingStartedTests : IDisposable
             WorkingDirectory = directory.FullName,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
-            Environment = { ["HOST"] = CliProcess.Host, ["PROGRAMS"] = AppContext.BaseDirectory },
+            Environment = { ["HOST"] = Cluster.Tests.TestedPrograms.Dotnet, ["PROGRAMS"] = AppContext.BaseDirectory },
         })!;
         var (output, errors) = (shell.StandardOutput.ReadToEndAsync(), shell.StandardError.ReadToEndAsync());
         await shell.WaitForExitAsync();

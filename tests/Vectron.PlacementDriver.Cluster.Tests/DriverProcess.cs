@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Cluster.Tests;
 internal sealed class DriverProcess : IAsyncDisposable
 {
     /// <summary>The program as it is built now.</summary>
-    public static readonly string ProgramOfNow = Path.Combine(AppContext.BaseDirectory, "vectron-placementdriver.dll");
+    public static readonly string ProgramOfNow = TestedPrograms.Server;
 
     private readonly IReadOnlyList<string> arguments;
     private readonly HttpClient http;
@@ -88,7 +88,7 @@ internal sealed class DriverProcess : IAsyncDisposable
 
     public void Start()
     {
-        string[] command = [System.Environment.ProcessPath is { } host && Path.GetFileName(host) == "dotnet" ? host : "dotnet", Program, .. arguments];
+        string[] command = [TestedPrograms.HostOf(Program), Program, .. arguments];
 
         // Not "ip netns exec": that gives the process mounts of its own, which keep a test's file systems busy.
         var all = networkNamespace is null ? command : ["nsenter", $"--net=/run/netns/{networkNamespace}", .. command];

@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Cluster.Tests;
 /// <summary>The placement driver's program, run to its end.</summary>
 internal static class DriverProgram
 {
-    private static readonly string Path = System.IO.Path.Combine(AppContext.BaseDirectory, "vectron-placementdriver.dll");
+    private static readonly string Path = TestedPrograms.Server;
 
     /// <summary>Runs it with these arguments, <see cref="Eventually.Limit"/> at most.</summary>
     public static Task<(int Code, string Output, string Error)> RunAsync(params string[] args) => RunWithTempAsync(System.IO.Path.GetTempPath(), args);
@@ -13,7 +13,7 @@ internal static class DriverProgram
     /// <summary>Runs it with another directory for temporary files.</summary>
     public static async Task<(int Code, string Output, string Error)> RunWithTempAsync(string temp, params string[] args)
     {
-        using var process = Process.Start(new ProcessStartInfo("dotnet", [Path, .. args])
+        using var process = Process.Start(new ProcessStartInfo(TestedPrograms.HostOf(Path), [Path, .. args])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 
@@ -9,6 +10,9 @@ internal static class FreePorts
     private const int First = 20_000;
     private const int Last = 29_999;
 
+    // Holding the UDP port of the same number keeps other test processes from taking a port while its node is stopped.
+    private static readonly ConcurrentBag<UdpClient> Reservations = [];
+
     // Runs that overlap begin at different places.
     private static int next = First + (Environment.ProcessId * 37 % (Last - First));
 
@@ -18,7 +22,7 @@ internal static class FreePorts
         for (var tries = First; tries <= Last; tries++)
         {
             var port = First + (Interlocked.Increment(ref next) % (Last - First + 1));
-            if (IsFree(port))
+            if (TryReserve(port))
             {
                 return port;
             }
@@ -30,10 +34,11 @@ internal static class FreePorts
     /// <summary>Several ports that this run has not handed out before.</summary>
     public static int[] Take(int count) => [.. Enumerable.Range(0, count).Select(_ => Take())];
 
-    private static bool IsFree(int port)
+    private static bool TryReserve(int port)
     {
         try
         {
+            Reservations.Add(new UdpClient(new IPEndPoint(IPAddress.Loopback, port)));
             using var probe = new TcpListener(IPAddress.Loopback, port);
             probe.Start();
             return true;

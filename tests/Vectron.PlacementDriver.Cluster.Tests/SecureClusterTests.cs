@@ -137,8 +137,7 @@ public sealed class SecureClusterTests
 
     private static async Task<(int Code, string Output)> RunAsync(string[] arguments)
     {
-        var start = new ProcessStartInfo(
-            "dotnet", [Path.Combine(AppContext.BaseDirectory, "vectron-placementdriver.dll"), .. arguments])
+        var start = new ProcessStartInfo(TestedPrograms.HostOf(TestedPrograms.Server), [TestedPrograms.Server, .. arguments])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,

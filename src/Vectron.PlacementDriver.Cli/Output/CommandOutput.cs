@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Serialization;
 using Spectre.Console;
 using Vectron.PlacementDriver.Shared;
 
@@ -12,7 +11,8 @@ internal static class CommandOutput
     {
         WriteIndented = true,
         Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-        Converters = { new JsonStringEnumConverter(JsonNamingPolicy.CamelCase) },
+        Converters = { new EnumNameConverter() },
+        TypeInfoResolver = ReportJson.Default,
     };
 
     /// <summary>
@@ -46,7 +46,7 @@ internal static class CommandOutput
     {
         if (json)
         {
-            writer.WriteLine(VisibleText.OfLines(JsonSerializer.Serialize(report, report.GetType(), JsonOptions)));
+            writer.WriteLine(VisibleText.OfLines(JsonSerializer.Serialize(report, JsonOptions.GetTypeInfo(report.GetType()))));
         }
         else
         {

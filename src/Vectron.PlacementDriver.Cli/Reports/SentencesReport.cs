@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 
 /// <summary>An answer in sentences, with the underlying numbers for scripts.</summary>
 /// <param name="Sentences">For people.</param>
-/// <param name="Answer">The driver's whole answer; its properties become the JSON.</param>
+/// <param name="Answer">The driver's whole answer, as a type that <see cref="ReportJson"/> lists.</param>
 internal sealed record SentencesReport(ImmutableArray<string> Sentences, object Answer) : Report
 {
     /// <inheritdoc/>
@@ -21,27 +21,23 @@ internal sealed record SentencesReport(ImmutableArray<string> Sentences, object 
             .. answer.Sentences,
             .. answer.Decisions.Select(decision => $"  {decision.Decider}: {decision.Verdict}, {decision.Sentence}"),
         ],
-        new
-        {
+        new ExplainAnswer(
             answer.Revision,
-            Decisions = answer.Decisions.Select(decision => new { decision.Decider, decision.Verdict, decision.Sentence }),
-        });
+            [.. answer.Decisions.Select(decision => new DecisionRow(decision.Decider, decision.Verdict, decision.Sentence))]));
 
     /// <summary>Whether workers may stop; scripts can use the exit code.</summary>
     public static SentencesReport Of(CanStopResponse answer) => new(
         [.. answer.Sentences],
-        new
-        {
+        new CanStopAnswer(
             answer.CanStop,
-            answer.WorkerIds,
+            [.. answer.WorkerIds],
             answer.Shards,
             answer.ShardsLosingQuorum,
             answer.ShardsLosingRedundancy,
             answer.ShardsWithoutQuorumAlready,
             answer.ShardsWithoutRefill,
-            answer.LosingQuorum,
-            answer.Revision,
-        })
+            [.. answer.LosingQuorum],
+            answer.Revision))
     {
         Code = answer.CanStop ? ExitCode.Done : ExitCode.No,
     };
@@ -54,4 +50,22 @@ internal sealed record SentencesReport(ImmutableArray<string> Sentences, object 
             console.WriteLine(sentence);
         }
     }
+
+    /// <summary>The answer of <c>explain</c>.</summary>
+    internal sealed record ExplainAnswer(long Revision, ImmutableArray<DecisionRow> Decisions);
+
+    /// <summary>What one decider says about a worker.</summary>
+    internal sealed record DecisionRow(string Decider, string Verdict, string Sentence);
+
+    /// <summary>The answer of <c>can-stop</c>.</summary>
+    internal sealed record CanStopAnswer(
+        bool CanStop,
+        ImmutableArray<string> WorkerIds,
+        int Shards,
+        int ShardsLosingQuorum,
+        int ShardsLosingRedundancy,
+        int ShardsWithoutQuorumAlready,
+        int ShardsWithoutRefill,
+        ImmutableArray<ulong> LosingQuorum,
+        long Revision);
 }

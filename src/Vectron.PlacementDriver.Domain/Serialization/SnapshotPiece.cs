@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Vectron.PlacementDriver.Domain.Upgrades;
@@ -27,10 +28,7 @@ public sealed class SnapshotPiece
     /// <param name="isShort">Whether members with their first value are left out, see <see cref="FeatureLevels.ShortSnapshots"/>.</param>
     internal SnapshotPiece(bool isShort) => this.isShort = isShort;
 
-    /// <summary>
-    /// How lines are read. Found by reflection, because that sets "init" properties one by one. Generated code boxes them all for a
-    /// constructor call.
-    /// </summary>
+    /// <summary>How lines are read. A member that a line leaves out keeps its initial value.</summary>
     internal static JsonTypeInfo<SnapshotLine> LineType { get; } = CreateLineType();
 
     /// <summary>The parsed lines, up to the first that is damaged.</summary>
@@ -116,8 +114,31 @@ public sealed class SnapshotPiece
 
     private static JsonTypeInfo<SnapshotLine> CreateLineType()
     {
-        var options = new JsonSerializerOptions(DomainJson.Default.Options) { TypeInfoResolver = new DefaultJsonTypeInfoResolver() };
+        var options = new JsonSerializerOptions(DomainJson.Default.Options)
+        {
+            TypeInfoResolver = DomainJson.Default.WithAddedModifier(KeepInitialValues),
+        };
         return (JsonTypeInfo<SnapshotLine>)options.GetTypeInfo(typeof(SnapshotLine));
+    }
+
+    // Generated code assigns every "init" property, so a member that is left out would become null or zero. This sets only the
+    // members that are read. It works in a native program, because the generated code names each constructor and property.
+    private static void KeepInitialValues(JsonTypeInfo type)
+    {
+        if (type.ConstructorAttributeProvider is not ConstructorInfo constructor || constructor.GetParameters().Length > 0)
+        {
+            return;
+        }
+
+        type.CreateObject = ConstructorInvoker.Create(constructor).Invoke;
+        foreach (var property in type.Properties)
+        {
+            if (property is { Set: not null, AttributeProvider: PropertyInfo { SetMethod: { } method } })
+            {
+                var setter = MethodInvoker.Create(method);
+                property.Set = (target, value) => setter.Invoke(target, value);
+            }
+        }
     }
 
     private int StartOf(int line) => line == 0 ? 0 : ends[line - 1];

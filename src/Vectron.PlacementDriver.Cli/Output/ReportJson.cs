@@ -1,0 +1,33 @@
+using System.Text.Json.Serialization;
+using Vectron.PlacementDriver.Cli.Reports;
+
+namespace Vectron.PlacementDriver.Cli.Output;
+
+/// <summary>Source-generated JSON for the reports. Every <see cref="Report"/> needs a line here.</summary>
+[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
+[JsonSerializable(typeof(BackupReport))]
+[JsonSerializable(typeof(CollectionsReport))]
+[JsonSerializable(typeof(DoctorReport))]
+[JsonSerializable(typeof(DryRunReport))]
+[JsonSerializable(typeof(HistoryReport))]
+[JsonSerializable(typeof(ImportReport))]
+[JsonSerializable(typeof(MembersReport))]
+[JsonSerializable(typeof(MessageReport))]
+[JsonSerializable(typeof(MovesReport))]
+[JsonSerializable(typeof(PlacementReport))]
+[JsonSerializable(typeof(PlanReport))]
+[JsonSerializable(typeof(RestoreReport))]
+[JsonSerializable(typeof(RouteReport))]
+[JsonSerializable(typeof(SchedulingReport))]
+[JsonSerializable(typeof(ScrubReport))]
+[JsonSerializable(typeof(SentencesReport))]
+[JsonSerializable(typeof(SentencesReport.CanStopAnswer))]
+[JsonSerializable(typeof(SentencesReport.ExplainAnswer))]
+[JsonSerializable(typeof(SettingsChangeReport))]
+[JsonSerializable(typeof(SettingsHistoryReport))]
+[JsonSerializable(typeof(SettingsReport))]
+[JsonSerializable(typeof(ShardsReport))]
+[JsonSerializable(typeof(StatusReport))]
+[JsonSerializable(typeof(VerifyReport))]
+[JsonSerializable(typeof(WorkersReport))]
+internal sealed partial class ReportJson : JsonSerializerContext;
