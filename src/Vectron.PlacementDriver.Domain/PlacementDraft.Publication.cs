@@ -1,5 +1,5 @@
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Freezing;
-using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain;
@@ -67,7 +67,7 @@ internal sealed partial class PlacementDraft
         AllListsChanged();
     }
 
-    private ulong FindCopied(Shard shard) => CopyRule.FindCopied(this, shard);
+    private ulong FindCopied(Shard shard) => CopyProof.FindCopied(this, shard);
 
     private void AllListsChanged()
     {

@@ -1,5 +1,5 @@
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
-using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Validation;
@@ -20,7 +20,7 @@ public static class CopySentences
             if (shard is { Retiring: false, Bootstrapped: true })
             {
                 all++;
-                doubtful += CopyRule.IsDoubtful(snapshot, shard) || KeepsDeadReplica(snapshot, shard) ? 1 : 0;
+                doubtful += CopyRule.NewReplicaMayBeEmpty(snapshot, shard) || KeepsDeadReplica(snapshot, shard) ? 1 : 0;
                 if (HasUnproven(snapshot, shard))
                 {
                     unproven++;
@@ -72,7 +72,7 @@ public static class CopySentences
     internal static bool IsUnproven(PlacementSnapshot snapshot, Shard shard, ulong workerId) =>
         shard.Bootstrapped
         && shard.Replicas.Contains(workerId)
-        && !CopyRule.IsPossiblyComplete(snapshot, shard, workerId)
+        && !HealthOf.Copy(snapshot, shard, workerId).Allows(Permission.Redundancy)
         && snapshot.Workers[workerId] is { IsRetired: false };
 
     private static string DescribeUnproven(PlacementSnapshot snapshot, Shard first, int shards)
@@ -99,7 +99,7 @@ public static class CopySentences
     {
         foreach (var id in shard.Replicas)
         {
-            if (ReplicaHealth.IsDead(snapshot, shard.Id, id) && CopyRule.IsKeptInSilence(snapshot, shard, id))
+            if (snapshot.IsDead(shard, id) && CopyRule.IsKeptInSilence(snapshot, shard, id))
             {
                 return true;
             }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Assignments;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Shards;
@@ -114,7 +115,7 @@ public static class Explainer
     // The most urgent reason to place a replica on another worker.
     private static (MoveKind Kind, ulong SourceId)? Urgent(PlacementSnapshot snapshot, Shard shard)
     {
-        var down = shard.Replicas.FirstOrDefault(id => ReplicaHealth.IsDead(snapshot, shard.Id, id));
+        var down = shard.Replicas.FirstOrDefault(id => snapshot.IsDead(shard, id));
         var draining = shard.Replicas.FirstOrDefault(id => snapshot.Workers[id].IsDraining);
         return down != 0 ? (MoveKind.Repair, down)
             : shard.Replicas.Length < shard.ReplicationFactor ? (MoveKind.FillUp, 0)

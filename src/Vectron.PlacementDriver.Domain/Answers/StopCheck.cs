@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
@@ -80,7 +81,7 @@ public static class StopCheck
 
         return serving;
 
-        bool Serves(ulong id) => ReplicaHealth.IsLive(snapshot, shard.Id, id);
+        bool Serves(ulong id) => snapshot.IsLive(shard, id);
     }
 
     private static bool CanRefill(

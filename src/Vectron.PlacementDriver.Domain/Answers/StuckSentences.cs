@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Validation;
 
@@ -37,5 +37,5 @@ internal static class StuckSentences
 
     private static bool NeedsReplica(PlacementSnapshot snapshot, Shard shard) =>
         shard.Replicas.Length < shard.ReplicationFactor
-        || shard.Replicas.Any(id => ReplicaHealth.IsDead(snapshot, shard.Id, id) || snapshot.Workers[id].IsDraining);
+        || shard.Replicas.Any(id => snapshot.IsDead(shard, id) || snapshot.Workers[id].IsDraining);
 }

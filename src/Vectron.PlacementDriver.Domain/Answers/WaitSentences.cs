@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
@@ -64,7 +65,7 @@ internal static class WaitSentences
             return OfWanted(snapshot, wanted);
         }
 
-        var down = shard.Replicas.FirstOrDefault(id => ReplicaHealth.IsDead(snapshot, shard.Id, id));
+        var down = shard.Replicas.FirstOrDefault(id => snapshot.IsDead(shard, id));
         var draining = shard.Replicas.FirstOrDefault(id => snapshot.Workers[id].IsDraining);
         return down != 0 ? OfBlocked(snapshot, shard, MoveKind.Repair, down)
             : draining != 0 ? OfBlocked(snapshot, shard, MoveKind.Drain, draining)
@@ -103,7 +104,7 @@ internal static class WaitSentences
 
     private static IEnumerable<string> OfSilent(PlacementSnapshot snapshot, Shard shard)
     {
-        var silent = shard.Replicas.Where(id => !ReplicaHealth.IsLive(snapshot, shard.Id, id)).ToArray();
+        var silent = shard.Replicas.Where(id => !snapshot.IsLive(shard, id)).ToArray();
         if (silent.Length == 0)
         {
             yield return "It waits for nothing.";

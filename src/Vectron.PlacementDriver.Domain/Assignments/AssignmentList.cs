@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using System.Text.Json;
 using Vectron.PlacementDriver.Domain.Collections;
-using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Workers;
 
@@ -91,7 +91,7 @@ public static class AssignmentList
     private static void WriteCopy(Utf8JsonWriter json, PlacementSnapshot snapshot, Shard shard)
     {
         json.WriteStartObject();
-        WriteInfo(json, shard, CopyRule.FindCopied(snapshot, shard));
+        WriteInfo(json, shard, CopyProof.FindCopied(snapshot, shard));
         json.WriteStartObject("initial_members"u8);
         json.WriteEndObject();
         json.WriteBoolean("bootstrap"u8, false);

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
-using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
@@ -71,7 +70,7 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
     private static ImmutableArray<ReplicaIndex> FindIndexes(PlacementDraft draft, Worker worker) =>
     [
         .. worker.Shards
-            .Select(id => new ReplicaIndex(id, CopyRule.HighestIndex(draft, draft.FindShard(id)!)))
+            .Select(id => new ReplicaIndex(id, CopyProof.HighestIndex(draft, draft.FindShard(id)!)))
             .Where(index => index.Applied > 0),
     ];
 

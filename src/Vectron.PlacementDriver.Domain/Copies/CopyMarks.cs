@@ -1,5 +1,5 @@
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
-using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Copies;
@@ -38,7 +38,7 @@ internal static class CopyMarks
 
         foreach (var id in shard.IsMarkedOn(workerId) ? shard.Replicas : [])
         {
-            if (CopyRule.IsComplete(state, shard, id) && state.FindWorker(id) is { IsRetired: false })
+            if (state.IsComplete(shard, id) && state.FindWorker(id) is { IsRetired: false })
             {
                 return true;
             }

@@ -1,5 +1,4 @@
 using Vectron.PlacementDriver.Domain.Moves;
-using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Workers;
 
@@ -28,7 +27,7 @@ public static class WorkerCopies
     /// for a few seconds after a restart.
     /// </summary>
     public static bool IsProven(IPlacementState state, Shard shard, Worker worker) =>
-        CopyRule.MayBeComplete(state, shard, worker.Id) && worker.EarlierIndexes is null && !shard.IsMarkedOn(worker.Id);
+        CopyProof.WasProven(state, shard, worker.Id) && worker.EarlierIndexes is null && !shard.IsMarkedOn(worker.Id);
 
     /// <summary>Explains why a copy cannot be compared with the others now; null when it can.</summary>
     public static string? FindObstacleToReading(Shard shard, Worker worker) => worker switch

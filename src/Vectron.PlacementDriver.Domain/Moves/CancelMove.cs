@@ -1,5 +1,5 @@
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
-using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 
@@ -65,6 +65,6 @@ public sealed record CancelMove(ulong ShardId) : Command
     };
 
     private static bool IsTargetBetter(PlacementDraft draft, Shard shard, ShardMove move) =>
-        CopyRule.IsPossiblyComplete(draft, shard, move.TargetId)
-        && !(ReplicaHealth.IsLive(draft, shard.Id, move.SourceId) && CopyRule.IsPossiblyComplete(draft, shard, move.SourceId));
+        HealthOf.Copy(draft, shard, move.TargetId).Allows(Permission.Redundancy)
+        && !(draft.IsLive(shard, move.SourceId) && HealthOf.Copy(draft, shard, move.SourceId).Allows(Permission.Redundancy));
 }

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Workers;
@@ -181,7 +182,7 @@ internal static class MoveEvidence
 
         if (move is { Phase: MovePhase.RemovalDue, RemovesFirst: true }
             && move.SourceId == worker.Id
-            && ReplicaHealth.IsLive(draft, shardId, worker.Id))
+            && draft.IsLive(shard, worker.Id))
         {
             MoveSteps.End(draft, shard, completed: false, MessageCode.ReplacedWorkerBack.With());
         }

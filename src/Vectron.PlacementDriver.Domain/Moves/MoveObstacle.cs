@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Shards;
@@ -24,18 +25,6 @@ public static class MoveObstacle
         { Phase: MovePhase.RemovalDue } move => FindForRemoval(state, shard, move),
         { } move => MessageCode.WaitsForRemoval.With(move.SourceId, shard.Epoch),
     };
-
-    /// <summary>How many replicas of a shard are live.</summary>
-    internal static int CountLive(IPlacementState state, Shard shard)
-    {
-        var live = 0;
-        foreach (var id in shard.Replicas)
-        {
-            live += ReplicaHealth.IsLive(state, shard.Id, id) ? 1 : 0;
-        }
-
-        return live;
-    }
 
     /// <summary>
     /// Finds a live member that still names a silent worker as leader of a shard that the worker is believed to lead. The worker is then
@@ -67,7 +56,7 @@ public static class MoveObstacle
         foreach (var replica in shard.Replicas)
         {
             if (replica != workerId
-                && ReplicaHealth.IsLive(state, shard.Id, replica)
+                && state.IsLive(shard, replica)
                 && shard.LeaderViewOf(replica) == workerId)
             {
                 return replica;
@@ -108,8 +97,8 @@ public static class MoveObstacle
             return MessageCode.NoReplicaToSpare.With(move.SourceId);
         }
 
-        var sourceIsLive = ReplicaHealth.IsLive(state, shard.Id, move.SourceId);
-        if (move.RemovesFirst && !ReplicaHealth.IsDead(state, shard.Id, move.SourceId))
+        var sourceIsLive = state.IsLive(shard, move.SourceId);
+        if (move.RemovesFirst && !state.IsDead(shard, move.SourceId))
         {
             return sourceIsLive
                 ? MessageCode.SourceBack.With(move.SourceId)
@@ -152,7 +141,7 @@ public static class MoveObstacle
     // Whether it takes part now. A worker may still count as healthy because a new leader has not listened long enough to judge it. For
     // membership changes, only recent heartbeats count.
     private static bool IsHeard(IPlacementState state, Shard shard, ulong workerId) =>
-        ReplicaHealth.IsLive(state, shard.Id, workerId)
+        state.IsLive(shard, workerId)
         && state.ClockUnixMs - state.FindWorker(workerId)!.LastHeartbeatUnixMs <= state.Settings.UnhealthyAfterMs;
 
     // A restarted worker may have found its disk empty, which looks like any other restart. Until it has shown that it has what the

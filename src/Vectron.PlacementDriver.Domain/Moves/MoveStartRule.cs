@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Workers;
@@ -20,10 +21,10 @@ public static class MoveStartRule
 
     /// <summary>Whether a shard has as many replicas as it should, all of them live. Other shards are not balanced or moved by hand.</summary>
     internal static bool IsIntact(IPlacementState state, Shard shard) =>
-        shard.Replicas.Length == shard.ReplicationFactor && MoveObstacle.CountLive(state, shard) == shard.Replicas.Length;
+        shard.Replicas.Length == shard.ReplicationFactor && state.CountLive(shard) == shard.Replicas.Length;
 
     /// <summary>Explains why a shard is not intact; null when it is.</summary>
     internal static CodedMessage? FindDamage(IPlacementState state, Shard shard) => IsIntact(state, shard)
         ? null
-        : MessageCode.ShardNotIntact.With(shard.Id, MoveObstacle.CountLive(state, shard), shard.Replicas.Length, shard.ReplicationFactor);
+        : MessageCode.ShardNotIntact.With(shard.Id, state.CountLive(shard), shard.Replicas.Length, shard.ReplicationFactor);
 }

@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Placement;
@@ -13,7 +15,7 @@ internal static class MoveSteps
     /// <summary>Begins a move.</summary>
     public static void Begin(PlacementDraft draft, Shard shard, MoveStart start)
     {
-        var removesFirst = start.SourceId != 0 && !ReplicaHealth.IsLive(draft, shard.Id, start.SourceId);
+        var removesFirst = start.SourceId != 0 && !draft.IsLive(shard, start.SourceId);
         var phase = removesFirst || start.TargetId == 0 ? MovePhase.RemovalDue : MovePhase.Starting;
         draft.Put(shard with
         {
@@ -25,7 +27,7 @@ internal static class MoveSteps
                 TargetId = start.TargetId,
                 RemovesFirst = removesFirst,
                 Reason = draft.Keep(start.Reason),
-                LiveAtStart = MoveObstacle.CountLive(draft, shard),
+                LiveAtStart = draft.CountLive(shard),
                 StartedUnixMs = draft.ClockUnixMs,
                 PhaseSinceUnixMs = draft.ClockUnixMs,
                 DeadlineUnixMs = draft.ClockUnixMs + MoveLimits.PatienceMs(draft, 0),
@@ -52,7 +54,7 @@ internal static class MoveSteps
             : shard.Move! with
             {
                 // A worker that can take all vectors only after its next restart may get a snapshot before that.
-                SentVectors = CopyRule.SendsVectors(draft, shard, shard.LeaderId)
+                SentVectors = CopyProof.SendsVectors(draft, shard, shard.LeaderId)
                     && draft.FindWorker(shard.Move.TargetId) is { HasFullSnapshots: true },
             },
     }, shard.Replicas.Add(shard.Move!.TargetId), MovePhase.Adding);
@@ -76,7 +78,7 @@ internal static class MoveSteps
     public static void CaughtUp(PlacementDraft draft, Shard shard)
     {
         var move = shard.Move!;
-        shard = CopyRule.Judge(draft, shard, move.TargetId);
+        shard = CopyProof.Prove(draft, shard, move.TargetId);
         if (move.SourceId != 0 && shard.Replicas.Contains(move.SourceId))
         {
             Enter(draft, shard, MovePhase.RemovalDue);

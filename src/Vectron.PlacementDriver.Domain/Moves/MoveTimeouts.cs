@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
@@ -55,7 +57,7 @@ public static class MoveTimeouts
 
         foreach (var replica in shard.Replicas)
         {
-            if (ReplicaHealth.IsDead(state, shard.Id, replica))
+            if (state.IsDead(shard, replica))
             {
                 return new MoveVerdict(
                     MoveAction.GiveUp, MessageCode.ReplicaDiedFirst.With(replica));
@@ -69,7 +71,7 @@ public static class MoveTimeouts
 
     private static MoveVerdict JudgeAdded(IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
     {
-        if (ReplicaHealth.IsDead(state, shard.Id, move.TargetId))
+        if (state.IsDead(shard, move.TargetId))
         {
             return new MoveVerdict(MoveAction.RollBack, MessageCode.WorkerDied.With(move.TargetId));
         }
@@ -97,7 +99,7 @@ public static class MoveTimeouts
     {
         if (move.RemovesFirst)
         {
-            return ReplicaHealth.IsLive(state, shard.Id, move.SourceId)
+            return state.IsLive(shard, move.SourceId)
                 ? new MoveVerdict(MoveAction.GiveUp, MessageCode.SourceBack.With(move.SourceId))
                 : move.TargetId != 0 && FindRefusal(state, move.TargetId) is { } refusal
                     ? new MoveVerdict(MoveAction.GiveUp, refusal)
@@ -119,8 +121,8 @@ public static class MoveTimeouts
         foreach (var replica in shard.Replicas)
         {
             if (replica != move.SourceId
-                && ReplicaHealth.IsDead(state, shard.Id, replica)
-                && !ReplicaHealth.IsDead(state, shard.Id, move.SourceId)
+                && state.IsDead(shard, replica)
+                && !state.IsDead(shard, move.SourceId)
                 && (replica == move.TargetId || CopyRule.MayReplace(state, shard, MoveKind.Repair, replica, target: null)))
             {
                 return replica == move.TargetId
@@ -134,7 +136,7 @@ public static class MoveTimeouts
 
         // A new replica that was complete before its worker restarted is judged again soon. Taken back, it could never return.
         return nowUnixMs >= move.DeadlineUnixMs
-            && !CopyRule.MayBeComplete(state, shard, move.TargetId)
+            && !CopyProof.WasProven(state, shard, move.TargetId)
             && CopyRule.FindObstacleToLeaving(state, shard, move) is { } incomplete
             ? new MoveVerdict(move.TargetId != 0 ? MoveAction.RollBack : MoveAction.GiveUp, incomplete)
             : RetryWhenDue(move, nowUnixMs);

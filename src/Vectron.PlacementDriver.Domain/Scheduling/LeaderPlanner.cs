@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Workers;
@@ -15,7 +15,7 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// A shard weighs one unit, plus its query rate relative to the mean of all shards: a hot shard weighs as much as many
 /// others. It is handed over only if the old leader still leads more than the new one afterwards, by a margin if query
 /// rates are known. So the sum of the squares falls, and nothing swings back even if reports fluctuate. A replica that may be empty does
-/// not get the leadership, and gives it away, whatever it weighs (<see cref="CopyRule.MayLead"/>).
+/// not get the leadership, and gives it away, whatever it weighs (<see cref="HealthTable"/>).
 /// </remarks>
 public static class LeaderPlanner
 {
@@ -86,7 +86,7 @@ public static class LeaderPlanner
         PlacementSnapshot snapshot, Shard shard, SortedDictionary<ulong, long> led, long needed)
     {
         ulong heir = 0;
-        var hasToGo = !CopyRule.MayLead(snapshot, shard, shard.LeaderId);
+        var hasToGo = !HasCopyToLead(snapshot, shard, shard.LeaderId);
         foreach (var replica in shard.Replicas)
         {
             if (replica != shard.LeaderId
@@ -102,11 +102,13 @@ public static class LeaderPlanner
         return heir;
     }
 
-    // A replica that hangs never takes over, and the leader would wait for it for ever.
     private static bool CanLead(PlacementSnapshot snapshot, Shard shard, ulong workerId) =>
-        ReplicaHealth.IsLive(snapshot, shard.Id, workerId)
-        && !snapshot.Workers[workerId].HangsOn(shard.Id)
-        && CopyRule.MayLead(snapshot, shard, workerId);
+        HealthOf.Replica(snapshot, shard, workerId).Allows(Permission.Lead) && HasCopyToLead(snapshot, shard, workerId);
+
+    // A leader sends its data to members that missed much. So a replica that may be empty should lead only if all may be empty.
+    private static bool HasCopyToLead(PlacementSnapshot snapshot, Shard shard, ulong workerId) =>
+        HealthOf.Copy(snapshot, shard, workerId).Allows(Permission.Lead)
+        || !shard.Replicas.Any(id => HealthOf.Copy(snapshot, shard, id).Allows(Permission.Lead));
 
     // Counts as if every preference had already taken effect.
     private static SortedDictionary<ulong, long> Weigh(PlacementSnapshot snapshot, LoadMap weights)

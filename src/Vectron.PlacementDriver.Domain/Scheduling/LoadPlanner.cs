@@ -169,7 +169,7 @@ internal sealed partial class LoadPlanner
                 && shard.Replicas.Contains(worker.Id)
                 && planning.CountLive(shard) == shard.Replicas.Length
                 && !planning.FindLimit(shard, worker.Id)
-                && !CopyRule.IsDoubtful(planning.Snapshot, shard))
+                && !CopyRule.NewReplicaMayBeEmpty(planning.Snapshot, shard))
             {
                 yield return shard;
             }

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
@@ -47,7 +48,7 @@ internal sealed class MovePlanning
     /// <summary>Whether a shard becomes free once its current or planned move is done.</summary>
     public bool IsFreeLater(Shard shard) => planned.Contains(shard.Id) || shard.IsMoving;
 
-    public int CountLive(Shard shard) => MoveObstacle.CountLive(Snapshot, shard);
+    public int CountLive(Shard shard) => Snapshot.CountLive(shard);
 
     /// <summary>Whether a silent worker is cut off only from the driver.</summary>
     public bool IsCutOff(ulong workerId)

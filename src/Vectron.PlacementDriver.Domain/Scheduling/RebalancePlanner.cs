@@ -82,7 +82,7 @@ internal static class RebalancePlanner
                 || !shard.Replicas.Contains(donor.Id)
                 || !MoveStartRule.IsIntact(planning.Snapshot, shard)
                 || SpareDecider.CountSpare(planning.Context, shard) >= 2 != keepsSpare
-                || CopyRule.IsDoubtful(planning.Snapshot, shard))
+                || CopyRule.NewReplicaMayBeEmpty(planning.Snapshot, shard))
             {
                 continue;
             }

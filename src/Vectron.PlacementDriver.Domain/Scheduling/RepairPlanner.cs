@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
@@ -25,7 +26,7 @@ internal static class RepairPlanner
                 if (planning.Snapshot.Shards.GetValueOrDefault(id) is { } shard
                     && shard.Replicas.Contains(worker.Id)
                     && planning.IsFree(shard)
-                    && ReplicaHealth.IsDead(planning.Snapshot, id, worker.Id))
+                    && planning.Snapshot.IsDead(shard, worker.Id))
                 {
                     broken.Add((planning.CountLive(shard), id));
                 }
@@ -49,7 +50,7 @@ internal static class RepairPlanner
         ulong source = 0;
         foreach (var replica in shard.Replicas)
         {
-            if (ReplicaHealth.IsDead(planning.Snapshot, shard.Id, replica) && !planning.IsCutOff(replica))
+            if (planning.Snapshot.IsDead(shard, replica) && !planning.IsCutOff(replica))
             {
                 dead++;
                 source = (source == 0 || replica < source)

@@ -1,6 +1,6 @@
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
-using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Workers;
@@ -57,7 +57,7 @@ internal static class ReplicationPlanner
         return best!.Id;
 
         (bool, bool, bool, (int, int), bool, int, ulong) Rank(Worker worker) => (
-            !CopyRule.IsComplete(planning.Snapshot, shard, worker.Id),
+            !planning.Snapshot.IsComplete(shard, worker.Id),
             worker.IsDraining,
             rules?.FindLack(worker.Capabilities, worker.Location.Zone) is not null,
             SpreadDecider.Closeness(new PlacementQuestion(planning.Context, worker, shard), worker),

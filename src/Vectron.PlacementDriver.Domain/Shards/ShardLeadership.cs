@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Copies;
 
 namespace Vectron.PlacementDriver.Domain.Shards;
 
@@ -58,7 +58,7 @@ internal static class ShardLeadership
                 PreferredLeaderId = 0,
                 // The new member itself leads only with all entries, which earlier leaders sent.
                 Move = shard.Move is { SentVectors: true } move && move.TargetId != view
-                    ? move with { SentVectors = CopyRule.SendsVectors(draft, shard, view) }
+                    ? move with { SentVectors = CopyProof.SendsVectors(draft, shard, view) }
                     : shard.Move,
             });
             draft.ListsChanged(shard, instructions: !shard.Bootstrapped || shard.PreferredLeaderId != 0);

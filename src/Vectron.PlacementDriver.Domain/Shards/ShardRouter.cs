@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Moves;
-using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Routing;
 
@@ -100,25 +100,18 @@ public static class ShardRouter
 
     private static RouteGroup GroupOf(PlacementSnapshot snapshot, Shard shard, Worker worker)
     {
-        var isPossiblyComplete = CopyRule.IsPossiblyComplete(snapshot, shard, worker.Id);
-        if (!worker.IsServing || !Runs(shard, worker))
+        var copy = HealthOf.Copy(snapshot, shard, worker);
+        var replica = worker.IsServing && Runs(shard, worker) ? HealthOf.RunningReplica(shard, worker) : ReplicaHealth.Silent;
+        return (replica, MayBeComplete: copy.Allows(Permission.Redundancy)) switch
         {
-            return isPossiblyComplete ? RouteGroup.Silent : RouteGroup.Unusable;
-        }
-
-        if (shard.Move is { Phase: MovePhase.Adding or MovePhase.CatchingUp } move && move.TargetId == worker.Id)
-        {
-            return RouteGroup.Lagging;
-        }
-
-        if (worker.HangsOn(shard.Id))
-        {
-            return isPossiblyComplete ? RouteGroup.Hung : RouteGroup.Lagging;
-        }
-
-        return CopyRule.IsComplete(snapshot, shard, worker.Id) ? RouteGroup.Complete
-            : isPossiblyComplete ? RouteGroup.Restarted
-            : RouteGroup.Incomplete;
+            _ when replica.Allows(Permission.Route) && copy.Allows(Permission.Route) => RouteGroup.Complete,
+            (ReplicaHealth.Live, true) => RouteGroup.Restarted,
+            (ReplicaHealth.Hung, true) => RouteGroup.Hung,
+            (ReplicaHealth.Silent, true) => RouteGroup.Silent,
+            (ReplicaHealth.Live, false) => RouteGroup.Incomplete,
+            (ReplicaHealth.Hung or ReplicaHealth.CatchingUp, _) => RouteGroup.Lagging,
+            _ => RouteGroup.Unusable,
+        };
     }
 
     // All first members are about to start a new shard, whether they have heard of it or not. A leader runs its shard.

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
-using Vectron.PlacementDriver.Domain.Moves;
 
 namespace Vectron.PlacementDriver.Domain.SplitMerge;
 
@@ -31,7 +31,7 @@ public static class ReshapeReview
         {
             foreach (var replica in state.FindShard(id)?.Replicas ?? [])
             {
-                if (ReplicaHealth.IsDead(state, id, replica))
+                if (state.IsDead(state.FindShard(id)!, replica))
                 {
                     return MessageCode.ReplicaOfShardDied.With(id, replica);
                 }

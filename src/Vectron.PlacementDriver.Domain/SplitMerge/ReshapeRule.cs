@@ -1,3 +1,5 @@
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
@@ -64,7 +66,7 @@ public static class ReshapeRule
 
         foreach (var id in origin.Replicas)
         {
-            if (!ReplicaHealth.IsLive(state, origin.Id, id))
+            if (!state.IsLive(origin, id))
             {
                 return MessageCode.ReplicaOfShardSilent.With(origin.Id, id);
             }
@@ -75,13 +77,13 @@ public static class ReshapeRule
             }
 
             // A new shard starts copying at once, so a member that starts later needs a full snapshot to get that data.
-            if (CopyRule.IsAsked(state) && !worker.HasFullSnapshots)
+            if (CopyProof.IsRequired(state) && !worker.HasFullSnapshots)
             {
                 return MessageCode.WorkerCannotSplit.With(id, origin.Id, WorkerCapability.FullSnapshots);
             }
 
             // The new shards may copy from any replica, and the old shard is deleted afterwards.
-            if (!CopyRule.IsComplete(state, origin, id))
+            if (!state.IsComplete(origin, id))
             {
                 return MessageCode.ReplicaMightLackVectors.With(id, origin.Id);
             }

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
-using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 
@@ -35,7 +35,7 @@ internal static class BasicWorkers
     {
         foreach (var id in shard.Replicas)
         {
-            if (state.FindWorker(id) is { IsBasic: true } && !ReplicaHealth.IsDead(state, shard.Id, id))
+            if (state.FindWorker(id) is { IsBasic: true } && !state.IsDead(shard, id))
             {
                 return id;
             }

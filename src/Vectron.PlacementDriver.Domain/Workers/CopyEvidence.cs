@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Restoring;
@@ -159,7 +160,7 @@ internal static class CopyEvidence
     private static void JudgeUnlessLast(PlacementDraft draft, Worker worker, Shard shard)
     {
         if (FindApplied(draft, worker, shard) is { } applied
-            && shard.Replicas.Any(other => other != worker.Id && CopyRule.MayBeComplete(draft, shard, other)))
+            && shard.Replicas.Any(other => other != worker.Id && CopyProof.WasProven(draft, shard, other)))
         {
             JudgeMissed(draft, worker.Id, shard.Id, applied);
         }
@@ -178,7 +179,7 @@ internal static class CopyEvidence
         .. earlier.Where(index => index.Applied > 0
             && ReplicaIndexes.Find(worker.Indexes, index.ShardId) == 0
             && draft.FindShard(index.ShardId) is { } shard
-            && !CopyRule.MissesTooMuch(draft, shard, worker.Id, index.Applied))
+            && !CopyProof.MissesTooMuch(draft, shard, worker.Id, index.Applied))
             .Concat(worker.Indexes ?? []).OrderBy(index => index.ShardId),
     ];
 
@@ -189,7 +190,7 @@ internal static class CopyEvidence
         if (!isJoining
             && !shard.Retiring
             && !shard.IsCompleteOn(workerId)
-            && CopyRule.Judge(draft, shard, workerId) is var judged
+            && CopyProof.Prove(draft, shard, workerId) is var judged
             && judged != shard)
         {
             draft.Put(judged);
@@ -228,7 +229,7 @@ internal static class CopyEvidence
     {
         if (draft.FindShard(shardId) is { Retiring: false } shard
             && shard.IsCompleteOn(workerId)
-            && CopyRule.MissesTooMuch(draft, shard, workerId, applied)
+            && CopyProof.MissesTooMuch(draft, shard, workerId, applied)
             && !GetsVectors(draft, shard, workerId))
         {
             var isSender = shard.LeaderId == workerId && shard.Move is { SentVectors: true };

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Copies;
 
 namespace Vectron.PlacementDriver.Domain.Workers;
 
@@ -103,8 +103,8 @@ public sealed record RenewedLoad(ulong WorkerId)
         {
             if (before[i].ShardId != now[i].ShardId
                 || now[i].Applied < before[i].Applied
-                || now[i].Applied - before[i].Applied >= CopyRule.MaxMissed / 2
-                || before[i].Applied < CopyRule.CompactedFrom != now[i].Applied < CopyRule.CompactedFrom)
+                || now[i].Applied - before[i].Applied >= CopyProof.MaxMissed / 2
+                || before[i].Applied < CopyProof.CompactedFrom != now[i].Applied < CopyProof.CompactedFrom)
             {
                 return true;
             }

@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Workers;
@@ -11,6 +11,6 @@ public static class ReplicaLag
     public static ulong? Find(PlacementSnapshot state, Shard shard, Worker worker)
     {
         var applied = ReplicaIndexes.Find(worker.Indexes, shard.Id);
-        return applied != 0 && CopyRule.HighestIndex(state, shard, exceptId: worker.Id) >= applied + CopyRule.CompactedFrom ? applied : null;
+        return applied != 0 && CopyProof.HighestIndex(state, shard, exceptId: worker.Id) >= applied + CopyProof.CompactedFrom ? applied : null;
     }
 }

@@ -1,5 +1,5 @@
 using Vectron.PlacementDriver.Domain.Copies;
-using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Tests.Moves;
 using Vectron.PlacementDriver.Domain.Workers;
@@ -61,7 +61,7 @@ public sealed class ConfirmCopiesTests
 
         one.LetWorker3MissWrites(index: 900);
 
-        CopyRule.IsComplete(one.State, one.Shard, 3).Should().BeFalse();
+        one.State.IsComplete(one.Shard, 3).Should().BeFalse();
     }
 
     [Theory]

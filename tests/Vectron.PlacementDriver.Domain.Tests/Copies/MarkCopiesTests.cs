@@ -153,6 +153,6 @@ public sealed class MarkCopiesTests
 
         one.Cluster.List(6)[0].GetProperty("shard_info").GetProperty("leader_id").GetUInt64().Should().Be(1);
         one.Cluster.Worker(6).AssignmentsRevision.Should().BeGreaterThan(before);
-        CopyRule.IsDoubtful(one.State, one.Shard).Should().BeTrue();
+        CopyRule.NewReplicaMayBeEmpty(one.State, one.Shard).Should().BeTrue();
     }
 }

@@ -46,7 +46,7 @@ public sealed class DoubtfulSenderTests
         }
 
         cluster.Shard(1).LeaderId.Should().Be(3, "worker 3 may be empty and now sends its data to worker 4");
-        CopyRule.IsComplete(cluster.Current, cluster.Shard(1), 4).Should().BeFalse();
+        cluster.Current.IsComplete(cluster.Shard(1), 4).Should().BeFalse();
     }
 
     [Fact]
@@ -60,7 +60,7 @@ public sealed class DoubtfulSenderTests
         OneMove.Beat(cluster, 4, epoch: 2, index: 150);
 
         cluster.Shard(1).Move.Should().BeNull("it has caught up");
-        CopyRule.IsComplete(cluster.Current, cluster.Shard(1), 4).Should().BeFalse();
+        cluster.Current.IsComplete(cluster.Shard(1), 4).Should().BeFalse();
     }
 
     private static TestCluster AddingToAWorkerThatAnnounces(params string[] capabilities)

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Workers;
@@ -134,7 +135,7 @@ public sealed class RepairTests
         {
             cluster.UnixMs += ms;
             cluster.Do(TestCluster.Heartbeat(1));
-            return ReplicaHealth.IsDead(cluster.Current, shardId: 1, workerId: 1);
+            return cluster.Current.IsDead(cluster.Shard(1), workerId: 1);
         }
     }
 

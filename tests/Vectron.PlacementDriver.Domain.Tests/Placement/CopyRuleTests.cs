@@ -99,7 +99,7 @@ public sealed class CopyRuleTests
         }
 
         Shard.LeaderId.Should().Be(4);
-        CopyRule.IsComplete(cluster.Current, Shard, 4).Should().BeTrue();
+        cluster.Current.IsComplete(Shard, 4).Should().BeTrue();
     }
 
     [Fact]
@@ -146,8 +146,8 @@ public sealed class CopyRuleTests
         cluster.UnixMs += 10_000;
         Report(index: 300, 1, 2, 3);
 
-        CopyRule.IsComplete(cluster.Current, Shard, 3).Should().BeFalse();
-        CopyRule.IsComplete(cluster.Current, Shard, 1).Should().BeTrue();
+        cluster.Current.IsComplete(Shard, 3).Should().BeFalse();
+        cluster.Current.IsComplete(Shard, 1).Should().BeTrue();
     }
 
     [Fact]
@@ -156,14 +156,14 @@ public sealed class CopyRuleTests
         cluster.Register(3);
         cluster.UnixMs += 10_000;
         Report(index: 0, 3);
-        CopyRule.IsComplete(cluster.Current, Shard, 3).Should().BeTrue("it missed nothing");
+        cluster.Current.IsComplete(Shard, 3).Should().BeTrue("it missed nothing");
 
         cluster.Register(3);
         Report(index: 300, 1, 2);
         cluster.UnixMs += 10_000;
         Report(index: 300, 3);
 
-        CopyRule.IsComplete(cluster.Current, Shard, 3).Should().BeFalse();
+        cluster.Current.IsComplete(Shard, 3).Should().BeFalse();
     }
 
     [Fact]
@@ -172,12 +172,12 @@ public sealed class CopyRuleTests
         cluster.Register(3);
         cluster.UnixMs += 10_000;
         cluster.Beat(3);
-        CopyRule.IsComplete(cluster.Current, Shard, 3).Should().BeTrue("nothing was written yet");
+        cluster.Current.IsComplete(Shard, 3).Should().BeTrue("nothing was written yet");
 
         Report(index: 300, 1, 2);
         Report(index: 300, 3);
 
-        CopyRule.IsComplete(cluster.Current, Shard, 3).Should().BeFalse();
+        cluster.Current.IsComplete(Shard, 3).Should().BeFalse();
     }
 
     [Fact]
@@ -188,7 +188,7 @@ public sealed class CopyRuleTests
         Report(index: 300, 3);
         cluster.Do(new MarkHungReplicas([new HungReplicas(3, [])]));
 
-        CopyRule.IsComplete(cluster.Current, Shard, 3).Should().BeFalse();
+        cluster.Current.IsComplete(Shard, 3).Should().BeFalse();
     }
 
     [Fact]
@@ -198,7 +198,7 @@ public sealed class CopyRuleTests
         Report(index: 300, 1, 2);
         cluster.Do(new MarkHungReplicas([new HungReplicas(3, [1])]));
 
-        CopyRule.IsComplete(cluster.Current, Shard, 3).Should().BeTrue("an error is better than an answer from an empty replica");
+        cluster.Current.IsComplete(Shard, 3).Should().BeTrue("an error is better than an answer from an empty replica");
     }
 
     [Fact]
@@ -215,7 +215,7 @@ public sealed class CopyRuleTests
         cluster.UnixMs += 10_000;
         Report(index: 300, 1, 2, 3);
 
-        CopyRule.IsComplete(cluster.Current, Shard, 3).Should().BeFalse();
+        cluster.Current.IsComplete(Shard, 3).Should().BeFalse();
     }
 
     [Fact]
@@ -223,11 +223,11 @@ public sealed class CopyRuleTests
     {
         cluster.Register(3);
         Report(index: 200, 1, 2);
-        CopyRule.IsComplete(cluster.Current, Shard, 3).Should().BeFalse("the driver does not know yet how much it missed");
+        cluster.Current.IsComplete(Shard, 3).Should().BeFalse("the driver does not know yet how much it missed");
         cluster.UnixMs += 10_000;
         Report(index: 200, 1, 2, 3);
 
-        CopyRule.IsComplete(cluster.Current, Shard, 3).Should().BeTrue();
+        cluster.Current.IsComplete(Shard, 3).Should().BeTrue();
     }
 
     [Fact]
@@ -264,11 +264,11 @@ public sealed class CopyRuleTests
         cluster.UnixMs += 10_000;
         ReportVectorCount(1, 290);
         ReportVectorCount(3, 150);
-        CopyRule.IsComplete(cluster.Current, Shard, 3).Should().BeFalse();
+        cluster.Current.IsComplete(Shard, 3).Should().BeFalse();
 
         ReportVectorCount(3, 290);
 
-        CopyRule.IsComplete(cluster.Current, Shard, 3).Should().BeTrue();
+        cluster.Current.IsComplete(Shard, 3).Should().BeTrue();
     }
 
     private void Report(ulong index, params ulong[] workers)

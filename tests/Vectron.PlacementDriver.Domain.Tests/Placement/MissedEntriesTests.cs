@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Tests.Moves;
 using Vectron.PlacementDriver.Domain.Workers;
@@ -160,7 +160,7 @@ public sealed class MissedEntriesTests
         Report(index, 1, 2, 3);
     }
 
-    private bool IsComplete(ulong worker) => CopyRule.IsComplete(cluster.Current, cluster.Shard(1), worker);
+    private bool IsComplete(ulong worker) => cluster.Current.IsComplete(cluster.Shard(1), worker);
 
     private void Upgrade(int worker) => cluster.Register(worker, "", WorkerCapability.FullSnapshots);
 

@@ -23,7 +23,7 @@ public sealed class ImportedReplicasTests
         cluster.Do(With(Shard(5, 0, ulong.MaxValue, epoch, 1, 2, 7) with { LeaderId = 7 })).IsAccepted.Should().BeTrue();
 
         var shard = cluster.Shard(5);
-        shard.Replicas.Where(id => CopyRule.IsComplete(cluster.Current, shard, id)).Should().Equal(complete);
+        shard.Replicas.Where(id => cluster.Current.IsComplete(shard, id)).Should().Equal(complete);
         ShardRouter.RouteOf(cluster.Current, shard).Shard.LeaderId.Should().Be(routedTo, "the route names the leader if no replica is known to be complete");
     }
 
@@ -33,7 +33,7 @@ public sealed class ImportedReplicasTests
         cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
         cluster.Do(With(Shard(5, 0, ulong.MaxValue, 3, 7)));
 
-        CopyRule.IsComplete(cluster.Current, cluster.Shard(5), 7).Should().BeTrue("it holds everything that is left");
+        cluster.Current.IsComplete(cluster.Shard(5), 7).Should().BeTrue("it holds everything that is left");
     }
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class ImportedReplicasTests
         (IsComplete(1), IsComplete(2), IsComplete(7)).Should().Be((false, true, true));
         ShardRouter.RouteOf(cluster.Current, cluster.Shard(5)).Shard.LeaderId.Should().Be(2, "the leader holds fewer vectors");
 
-        bool IsComplete(ulong worker) => CopyRule.IsComplete(cluster.Current, cluster.Shard(5), worker);
+        bool IsComplete(ulong worker) => cluster.Current.IsComplete(cluster.Shard(5), worker);
 
         void Count(ulong worker, long vectors) => cluster.Do(TestCluster.Heartbeat(worker) with
         {

@@ -23,12 +23,12 @@ public sealed class CopiesAfterUpgradeTests
         Beat(epoch: 2, 2);
         OneMove.Beat(cluster, 2, epoch: 2, index: 150, members: [1, 2, 3, 4]);
         cluster.Shard(1).Replicas.Should().Contain(4);
-        CopyRule.IsComplete(cluster.Current, cluster.Shard(1), 4).Should().BeTrue("completeness is not tracked below this level");
+        cluster.Current.IsComplete(cluster.Shard(1), 4).Should().BeTrue("completeness is not tracked below this level");
 
         cluster.Do(new RaiseFeatureLevel(FeatureLevels.CompleteCopies)).IsAccepted.Should().BeTrue();
         Beat(epoch: 2, 1, 2, 3, 4);
 
-        cluster.Shard(1).Replicas.Where(id => CopyRule.IsComplete(cluster.Current, cluster.Shard(1), id)).Should().BeEquivalentTo([1ul, 2ul, 3ul]);
+        cluster.Shard(1).Replicas.Where(id => cluster.Current.IsComplete(cluster.Shard(1), id)).Should().BeEquivalentTo([1ul, 2ul, 3ul]);
 
         void Beat(ulong epoch, params ulong[] workers)
         {
@@ -48,11 +48,11 @@ public sealed class CopiesAfterUpgradeTests
         cluster.Put(cluster.Shard(1) with { BootstrapMembers = [4, 5] });
         Count(1);
         Count(2);
-        CopyRule.IsComplete(cluster.Current, cluster.Shard(1), 2).Should().BeFalse("worker 3 may hold more");
+        cluster.Current.IsComplete(cluster.Shard(1), 2).Should().BeFalse("worker 3 may hold more");
 
         Count(3);
 
-        CopyRule.IsComplete(cluster.Current, cluster.Shard(1), 3).Should().BeTrue();
+        cluster.Current.IsComplete(cluster.Shard(1), 3).Should().BeTrue();
 
         void Count(ulong worker) => cluster.Do(OneMove.Report(worker, epoch: 1, index: 300, leader: 2) with
         {

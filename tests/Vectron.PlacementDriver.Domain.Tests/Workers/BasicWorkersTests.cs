@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Freezing;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
@@ -26,7 +27,7 @@ public sealed class BasicWorkersTests
     {
         Run(cluster, 600_000);
 
-        OneMove.Members.Should().OnlyContain(id => ReplicaHealth.IsLive(cluster.Current, 1, id));
+        OneMove.Members.Should().OnlyContain(id => cluster.Current.IsLive(cluster.Shard(1), id));
         ShardRouter.RouteOf(cluster.Current, cluster.Shard(1)).Targets.Select(worker => worker.Id).Should().Equal(OneMove.Members);
         MovePlanner.PlanWhole(cluster.Current).Should().BeEmpty();
         SteadyHeartbeat.Evaluate(cluster.Current, TestCluster.Heartbeat(1) with { Leaders = [new ShardLeaderReport(1, 2)] }, null, cluster.UnixMs)
@@ -38,12 +39,12 @@ public sealed class BasicWorkersTests
     {
         var earlier = Create(FeatureLevels.BasicWorkers - 1);
         Run(earlier, 600_000);
-        ReplicaHealth.IsDead(earlier.Current, 1, 1).Should().BeTrue();
+        earlier.Current.IsDead(earlier.Shard(1), 1).Should().BeTrue();
 
         earlier.Do(new RaiseFeatureLevel(FeatureLevels.BasicWorkers));
         Run(earlier, 5_000);
 
-        OneMove.Members.Should().OnlyContain(id => ReplicaHealth.IsLive(earlier.Current, 1, id));
+        OneMove.Members.Should().OnlyContain(id => earlier.Current.IsLive(earlier.Shard(1), id));
     }
 
     [Fact]
@@ -51,7 +52,7 @@ public sealed class BasicWorkersTests
     {
         cluster.Beat(1);
 
-        ReplicaHealth.IsLive(cluster.Current, 1, 1).Should().BeFalse();
+        cluster.Current.IsLive(cluster.Shard(1), 1).Should().BeFalse();
         cluster.Worker(1).IsBasic.Should().BeTrue();
     }
 
@@ -72,7 +73,7 @@ public sealed class BasicWorkersTests
         cluster.Beat(1);
         cluster.Beat(1, (1, 2));
 
-        ReplicaHealth.IsLive(cluster.Current, 1, 1).Should().BeFalse();
+        cluster.Current.IsLive(cluster.Shard(1), 1).Should().BeFalse();
     }
 
     [Fact]
@@ -80,7 +81,7 @@ public sealed class BasicWorkersTests
     {
         cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
 
-        CopyRule.IsDoubtful(cluster.Current, cluster.Shard(1)).Should().BeTrue();
+        CopyRule.NewReplicaMayBeEmpty(cluster.Current, cluster.Shard(1)).Should().BeTrue();
     }
 
     [Fact]
@@ -93,7 +94,7 @@ public sealed class BasicWorkersTests
         cluster.UnixMs += 10_000;
         cluster.Beat(1, (1, 2));
 
-        CopyRule.IsComplete(cluster.Current, cluster.Shard(1), 1).Should().BeTrue();
+        cluster.Current.IsComplete(cluster.Shard(1), 1).Should().BeTrue();
     }
 
     [Fact]

@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Simulator.Cluster;
 using Vectron.PlacementDriver.Simulator.Scenarios;
 using Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
@@ -64,7 +64,7 @@ public sealed class SearchTests
         var incomplete = 0;
 
         var report = VirtualScenario.Play(
-            scenario, (_, state) => incomplete = state.Shards.Values.Sum(shard => shard.Replicas.Count(id => !CopyRule.IsComplete(state, shard, id))));
+            scenario, (_, state) => incomplete = state.Shards.Values.Sum(shard => shard.Replicas.Count(id => !state.IsComplete(shard, id))));
 
         report.Missed.Should().BeEmpty("{0}", ScenarioText.Explain(report));
         incomplete.Should().Be(2, "the worker is a live member of both shards again, but lacks the compacted entries");

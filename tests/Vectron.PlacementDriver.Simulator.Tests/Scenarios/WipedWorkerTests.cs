@@ -1,5 +1,5 @@
 using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Simulator.Scenarios;
 using Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 
@@ -22,7 +22,7 @@ public sealed class WipedWorkerTests
         var report = VirtualScenario.Play(scenario with { FullSnapshots = fullSnapshots }, (_, state) => last = state);
 
         report.Missed.Should().BeEmpty("{0}", ScenarioText.Explain(report));
-        var complete = last!.Shards.Values.Select(shard => shard.Replicas.Count(id => CopyRule.IsComplete(last, shard, id)));
+        var complete = last!.Shards.Values.Select(shard => shard.Replicas.Count(id => last.IsComplete(shard, id)));
         complete.Should().OnlyContain(count => count == (fullSnapshots ? 3 : 2));
     }
 

@@ -1,5 +1,5 @@
 using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Protocol.V1;
 
@@ -35,7 +35,7 @@ internal static class RouteInvariant
         return null;
     }
 
-    private static bool IsServingAndComplete(PlacementSnapshot state, Shard shard, ulong id) => state.Workers[id].IsServing && CopyRule.IsComplete(state, shard, id);
+    private static bool IsServingAndComplete(PlacementSnapshot state, Shard shard, ulong id) => state.Workers[id].IsServing && state.IsComplete(shard, id);
 
     private static bool Serves(PlacementSnapshot state, Shard shard, ulong id) => IsServingAndComplete(state, shard, id)
         && shard.Move?.TargetId != id

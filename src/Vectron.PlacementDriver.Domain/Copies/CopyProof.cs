@@ -1,0 +1,175 @@
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Restoring;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Copies;
+
+/// <summary>
+/// Proves that a replica holds all vectors of its shard. A group that has compacted its log sends a snapshot to a new member, and the
+/// snapshots of many workers carry no vectors. Such a replica is empty, but reports the right index and may become leader.
+/// </summary>
+/// <remarks>
+/// The initial members of a shard are complete, unless they start after the shard has begun to serve (<see cref="CopyEvidence"/>). Any
+/// other member is complete once it holds as many vectors as they do, has received the whole log, has received a snapshot between workers
+/// that announce <see cref="WorkerCapability.FullSnapshots"/>, or is confirmed by an operator. The result is <see cref="CopyHealth"/>.
+/// </remarks>
+public static class CopyProof
+{
+    /// <summary>The log index from which workers compact a group's log. Below it, a new member receives the whole log.</summary>
+    public const ulong CompactedFrom = 100;
+
+    /// <summary>How many entries a member may have missed and still get from the log.</summary>
+    internal const ulong MaxMissed = 50;
+
+    /// <summary>Whether replicas have to be proven complete at all.</summary>
+    internal static bool IsRequired(IPlacementState state) =>
+        state.FeatureLevel >= FeatureLevels.CompleteCopies && !state.Settings.TrustsReplicas;
+
+    /// <summary>Whether a replica was once proven complete and its disk still exists. Ignores restarts, marks and <c>trust_replicas</c>.</summary>
+    internal static bool WasProven(IPlacementState state, Shard shard, ulong workerId) =>
+        shard.IsCompleteOn(workerId) && state.FindWorker(workerId) is { IsRetired: false };
+
+    /// <summary>
+    /// The replica that search-only workers copy: the leader, unless only others were proven to hold all vectors. Depends on nothing but the
+    /// shard and the feature level, because workers keep their lists.
+    /// </summary>
+    internal static ulong FindCopied(IPlacementState state, Shard shard)
+    {
+        if (shard.LeaderId == 0 || state.FeatureLevel < FeatureLevels.CompleteCopies || IsSource(shard.LeaderId))
+        {
+            return shard.LeaderId;
+        }
+
+        foreach (var id in shard.Replicas)
+        {
+            if (IsSource(id))
+            {
+                return id;
+            }
+        }
+
+        return shard.LeaderId;
+
+        bool IsSource(ulong id) => shard.IsCompleteOn(id) && !shard.IsMarkedOn(id);
+    }
+
+    /// <summary>Returns the shard, with a replica that has caught up marked as complete if that is proven.</summary>
+    internal static Shard Prove(IPlacementState state, Shard shard, ulong workerId) =>
+        IsRequired(state) && !shard.IsCompleteOn(workerId) && IsProven(state, shard, workerId)
+            ? shard.WithCopy(workerId, isComplete: true) with { CopyFailedUnixMs = null }
+            : shard;
+
+    /// <summary>Whether the leader of a group sends all vectors to new members.</summary>
+    internal static bool SendsVectors(IPlacementState state, Shard shard, ulong leaderId) =>
+        state.FindWorker(leaderId) is { HasFullSnapshots: true } && WasProven(state, shard, leaderId) && !shard.IsMarkedOn(leaderId);
+
+    /// <summary>The highest index that a replica of a shard has reported; 0 when none has.</summary>
+    internal static ulong HighestIndex(IPlacementState state, Shard shard, ulong exceptId = 0)
+    {
+        ulong highest = 0;
+        foreach (var id in shard.Replicas)
+        {
+            if (id != exceptId && state.FindWorker(id) is { } worker)
+            {
+                highest = Math.Max(highest, Math.Max(
+                    ReplicaIndexes.Find(worker.Indexes, shard.Id), ReplicaIndexes.Find(worker.EarlierIndexes, shard.Id)));
+            }
+        }
+
+        return highest;
+    }
+
+    /// <summary>Whether a replica that has applied this much may get a snapshot for what it misses, because the log was compacted.</summary>
+    internal static bool MissesTooMuch(IPlacementState state, Shard shard, ulong workerId, ulong applied) =>
+        HighestIndex(state, shard, exceptId: workerId) is >= CompactedFrom and var highest && highest > applied + MaxMissed;
+
+    /// <summary>
+    /// Whether nothing was ever written to a shard: no replica reports progress, and an initial member has been running since before the
+    /// shard existed. Basic workers never report progress, so they prove nothing. Nor does a state that was restored or imported.
+    /// </summary>
+    internal static bool IsUnwritten(IPlacementState state, Shard shard)
+    {
+        if (shard.Epoch >= RaisedState.Step
+            || HighestIndex(state, shard) != 0
+            || state.FindCollection(shard.Collection) is not { } collection)
+        {
+            return false;
+        }
+
+        foreach (var id in shard.Replicas)
+        {
+            if (shard.BootstrapMembers.Contains(id)
+                && state.IsLive(shard, id)
+                && state.FindWorker(id) is { Indexes: not null } worker
+                && (worker.Protocol == WorkerProtocol.Extended || BasicWorkers.FindHost(state, shard) == 0)
+                && worker.RegisteredUnixMs <= collection.CreatedUnixMs)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Whether a complete replica reports its number of vectors, so that a new one can be compared with it.</summary>
+    internal static bool CountsVectors(IPlacementState state, Shard shard)
+    {
+        foreach (var id in shard.Replicas)
+        {
+            if (state.IsComplete(shard, id) && state.FindWorker(id)!.CountVectors(shard.Id) is not null)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private static bool IsProven(IPlacementState state, Shard shard, ulong workerId)
+    {
+        if (state.FindWorker(workerId) is not { } worker)
+        {
+            return false;
+        }
+
+        var applied = ReplicaIndexes.Find(worker.Indexes, shard.Id);
+        return IsUnwritten(state, shard)
+            || (worker.HasFullSnapshots && shard.Move is { SentVectors: true, TargetId: var target } && target == workerId)
+            || ((applied == 0 || !MissesTooMuch(state, shard, workerId, applied))
+                && (applied is > 0 and < CompactedFrom || HoldsAsManyAsOthers(state, shard, worker)));
+    }
+
+    // The count of a replica that is away or hung is stale: an empty replica may have reached it with new vectors alone.
+    private static bool IsFollowing(IPlacementState state, Shard shard, ulong workerId) =>
+        state.IsLive(shard, workerId) && !state.FindWorker(workerId)!.HangsOn(shard.Id);
+
+    // Compares with the complete replicas that report a number. If no replica is complete, all must report one, and the highest wins.
+    private static bool HoldsAsManyAsOthers(IPlacementState state, Shard shard, Worker worker)
+    {
+        if (worker.CountVectors(shard.Id) is not { } held)
+        {
+            return false;
+        }
+
+        var isNoneComplete = !shard.Replicas.Any(shard.IsCompleteOn);
+        var (others, counted) = (0, 0);
+        foreach (var id in shard.Replicas)
+        {
+            if (id != worker.Id && (isNoneComplete || state.IsComplete(shard, id)))
+            {
+                var count = state.FindWorker(id)?.CountVectors(shard.Id);
+                if (count > held)
+                {
+                    return false;
+                }
+
+                others++;
+                counted += count is not null && IsFollowing(state, shard, id) ? 1 : 0;
+            }
+        }
+
+        return counted > 0 && (counted == others || !isNoneComplete);
+    }
+}

@@ -1,0 +1,48 @@
+namespace Vectron.PlacementDriver.Domain.Health;
+
+/// <summary>The word for each status. The API, the command line, the page and the logs all use it.</summary>
+public static class HealthNames
+{
+    /// <summary>The word for a worker's health.</summary>
+    public static string Of(WorkerHealth health) => health switch
+    {
+        WorkerHealth.Up => "up",
+        WorkerHealth.Joining => "joining",
+        WorkerHealth.Impaired => "impaired",
+        WorkerHealth.Silent => "silent",
+        WorkerHealth.Down => "down",
+        _ => "retired",
+    };
+
+    /// <summary>The word for a replica's health.</summary>
+    public static string Of(ReplicaHealth health) => health switch
+    {
+        ReplicaHealth.Live => "live",
+        ReplicaHealth.CatchingUp => "catching up",
+        ReplicaHealth.Hung => "hung",
+        ReplicaHealth.Stopped => "stopped",
+        ReplicaHealth.Silent => "silent",
+        _ => "dead",
+    };
+
+    /// <summary>The word for a copy's health.</summary>
+    public static string Of(CopyHealth health) => health switch
+    {
+        CopyHealth.Complete => "complete",
+        CopyHealth.Restarted => "restarted",
+        CopyHealth.Unverified => "unverified",
+        _ => "incomplete",
+    };
+
+    /// <summary>The word for a shard's health.</summary>
+    public static string Of(ShardHealth health) => health switch
+    {
+        ShardHealth.Full => "full",
+        ShardHealth.Reduced => "reduced",
+        ShardHealth.NoMajority => "no majority",
+        _ => "none",
+    };
+
+    /// <summary>The word for a severity.</summary>
+    public static string Of(Severity severity) => severity == Severity.Error ? "error" : "warning";
+}

@@ -1,0 +1,86 @@
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Health;
+
+/// <summary>Derives the health of workers, replicas and copies from the state. No other code defines it.</summary>
+public static class HealthOf
+{
+    /// <summary>The health of a worker.</summary>
+    public static WorkerHealth Worker(Worker worker) => worker switch
+    {
+        { IsRetired: true } => WorkerHealth.Retired,
+        { IsDown: true } => WorkerHealth.Down,
+        { State: WorkerState.Joining } when worker.Healthy || worker.Shards.IsEmpty => WorkerHealth.Joining,
+        { Healthy: false } => WorkerHealth.Silent,
+        { HungShards: not null } or { IsHeldBack: true } => WorkerHealth.Impaired,
+        _ => WorkerHealth.Up,
+    };
+
+    /// <summary>The health of a shard's replica on a worker.</summary>
+    public static ReplicaHealth Replica(IPlacementState state, Shard shard, ulong workerId) => Replica(state, shard, state.FindWorker(workerId));
+
+    /// <summary>The health of a shard's copy on a worker.</summary>
+    public static CopyHealth Copy(IPlacementState state, Shard shard, ulong workerId) => Copy(state, shard, state.FindWorker(workerId));
+
+    /// <summary>Whether a replica takes part in its group.</summary>
+    public static bool IsLive(this IPlacementState state, Shard shard, ulong workerId) => Replica(state, shard, workerId).Allows(Permission.Vote);
+
+    /// <summary>Whether a replica must be replaced.</summary>
+    public static bool IsDead(this IPlacementState state, Shard shard, ulong workerId) => Replica(state, shard, workerId).Allows(Permission.Remove);
+
+    /// <summary>Whether a replica counts as holding all vectors.</summary>
+    public static bool IsComplete(this IPlacementState state, Shard shard, ulong workerId) => Copy(state, shard, workerId) == CopyHealth.Complete;
+
+    /// <summary>Counts the replicas of a shard that take part in its group.</summary>
+    internal static int CountLive(this IPlacementState state, Shard shard)
+    {
+        var live = 0;
+        foreach (var id in shard.Replicas)
+        {
+            live += state.IsLive(shard, id) ? 1 : 0;
+        }
+
+        return live;
+    }
+
+    internal static ReplicaHealth Replica(IPlacementState state, Shard shard, Worker? worker) => worker switch
+    {
+        null or { IsDown: true } => ReplicaHealth.Dead,
+        { IsServing: false } => ReplicaHealth.Silent,
+        _ when worker.StoppedSince(shard.Id) == 0 => RunningReplica(shard, worker),
+        _ => HasStoppedForGood(state, shard, worker) ? ReplicaHealth.Dead : ReplicaHealth.Stopped,
+    };
+
+    /// <summary>The health of a replica that is known to run.</summary>
+    internal static ReplicaHealth RunningReplica(Shard shard, Worker worker) =>
+        shard.Move is { Phase: MovePhase.Adding or MovePhase.CatchingUp } move && move.TargetId == worker.Id ? ReplicaHealth.CatchingUp
+        : worker.HangsOn(shard.Id) ? ReplicaHealth.Hung
+        : ReplicaHealth.Live;
+
+    internal static CopyHealth Copy(IPlacementState state, Shard shard, Worker? worker) =>
+        worker is not { IsRetired: false } || shard.IsMarkedOn(worker.Id) ? CopyHealth.Incomplete
+        : !CopyProof.IsRequired(state) ? CopyHealth.Complete
+        : !shard.IsCompleteOn(worker.Id) ? CopyHealth.Unverified
+        : worker.EarlierIndexes is null ? CopyHealth.Complete
+        : CopyHealth.Restarted;
+
+    /// <summary>When a replica that is silent or stopped becomes dead if nothing changes, by the cluster's clock.</summary>
+    internal static long DeadFromUnixMs(IPlacementState state, Shard shard, Worker worker) => Math.Max(
+        worker.MaintenanceUntilUnixMs,
+        worker.IsServing ? StoppedDeadline(state, shard, worker) : worker.LastHeartbeatUnixMs + state.Settings.SilenceUntilDownMs);
+
+    private static bool HasStoppedForGood(IPlacementState state, Shard shard, Worker worker) =>
+        !(worker.IsInMaintenance && state.FeatureLevel >= FeatureLevels.KeptInMaintenance)
+        && worker.LastHeartbeatUnixMs >= StoppedDeadline(state, shard, worker);
+
+    // A stopped replica gets the down time. A restart of its worker starts that time again, up to twice the down time in all.
+    private static long StoppedDeadline(IPlacementState state, Shard shard, Worker worker)
+    {
+        var (since, limitMs) = (worker.StoppedSince(shard.Id), state.Settings.DownAfterMs);
+        return Math.Clamp(worker.RegisteredUnixMs, since, since + limitMs) + limitMs;
+    }
+}
