@@ -1,11 +1,17 @@
+using Vectron.PlacementDriver.Domain.Health;
+
 namespace Vectron.PlacementDriver.Domain.Answers;
 
-/// <summary>The conditions of a cluster that hold moves back. Plans and progress reports end with them.</summary>
+/// <summary>The findings that explain why replicas move or stay. Plans and progress reports end with them.</summary>
 internal static class ClusterNotes
 {
-    /// <summary>One sentence or two for each condition that applies.</summary>
-    public static IEnumerable<string> Of(PlacementSnapshot snapshot) =>
-        new[] { ProtocolSentences.Of(snapshot), SpareSentences.Of(snapshot), CopySentences.OfMarked(snapshot), CopySentences.Of(snapshot) }
-            .OfType<string>()
-            .Select(note => note + ".");
+    /// <summary>Describes these findings, one line each.</summary>
+    /// <returns>The lines, and whether any finding calls for a move.</returns>
+    public static (string[] Lines, bool NeedsMoves) Of(PlacementSnapshot snapshot)
+    {
+        var findings = HealthReport.Of(snapshot, checker => checker.MendedBy is not null || checker.BlocksMoves).Findings;
+        return (
+            [.. findings.Select(finding => $"{Wording.AsSentence(finding.Problem)} {finding.Outlook}".TrimEnd())],
+            findings.Any(finding => finding.Outlook.Length > 0));
+    }
 }

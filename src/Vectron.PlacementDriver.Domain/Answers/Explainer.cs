@@ -19,27 +19,20 @@ public static class Explainer
     public static ShardExplanation Explain(PlacementSnapshot snapshot, Shard shard, Worker? there = null)
     {
         var sentences = ImmutableArray.CreateBuilder<string>();
-        sentences.Add(SayWhere(shard));
+        sentences.Add(DescribeShard(snapshot, shard));
         if (!shard.PlacementReason.IsEmpty)
         {
             sentences.Add($"When it was created: {shard.PlacementReason}.");
         }
 
-        sentences.AddRange(shard.Hosts.Select(id => SayHost(snapshot, shard, id)));
-        if (!shard.FormerHosts.IsEmpty)
+        sentences.AddRange(shard.Hosts.Select(id => DescribeHost(snapshot, shard, id)));
+        if (shard.FormerHosts.Where(former => former.WasMember).Select(former => former.WorkerId).ToArray() is [_, ..] formerMembers)
         {
-            sentences.Add($"It was on {Wording.Workers([.. shard.FormerHosts.Select(former => former.WorkerId)])} before; its group takes no former member back.");
+            sentences.Add($"It used to be on {Wording.Workers(formerMembers)}. Former members cannot rejoin it.");
         }
 
-        if (SpareSentences.Of(snapshot, [shard]) is { } spare)
-        {
-            sentences.Add(spare + ".");
-        }
-
-        sentences.AddRange(CopySentences.FindMarked(snapshot, shard).Where(id => !shard.IsHost(id))
-            .Select(id => Sentence.Of($"Worker {id} (search-only) lacks vectors, as a scrub found, so it gets no searches.")));
         sentences.AddRange(LoadSentences.Of(snapshot, shard));
-        sentences.AddRange(WaitSentences.Of(snapshot, shard));
+        sentences.AddRange(ShardOutlook.Of(snapshot, shard));
         ImmutableArray<Decision> decisions = [];
         if (there is not null)
         {
@@ -50,33 +43,43 @@ public static class Explainer
         return new ShardExplanation(shard.Id, snapshot.Revision, sentences.ToImmutable(), decisions);
     }
 
-    private static string SayWhere(Shard shard) =>
-        Sentence.Of($"Shard {shard.Id} of collection {QuotedText.Of(shard.Collection)} is at epoch {shard.Epoch} on {Wording.Workers(shard.Replicas)}, {shard.Replicas.Length} of {shard.ReplicationFactor} replicas; ")
+    private static string DescribeShard(PlacementSnapshot snapshot, Shard shard) =>
+        Sentence.Of($"Shard {shard.Id} of collection {QuotedText.Of(shard.Collection)} is at epoch {shard.Epoch} on {Wording.Workers(shard.Replicas)}, ")
+        + $"{ShardTally.Of(snapshot, shard).Describe()}; "
         + (shard.LeaderId == 0 ? "no leader was reported yet." : Sentence.Of($"worker {shard.LeaderId} leads it."));
 
-    private static string SayHost(PlacementSnapshot snapshot, Shard shard, ulong id)
+    private static string DescribeHost(PlacementSnapshot snapshot, Shard shard, ulong id)
     {
         var worker = snapshot.Workers[id];
-        var role = id == shard.JoiningId ? "is to get a replica"
-            : id == shard.LeavingId ? "is about to leave"
-            : id == shard.LeaderId ? "leads" : "follows";
-        var health = worker switch
+        var role = id == shard.JoiningId ? "joining" : id == shard.LeavingId ? "leaving" : id == shard.LeaderId ? "leader" : "follower";
+        var zone = worker.Location.Zone.Length == 0 ? "" : $", zone {worker.Location.Zone}";
+        var stage = worker.IsDraining ? ", draining" : worker.IsInMaintenance ? ", in maintenance" : "";
+        var copy = !shard.Bootstrapped || !shard.Replicas.Contains(id) || worker.IsRetired ? "" : HealthOf.Copy(snapshot, shard, id) switch
         {
-            { IsRetired: true } => "has lost its disk",
-            { IsDown: true } => Sentence.Of($"is down for {Wording.Duration(snapshot.ClockUnixMs - worker.DownSinceUnixMs)}"),
-            { Healthy: false } => Sentence.Of($"is silent for {Wording.Duration(snapshot.ClockUnixMs - worker.LastHeartbeatUnixMs)}"),
-            { State: WorkerState.Joining } => "has restarted and was not heard from yet",
-            _ when worker.StoppedSince(shard.Id) is var since and not 0 => Sentence.Of($"does not run it for {Wording.Duration(snapshot.ClockUnixMs - since)}"),
-            _ when worker.HangsOn(shard.Id) => "sends heartbeats, but does not serve it",
-            _ => "serves",
+            CopyHealth.Unverified => " Its copy is unverified and might lack vectors.",
+            CopyHealth.Incomplete => " Its copy is incomplete: a scrub found missing vectors.",
+            _ => "",
         };
-        var zone = worker.Location.Zone.Length == 0 ? "" : $" in zone {worker.Location.Zone}";
-        return Sentence.Of($"Worker {id}{zone} {role} and {health}")
-            + (worker.IsDraining ? "; it is draining" : worker.IsInMaintenance ? "; it is in maintenance" : "")
-            + (CopySentences.IsUnproven(snapshot, shard, id)
-                ? $"; {(shard.IsMarkedOn(id) ? "a scrub found that it lacks vectors" : "it might lack vectors")}, so requests go to others as long as there are complete replicas"
-                : "")
-            + (FindReasonForNoList(snapshot, worker) is { } reason ? $"; it gets no list, {reason}." : ".");
+        return Sentence.Of($"Worker {id} ({role}{zone}{stage}) {DescribeReplica(snapshot, shard, worker)}.{copy}")
+            + (FindReasonForNoList(snapshot, worker) is { } reason ? $" It gets no list, {reason}." : "");
+    }
+
+    private static string DescribeReplica(PlacementSnapshot snapshot, Shard shard, Worker worker)
+    {
+        var replica = HealthOf.Replica(snapshot, shard, worker);
+        var stopped = $"stopped running it {Wording.Duration(snapshot.ClockUnixMs - worker.StoppedSince(shard.Id))} ago";
+        return (HealthOf.Worker(worker), replica) switch
+        {
+            (WorkerHealth.Retired, _) => "is retired: its disk is lost",
+            ((WorkerHealth.Silent or WorkerHealth.Down) and var health, _) =>
+                $"is {HealthNames.Of(health)}: its last heartbeat came {Wording.Duration(snapshot.ClockUnixMs - worker.LastHeartbeatUnixMs)} ago",
+            (WorkerHealth.Joining, _) => "has restarted and has sent no heartbeat yet",
+            (_, ReplicaHealth.Stopped) when !shard.Bootstrapped || worker.Id == shard.JoiningId => "has not started it yet",
+            (_, ReplicaHealth.Stopped) => stopped,
+            (_, ReplicaHealth.Dead) => stopped + ", so the replica is dead",
+            (_, ReplicaHealth.Hung) => "sends heartbeats, but the replica is hung",
+            _ => "is " + HealthNames.Of(replica),
+        };
     }
 
     // A worker without a list keeps what it has and learns nothing of any change.
@@ -93,8 +96,8 @@ public static class Explainer
         if (shard.IsHost(there.Id))
         {
             return (
-                snapshot.Freeze is not null ? Sentence.Of($"Worker {there.Id} is to have it, and gets empty lists while the cluster is frozen.")
-                    : FindReasonForNoList(snapshot, there) is { } reason ? Sentence.Of($"Worker {there.Id} is to have it, but gets no list, {reason}.")
+                snapshot.Freeze is not null ? Sentence.Of($"Worker {there.Id} should hold it, but gets empty lists while the cluster is frozen.")
+                    : FindReasonForNoList(snapshot, there) is { } reason ? Sentence.Of($"Worker {there.Id} should hold it, but gets no list, {reason}.")
                     : Sentence.Of($"Worker {there.Id} has it in its list."),
                 []);
         }
@@ -109,7 +112,7 @@ public static class Explainer
         var decisions = DeciderChain.Explain(question);
         return decisions.FirstOrDefault(decision => decision.Verdict != Verdict.Yes) is { } refusal
             ? ($"Not on worker {Sentence.Of($"{there.Id}")}{(refusal.Verdict == Verdict.Throttle ? " now" : "")}: {refusal.Sentence}.", decisions)
-            : (Sentence.Of($"Nothing forbids it on worker {there.Id}, which holds {context.InFlight.ReplicasOf(there)} replicas; a replica goes there when it is wanted elsewhere and no other worker has less load for its capacity."), decisions);
+            : (Sentence.Of($"Worker {there.Id} may take it, and holds {context.InFlight.ReplicasOf(there)} replicas. When a replica has to move, it goes to the eligible worker with the least load for its capacity."), decisions);
     }
 
     // The most urgent reason to place a replica on another worker.

@@ -35,18 +35,20 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
         var sentences = ImmutableArray.CreateBuilder<string>();
         var kinds = Moves.GroupBy(move => move.Kind).OrderBy(group => group.Key)
             .Select(group => Sentence.Of($"{group.Count()} {MoveName.Of(group.Key)}"));
-        sentences.Add(Moves.IsEmpty
-            ? snapshot.MovingShards.IsEmpty ? StuckSentences.Of(supposed ?? snapshot, isSupposed: supposed is not null) ?? "Nothing has to move." : "Nothing more begins now."
-            : $"{Wording.Count(Moves.Length, "move")}: {string.Join(", ", kinds)}.");
+        var (notes, needsMoves) = ClusterNotes.Of(supposed ?? snapshot);
+        sentences.Add(!Moves.IsEmpty ? $"{Wording.Count(Moves.Length, "move")}: {string.Join(", ", kinds)}."
+            : !snapshot.MovingShards.IsEmpty ? "No further move can start now."
+            : needsMoves ? "No move can start now."
+            : "Nothing has to move.");
         if (!snapshot.MovingShards.IsEmpty)
         {
-            sentences.Add($"Not counted: {Wording.Count(snapshot.MovingShards.Count, "move")} on the way already.");
+            sentences.Add($"Not counted: {Wording.Count(snapshot.MovingShards.Count, "move")} already in progress.");
         }
 
         var loads = LoadMap.Of(snapshot);
         foreach (var start in ReshapePlanner.Plan(snapshot, loads))
         {
-            sentences.Add(Sentence.Of($"A {ReshapeName.Of(start)} begins by itself: {start.Reason}."));
+            sentences.Add(Sentence.Of($"A {ReshapeName.Of(start)} will start: {start.Reason}."));
         }
 
         if (ReshapePlanner.FindWaiting(snapshot, loads) is var (waiting, obstacle))
@@ -56,10 +58,10 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
 
         if (SpareSentences.After(supposed ?? snapshot, Moves) is { } spare)
         {
-            sentences.Add(spare + ".");
+            sentences.Add(Wording.AsSentence(spare));
         }
 
-        sentences.AddRange(ClusterNotes.Of(snapshot));
+        sentences.AddRange(notes);
         if (snapshot.Freeze is { } freeze)
         {
             sentences.Add($"Nothing is planned while the cluster is frozen: {freeze.Reason}.");

@@ -17,7 +17,7 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 public sealed record MoveProgress(
     long Revision, ImmutableArray<Shard> OnTheirWay, int Wanted, int CompletedLately, long BytesLeft, long MsLeft)
 {
-    /// <summary>The period over which the pace is measured.</summary>
+    /// <summary>The longest period over which the pace is measured.</summary>
     public const long LatelyMs = 600_000;
 
     /// <summary>Measures the progress in a state.</summary>
@@ -25,10 +25,7 @@ public sealed record MoveProgress(
     {
         ImmutableArray<Shard> moving = [.. snapshot.MovingShards.Select(id => snapshot.Shards[id]).Where(shard => shard.IsMoving)];
         var wanted = MovePlan.Whole(snapshot).Moves;
-        var completed = snapshot.History.Entries.Count(entry =>
-            entry.Subject == HistorySubject.Move
-            && entry.UnixMs > snapshot.ClockUnixMs - LatelyMs
-            && entry.Text.SaysCompleted);
+        var (completed, pace) = (CountCompleted(snapshot), MovePace.Of(snapshot, LatelyMs));
         var left = moving.Length + wanted.Length;
         var bytes = moving.Where(shard => shard.Move!.TargetId != 0).Sum(shard => BytesOf(snapshot, shard.Id))
             + wanted.Where(move => move.TargetId != 0).Sum(move => BytesOf(snapshot, move.ShardId));
@@ -38,39 +35,40 @@ public sealed record MoveProgress(
             wanted.Length,
             completed,
             bytes,
-            left == 0 ? 0 : completed == 0 ? -1 : left * LatelyMs / completed);
+            left == 0 ? 0 : pace.Completed == 0 ? -1 : Math.Max(left * pace.ElapsedMs / pace.Completed, 1_000));
     }
 
     /// <summary>Describes the progress in sentences.</summary>
     public ImmutableArray<string> Describe(PlacementSnapshot snapshot)
     {
         var sentences = ImmutableArray.CreateBuilder<string>();
+        var (notes, needsMoves) = ClusterNotes.Of(snapshot);
         sentences.Add(OnTheirWay.IsEmpty && Wanted == 0 && snapshot.Reshapes.IsEmpty
-            ? StuckSentences.Of(snapshot, isSupposed: false) ?? "Nothing moves and nothing has to."
-            : $"{Wording.Count(OnTheirWay.Length, "move")} on the way, {Wording.Count(Wanted, "more move")} wanted, {Wording.Count(CompletedLately, "move")} completed in the last {Wording.Duration(LatelyMs)}.");
+            ? needsMoves ? "No move can start now." : "Nothing moves and nothing has to."
+            : Sentence.Of($"{Wording.Count(OnTheirWay.Length, "move")} in progress, {Wanted} more planned, {CompletedLately} completed in the last {Wording.Duration(LatelyMs)}."));
         if (BytesLeft > 0)
         {
-            sentences.Add($"About {Wording.Bytes(BytesLeft)} have yet to travel.");
+            sentences.Add($"About {Wording.Bytes(BytesLeft)} remain to be copied.");
         }
 
         if (MsLeft != 0)
         {
             sentences.Add(MsLeft < 0
-                ? "Nothing was completed of late, so nobody can tell how long it takes."
-                : $"At the pace of late it takes about {Wording.Duration(MsLeft)}.");
+                ? "No estimate yet."
+                : $"About {Wording.Duration(MsLeft)} left at the current pace.");
         }
 
         foreach (var reshape in snapshot.Reshapes.Values)
         {
-            sentences.Add(Sentence.Of($"The {ReshapeName.Of(reshape)} is {ReshapeName.Of(reshape.Phase)} for {Wording.Duration(snapshot.ClockUnixMs - reshape.PhaseSinceUnixMs)} and waits: {ReshapeObstacle.Find(snapshot, reshape)}."));
+            sentences.Add(Sentence.Of($"The {ReshapeName.Of(reshape)} has been {ReshapeName.Of(reshape.Phase)} for {Wording.Duration(snapshot.ClockUnixMs - reshape.PhaseSinceUnixMs)} and waits: {ReshapeObstacle.Find(snapshot, reshape)}."));
         }
 
         foreach (var pause in snapshot.Pauses)
         {
-            sentences.Add($"{Scheduling.SchedulingName.Of(pause.Kind)} is paused for {Wording.Duration(snapshot.ClockUnixMs - pause.SinceUnixMs)}{(pause.Reason.IsEmpty ? "" : ": " + pause.Reason)}.");
+            sentences.Add($"{Scheduling.SchedulingName.Of(pause.Kind)} has been paused for {Wording.Duration(snapshot.ClockUnixMs - pause.SinceUnixMs)}{(pause.Reason.IsEmpty ? "" : ": " + pause.Reason)}.");
         }
 
-        sentences.AddRange(ClusterNotes.Of(snapshot));
+        sentences.AddRange(notes);
         if (snapshot.Freeze is { } freeze)
         {
             sentences.Add($"The cluster is frozen: {freeze.Reason}.");
@@ -82,6 +80,9 @@ public sealed record MoveProgress(
     /// <summary>Says what a move waits for.</summary>
     public static string WaitsFor(PlacementSnapshot snapshot, Shard shard) =>
         MoveObstacle.Find(snapshot, shard) ?? "the next heartbeat of the shard's leader";
+
+    private static int CountCompleted(PlacementSnapshot snapshot) => snapshot.History.Entries.Count(entry =>
+        entry.Subject == HistorySubject.Move && entry.UnixMs > snapshot.ClockUnixMs - LatelyMs && entry.Text.SaysCompleted);
 
     // The memory of a member divided by its number of replicas, because workers do not report bytes per shard.
     private static long BytesOf(PlacementSnapshot snapshot, ulong shardId)

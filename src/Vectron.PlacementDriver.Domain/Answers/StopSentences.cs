@@ -12,18 +12,18 @@ internal static class StopSentences
         var who = Wording.Workers(forecast.WorkerIds);
         var sentences = ImmutableArray.CreateBuilder<string>();
         sentences.Add(Sentence.Of(
-            $"If {who} stopped now, {forecast.Shards} of {snapshot.Shards.Values.Count(shard => !shard.Retiring)} shards would lose a replica or more."));
+            $"If {who} stopped now, {forecast.Shards} of {snapshot.Shards.Values.Count(shard => !shard.Retiring)} shards would lose at least one replica."));
         sentences.Add(forecast.LosesQuorum.IsEmpty
             ? "No shard would lose its quorum."
-            : Sentence.Of($"{Wording.Shards(forecast.LosesQuorum)} would lose the majority of the replicas and serve nothing until one of the workers is back."));
+            : Wording.AsSentence($"{Wording.Shards(forecast.LosesQuorum, "would lose its", "would lose their")} majority and stop serving until one of the workers is back"));
         if (!forecast.WithoutQuorum.IsEmpty)
         {
-            sentences.Add(Sentence.Of($"{Wording.Shards(forecast.WithoutQuorum)} have no live majority even now."));
+            sentences.Add(Wording.AsSentence($"{Wording.Shards(forecast.WithoutQuorum, "has", "have")} no live majority even now"));
         }
 
         if (!forecast.LosesRedundancy.IsEmpty)
         {
-            sentences.Add(Sentence.Of($"{Wording.Shards(forecast.LosesRedundancy)} would go on serving with fewer live replicas than before."));
+            sentences.Add(Wording.AsSentence($"{Wording.Shards(forecast.LosesRedundancy)} would keep serving with reduced redundancy"));
         }
 
         if (forecast.Routed > 0)
@@ -31,12 +31,12 @@ internal static class StopSentences
             sentences.Add($"Gateways are sent there for {Wording.Count(forecast.Routed, "shard")}. To stop a worker without failed calls, first run worker maintenance ID TIME --wait.");
         }
 
-        sentences.AddRange(SayRefill(snapshot, forecast, others));
+        sentences.AddRange(DescribeRefill(snapshot, forecast, others));
         sentences.Add(Advise(snapshot, forecast));
         return sentences.ToImmutable();
     }
 
-    private static IEnumerable<string> SayRefill(
+    private static IEnumerable<string> DescribeRefill(
         PlacementSnapshot snapshot, StopForecast forecast, ImmutableArray<Worker> others)
     {
         if (forecast.Shards == 0)
@@ -46,7 +46,7 @@ internal static class StopSentences
 
         if (!forecast.KeepsReplicas.IsEmpty)
         {
-            yield return Sentence.Of($"{Wording.Shards(forecast.KeepsReplicas)} would get no other replicas, however long they stayed away, because new ones might be empty: see doctor.");
+            yield return Wording.AsSentence($"{Wording.Shards(forecast.KeepsReplicas)} would never be repaired, because new replicas might be empty: see doctor");
             if (forecast.KeepsReplicas.Length == forecast.Shards)
             {
                 yield break;
@@ -79,8 +79,8 @@ internal static class StopSentences
         return forecast.Shards == 0
             ? "They may stop."
             : forecast.KeepsReplicas.Length == forecast.Shards
-            ? "They may stop. To take them away for good drain them first."
-            : Sentence.Of($"They may stop. For a restart announce maintenance first: after {seconds} s of silence their replicas are replaced otherwise. To take them away for good drain them first.");
+            ? "They may stop. To remove them for good, drain them first."
+            : Sentence.Of($"They may stop. Before a restart, announce maintenance, or their replicas are replaced after {seconds} s of silence. To remove them for good, drain them first.");
     }
 
     private static bool HasKnownDisk(Worker worker) => worker.Resources.DiskBytes > 0 && worker.Load.DiskMilliPercent > 0;

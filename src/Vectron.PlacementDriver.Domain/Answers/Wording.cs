@@ -1,3 +1,4 @@
+using System.Globalization;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Validation;
 
@@ -11,11 +12,21 @@ internal static class Wording
     /// <summary>"worker 3" or "workers 3, 5 and 7".</summary>
     public static string Workers(IReadOnlyCollection<ulong> ids) => List("worker", ids);
 
-    /// <summary>"Shard 3" or "12 shards (3, 5, 7, 9, 11 and 7 more)".</summary>
+    /// <summary>"shard 3" or "12 shards (3, 5, 7, 9, 11 and 7 more)".</summary>
     public static string Shards(IReadOnlyCollection<ulong> ids) => ids.Count == 1
-        ? Sentence.Of($"Shard {ids.First()}")
+        ? Sentence.Of($"shard {ids.First()}")
         : Sentence.Of($"{ids.Count} shards ({string.Join(", ", ids.Take(MaxNamed))}")
             + (ids.Count > MaxNamed ? Sentence.Of($" and {ids.Count - MaxNamed} more)") : ")");
+
+    /// <summary>The shards followed by a verb in the singular or the plural: "shard 3 has".</summary>
+    public static string Shards(IReadOnlyCollection<ulong> ids, string singular, string plural) => $"{Shards(ids)} {(ids.Count == 1 ? singular : plural)}";
+
+    /// <summary>A clause as a sentence, with a capital letter and a full stop.</summary>
+    public static string AsSentence(string clause) => $"{char.ToUpperInvariant(clause[0])}{clause[1..]}.";
+
+    /// <summary>A time of the cluster's clock, in UTC.</summary>
+    public static string Time(long unixMs) =>
+        DateTimeOffset.FromUnixTimeMilliseconds(Math.Clamp(unixMs, 0, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds())).ToString("u", CultureInfo.InvariantCulture);
 
     /// <summary>"1 move" or "3 moves".</summary>
     public static string Count(int count, string what) => Sentence.Of($"{count} {what}{(count == 1 ? "" : "s")}");

@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Routing;
@@ -77,7 +78,7 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
         }
 
         var sets = ReplicaPlacer.Place(
-            suitable,
+            SteadyDecider.Prefer(draft, suitable, FactorIn(draft)),
             ShardsIn(draft),
             FactorIn(draft),
             draft.FindShard,

@@ -107,4 +107,6 @@ internal enum MessageCode
     WorkersBasic, DeciderReportsMembers, DeciderMayUseSpare, CollectionProtected, CollectionUnprotected, CollectionIsProtected,
     TooFewWorkersForCollection, RequestedByOperator, CancelledByOperator, ShardNotFound, ShardNotIntact, NoMoveToCancel,
     RemovalAlreadyServed, MoveAlreadyRolledBack, CancelWouldLoseCopy, DeciderMoveEndedLately,
+    PlanFullDisk, PlanCrowdedZone, PlanCrowdedRack, WorkersUnsteady, DeciderSteady, DeciderUnsteady, WorkersWithoutSpace,
+    DeciderHasSpace, DeciderSpacePromised, DeciderNoSpace,
 }

@@ -123,6 +123,7 @@ public static class MoveTimeouts
             if (replica != move.SourceId
                 && state.IsDead(shard, replica)
                 && !state.IsDead(shard, move.SourceId)
+                && GracePeriod.FindEnd(state, shard, replica) == 0
                 && (replica == move.TargetId || CopyRule.MayReplace(state, shard, MoveKind.Repair, replica, target: null)))
             {
                 return replica == move.TargetId

@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Moves;
@@ -27,7 +28,7 @@ public sealed class MovesInFlight
             if (state.FindShard(id) is { Move: { } move } shard)
             {
                 moves.Count(
-                    shard.LeaderId,
+                    shard,
                     move.SourceId,
                     move.TargetId,
                     isLeaving: shard.IsHost(move.SourceId),
@@ -60,6 +61,9 @@ public sealed class MovesInFlight
         return worker.Shards.Count - worker.RetiringShards.Count - counts.Leaving + counts.Arriving;
     }
 
+    /// <summary>The size of all replicas that are being moved to a worker.</summary>
+    internal ReplicaSize IncomingAt(ulong workerId) => byWorker.GetValueOrDefault(workerId).Incoming;
+
     /// <summary>Finds a limit on moves that is already reached, whatever the target.</summary>
     /// <returns>A sentence, or null.</returns>
     internal CodedMessage? FindLimit(ClusterSettings settings, ulong leaderId, ulong sourceId) =>
@@ -72,13 +76,13 @@ public sealed class MovesInFlight
                     : null;
 
     /// <summary>Counts a move that is about to begin.</summary>
-    internal void Add(ulong leaderId, ulong sourceId, ulong targetId) =>
-        Count(leaderId, sourceId, targetId, isLeaving: sourceId != 0, isArriving: targetId != 0);
+    internal void Add(Shard shard, ulong sourceId, ulong targetId) =>
+        Count(shard, sourceId, targetId, isLeaving: sourceId != 0, isArriving: targetId != 0);
 
-    private void Count(ulong leaderId, ulong sourceId, ulong targetId, bool isLeaving, bool isArriving)
+    private void Count(Shard shard, ulong sourceId, ulong targetId, bool isLeaving, bool isArriving)
     {
         Total++;
-        byLeader[leaderId] = OfLeader(leaderId) + 1;
+        byLeader[shard.LeaderId] = OfLeader(shard.LeaderId) + 1;
         if (state.FindWorker(sourceId) is { } source)
         {
             var counts = byWorker.GetValueOrDefault(sourceId);
@@ -97,10 +101,11 @@ public sealed class MovesInFlight
             {
                 Moves = counts.Moves + 1,
                 Arriving = counts.Arriving + (isArriving ? 1 : 0),
+                Incoming = target.Resources.DiskBytes > 0 ? counts.Incoming.Plus(ReplicaSize.Of(state, shard)) : default,
             };
             intoZone[target.Location] = IntoZone(target.Location) + 1;
         }
     }
 
-    private readonly record struct Counts(int Moves, int Leaving, int Arriving);
+    private readonly record struct Counts(int Moves, int Leaving, int Arriving, ReplicaSize Incoming);
 }

@@ -19,8 +19,8 @@ public sealed class LoadMap
     // A shard below ten queries per second is never hot, however idle the others are.
     private const long ColdMilliQueriesPerSecond = 10_000;
 
-    // 16 TiB. A higher value is an error, and the sum of a million such values still fits.
-    private const long MaxBytes = 1L << 44;
+    /// <summary>16 TiB. A larger shard is a wrong report, and the sum of half a million such values still fits.</summary>
+    internal const long MaxBytes = 1L << 44;
 
     private readonly Shard[] shards;
     private readonly long[] vectors;
@@ -88,8 +88,10 @@ public sealed class LoadMap
     /// <summary>How many shards are hot.</summary>
     public int CountHot() => queries.Count(IsHot);
 
-    internal long BytesAt(int position) =>
-        (long)UInt128.Min((UInt128)vectors[position] * (uint)shards[position].Dimension * BytesPerComponent, MaxBytes);
+    /// <summary>The size of some vectors of a shard, in bytes.</summary>
+    internal static long BytesOf(Shard shard, long vectors) => (long)UInt128.Min((UInt128)vectors * (uint)shard.Dimension * BytesPerComponent, MaxBytes);
+
+    internal long BytesAt(int position) => BytesOf(shards[position], vectors[position]);
 
     internal long MilliQueriesAt(int position) => queries[position];
 

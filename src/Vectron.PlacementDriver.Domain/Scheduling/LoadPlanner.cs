@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
@@ -167,7 +168,7 @@ internal sealed partial class LoadPlanner
                 && planning.IsFree(shard)
                 && shard.Replicas.Length == shard.ReplicationFactor
                 && shard.Replicas.Contains(worker.Id)
-                && planning.CountLive(shard) == shard.Replicas.Length
+                && planning.Snapshot.CountLive(shard) == shard.Replicas.Length
                 && !planning.FindLimit(shard, worker.Id)
                 && !CopyRule.NewReplicaMayBeEmpty(planning.Snapshot, shard))
             {

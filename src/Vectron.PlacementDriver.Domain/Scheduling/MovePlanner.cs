@@ -1,12 +1,13 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
 
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
-/// Plans the next moves, most urgent first: dead replicas, shards with too few or too many replicas, drains, and then
-/// balancing, which waits until no other move is due. A pure function of one state.
+/// Plans the next moves: first those that mend violations, in the order of <see cref="CheckerList"/>, and then balancing, which waits
+/// until no other move is due. A pure function of one state.
 /// </summary>
 public static class MovePlanner
 {
@@ -23,34 +24,39 @@ public static class MovePlanner
     /// <param name="snapshot">The state.</param>
     public static ImmutableArray<MoveStart> PlanWhole(PlacementSnapshot snapshot) => Plan(snapshot, loads: null, isLimited: false);
 
-    /// <summary>Plans only balancing moves that may start now, even if something more urgent is waiting.</summary>
+    /// <summary>Plans only the moves that <see cref="SchedulingKind.Rebalance"/> covers and that may start now, even if something more urgent is waiting.</summary>
     /// <param name="snapshot">The state.</param>
     public static ImmutableArray<MoveStart> PlanRebalance(PlacementSnapshot snapshot)
     {
         var planning = new MovePlanning(snapshot, isLimited: true);
+        Mend(planning, kind => kind == SchedulingKind.Rebalance);
         Balance(planning, loads: null);
         return [.. planning.Moves];
+    }
+
+    /// <summary>Plans all moves that mend violations, regardless of pauses and limits.</summary>
+    internal static ImmutableArray<MoveStart> PlanMending(PlacementSnapshot snapshot)
+    {
+        var planning = new MovePlanning(snapshot, isLimited: false);
+        Mend(planning, _ => true);
+        return [.. planning.Moves];
+    }
+
+    private static void Mend(MovePlanning planning, Func<SchedulingKind, bool> isAllowed)
+    {
+        foreach (var checker in CheckerList.All)
+        {
+            if (checker.MendedBy is { } kind && isAllowed(kind))
+            {
+                checker.Plan(planning);
+            }
+        }
     }
 
     private static ImmutableArray<MoveStart> Plan(PlacementSnapshot snapshot, LoadMap? loads, bool isLimited)
     {
         var planning = new MovePlanning(snapshot, isLimited);
-        if (snapshot.MaySchedule(SchedulingKind.Repair))
-        {
-            RepairPlanner.Plan(planning);
-            ReplicationPlanner.Plan(planning);
-        }
-
-        if (snapshot.MaySchedule(SchedulingKind.Drain))
-        {
-            DrainPlanner.Plan(planning);
-        }
-
-        if (snapshot.MaySchedule(SchedulingKind.Rebalance))
-        {
-            RulesPlanner.Plan(planning);
-        }
-
+        Mend(planning, snapshot.MaySchedule);
         if (snapshot.MaySchedule(SchedulingKind.Rebalance) && ((planning.Moves.Count == 0 && !planning.IsHeldBack) || !isLimited))
         {
             Balance(planning, loads);

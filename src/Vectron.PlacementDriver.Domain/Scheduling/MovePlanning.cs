@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Scheduling;
@@ -19,11 +20,14 @@ internal sealed class MovePlanning
     {
         Snapshot = snapshot;
         Context = new PlacementContext(snapshot, isLimited);
+        Health = new HealthContext(snapshot, Context);
     }
 
     public PlacementSnapshot Snapshot { get; }
 
     public PlacementContext Context { get; }
+
+    public HealthContext Health { get; }
 
     /// <summary>The moves planned so far, most urgent first.</summary>
     public List<MoveStart> Moves { get; } = [];
@@ -48,7 +52,30 @@ internal sealed class MovePlanning
     /// <summary>Whether a shard becomes free once its current or planned move is done.</summary>
     public bool IsFreeLater(Shard shard) => planned.Contains(shard.Id) || shard.IsMoving;
 
-    public int CountLive(Shard shard) => Snapshot.CountLive(shard);
+    /// <summary>Whether this plan has a move for a shard.</summary>
+    public bool IsPlanned(Shard shard) => planned.Contains(shard.Id);
+
+    /// <summary>Finds what prevents a move that needs a free shard with only live replicas.</summary>
+    public Wait? FindWaitForAllLive(Shard shard)
+    {
+        if (!IsFree(shard))
+        {
+            return new Wait(WaitReason.Busy, shard);
+        }
+
+        var away = shard.Replicas.FirstOrDefault(id => !Snapshot.IsLive(shard, id));
+        return away == 0 ? null
+            : Snapshot.CountLive(shard) <= shard.Replicas.Length / 2 ? new Wait(WaitReason.NoMajority, shard)
+            : new Wait(Snapshot.IsDead(shard, away) ? WaitReason.NotIntact : WaitReason.NotDeadYet, shard, away);
+    }
+
+    /// <summary>Finds what prevents a move that only improves the placement of an intact shard.</summary>
+    public Wait? FindWaitForOptionalMove(Shard shard) =>
+        Snapshot.FeatureLevel < FeatureLevels.MendedPlacement ? new Wait(WaitReason.FeatureLevel, shard)
+        : FindWaitForAllLive(shard)
+            ?? (shard.Replicas.Length != shard.ReplicationFactor ? new Wait(WaitReason.NotIntact, shard)
+            : IsFullForBalance ? HoldBack(shard)
+            : null);
 
     /// <summary>Whether a silent worker is cut off only from the driver.</summary>
     public bool IsCutOff(ulong workerId)
@@ -67,54 +94,55 @@ internal sealed class MovePlanning
     /// <param name="kind">Why.</param>
     /// <param name="sourceId">The worker whose replica it replaces; 0 for none.</param>
     /// <param name="why">The first half of the reason.</param>
-    /// <returns>Whether there is such a worker.</returns>
-    public bool TryAdd(Shard shard, MoveKind kind, ulong sourceId, CodedMessage why)
+    /// <param name="neighbourLimit">The target must have fewer other replicas in its zone and rack than this; null for any number.</param>
+    /// <returns>Why no move was planned; null if one was.</returns>
+    public Wait? TryAdd(Shard shard, MoveKind kind, ulong sourceId, CodedMessage why, (int InZone, int InRack)? neighbourLimit = null)
     {
-        if (!CopyRule.MayReplace(Snapshot, shard, kind, sourceId, target: null))
+        if (FindWaitForSource(shard, kind, sourceId) is { } wait)
         {
-            return false;
+            return wait;
         }
 
-        if (FindLimit(shard, sourceId))
+        var noTarget = new Wait(WaitReason.NoTarget, shard, sourceId, kind) { NeighbourLimit = neighbourLimit };
+
+        // Without this check, every shard that has nowhere to go would ask the deciders about every worker.
+        if ((neighbourLimit is not null || Health.HasRules)
+            && !Health.WorkersFor(shard).Eligible.HasPlaceBelow(Snapshot, shard, sourceId, neighbourLimit ?? (int.MaxValue, 0)))
         {
-            IsHeldBack = true;
-            return false;
+            return noTarget;
         }
 
-        var others = OthersOf(shard, sourceId);
         var isThrottled = false;
-        if (Pool.FindBest(others, Apart.Worker, donor: null, MayTake) is not { } target)
+        var closest = neighbourLimit == (1, 0) ? Apart.Zone : Apart.Worker;
+        if (Pool.FindBest(OthersOf(shard, sourceId), closest, donor: null, MayTake) is not { } target)
         {
-            IsHeldBack |= isThrottled;
-            return false;
+            return isThrottled ? HoldBack(shard) : noTarget;
         }
 
         Add(shard, kind, sourceId, target, why);
-        return true;
+        return null;
 
         bool MayTake(Candidate candidate)
         {
-            var verdict = Judge(candidate.Worker, shard, kind, sourceId);
+            var verdict = neighbourLimit is { } limit && Topology.CountNeighbours(Snapshot, shard, candidate.Worker.Location, sourceId).CompareTo(limit) >= 0
+                ? Verdict.No
+                : Judge(candidate.Worker, shard, kind, sourceId);
             isThrottled |= verdict == Verdict.Throttle;
             return verdict == Verdict.Yes;
         }
     }
 
     /// <summary>Plans to remove a replica without adding another.</summary>
-    public void AddRemoval(Shard shard, MoveKind kind, ulong sourceId, CodedMessage why)
+    /// <returns>Why no move was planned; null if one was.</returns>
+    public Wait? TryRemove(Shard shard, MoveKind kind, ulong sourceId, CodedMessage why)
     {
-        if (!CopyRule.MayReplace(Snapshot, shard, kind, sourceId, target: null))
+        var wait = FindWaitForSource(shard, kind, sourceId);
+        if (wait is null)
         {
-            return;
+            Take(shard, kind, sourceId, 0, why);
         }
 
-        if (FindLimit(shard, sourceId))
-        {
-            IsHeldBack = true;
-            return;
-        }
-
-        Take(shard, kind, sourceId, 0, why);
+        return wait;
     }
 
     /// <summary>Plans a move to a target that was already chosen.</summary>
@@ -171,10 +199,21 @@ internal sealed class MovePlanning
         return others;
     }
 
+    private Wait? FindWaitForSource(Shard shard, MoveKind kind, ulong sourceId) =>
+        !CopyRule.MayReplace(Snapshot, shard, kind, sourceId, target: null) ? new Wait(WaitReason.CopyKept, shard, sourceId, kind)
+        : FindLimit(shard, sourceId) ? HoldBack(shard)
+        : null;
+
+    private Wait HoldBack(Shard shard)
+    {
+        IsHeldBack = true;
+        return new Wait(WaitReason.Limit, shard);
+    }
+
     private void Take(Shard shard, MoveKind kind, ulong sourceId, ulong targetId, CodedMessage reason)
     {
         Moves.Add(new MoveStart(shard.Id, kind, sourceId, targetId, shard.Epoch, reason.At(Snapshot.FeatureLevel)));
         planned.Add(shard.Id);
-        Context.InFlight.Add(shard.LeaderId, sourceId, targetId);
+        Context.InFlight.Add(shard, sourceId, targetId);
     }
 }

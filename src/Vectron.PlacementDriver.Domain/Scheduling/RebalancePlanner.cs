@@ -29,7 +29,7 @@ internal static class RebalancePlanner
         while (donors.Max is { } donor && !planning.IsFullForBalance && !(waiting?.CompareLoad(donor) > 0))
         {
             donors.Remove(donor);
-            if (!donor.IsRelievedBy(planning.Pool.LeastLoaded))
+            if (FindEmptiestTaker(planning, donors) is not { } taker || !donor.IsRelievedBy(taker))
             {
                 if (planning.Pool.IsUniform)
                 {
@@ -53,6 +53,15 @@ internal static class RebalancePlanner
                 waiting ??= donor;
             }
         }
+    }
+
+    // A worker that takes nothing stays the least loaded. Without skipping it, every other worker would try all its shards in every plan.
+    private static Candidate? FindEmptiestTaker(MovePlanning planning, SortedSet<Candidate> candidates)
+    {
+        return MayTake(planning.Pool.LeastLoaded) ? planning.Pool.LeastLoaded : candidates.FirstOrDefault(MayTake);
+
+        bool MayTake(Candidate candidate) =>
+            !candidate.Worker.IsUnsteadyAt(planning.Snapshot.ClockUnixMs) && !DiskSpaceDecider.IsAboveLowWater(planning.Snapshot, candidate.Worker);
     }
 
     // Prefers shards that keep a spare worker, even if they have to wait. Among these, it prefers shards that the donor does not lead, so

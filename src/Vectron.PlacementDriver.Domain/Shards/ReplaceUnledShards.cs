@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Routing;
 
@@ -58,6 +59,7 @@ public sealed record ReplaceUnledShards(ImmutableArray<ulong> ShardIds) : Comman
         // A worker that never started the lost shard holds few others, so it would be chosen first, and might not start this one either.
         var starters = suitable.RemoveAll(worker => ShardFounding.IsIdle(draft, lost.Id, worker));
         var workers = starters.Length >= lost.ReplicationFactor ? starters : suitable;
+        workers = SteadyDecider.Prefer(draft, workers, lost.ReplicationFactor);
         var set = ReplicaPlacer.Place(
             workers, 1, lost.ReplicationFactor, draft.FindShard, MovesInFlight.Of(draft).ReplicasOf, draft.FeatureLevel)[0];
         var shard = new Shard

@@ -205,6 +205,9 @@ public sealed record Shard
         return false;
     }
 
+    /// <summary>Whether a worker was removed from its group, which never readmits it.</summary>
+    internal bool WasMember(ulong workerId) => FormerHosts.Any(former => former.WasMember && former.WorkerId == workerId);
+
     /// <summary>Whether the replica on a worker was proven to hold all vectors.</summary>
     internal bool IsCompleteOn(ulong workerId) => (CompleteCopies ?? BootstrapMembers).Contains(workerId);
 

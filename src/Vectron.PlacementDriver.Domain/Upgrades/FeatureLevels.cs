@@ -110,6 +110,12 @@ public static class FeatureLevels
     /// <summary>An operator can move one replica, and cancel a move.</summary>
     public const int ManualMoves = 3;
 
+    /// <summary>Replicas move off full disks and out of crowded zones and racks, and moves must fit on their target's disk.</summary>
+    public const int MendedPlacement = 3;
+
+    /// <summary>Repairs wait after a shard regains its majority, and workers that keep restarting get no new replicas.</summary>
+    public const int ReturningWorkers = 3;
+
     /// <summary>The highest level that this program supports.</summary>
     public const int Newest = MarkedCopies;
 }

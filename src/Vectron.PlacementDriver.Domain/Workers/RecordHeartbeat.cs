@@ -85,6 +85,7 @@ public sealed record RecordHeartbeat(
             Healthy = true,
             Protocol = protocol,
             UnheardSinceMaintenance = null,
+            LastReturn = WorkerReturn.AfterHeartbeat(draft, worker),
             LastHeartbeatUnixMs = draft.ClockUnixMs,
             Load = Load.Clamped(),
             ShardLoads = ReplicaLoads.Take(worker, ShardLoads),

@@ -84,6 +84,7 @@ public sealed record RegisterWorker(
             EarlierIndexes = CopyEvidence.IndexesBeforeRestart(draft, before),
             Indexes = null,
             RetiredSinceUnixMs = 0,
+            LastReturn = WorkerReturn.AfterRegistration(draft, before),
         };
         if (worker.HasFullSnapshots && !before.HasFullSnapshots && !before.Shards.IsEmpty)
         {

@@ -144,6 +144,10 @@ public sealed record Worker
     [SinceLevel(FeatureLevels.ReturnFromMaintenance)]
     public bool? UnheardSinceMaintenance { get; init; }
 
+    /// <summary>Its recent restarts and silences; null if it has had none.</summary>
+    [SinceLevel(FeatureLevels.ReturningWorkers)]
+    public WorkerReturn? LastReturn { get; init; }
+
     /// <summary>Whether it reports only what the original specification has, see <see cref="BasicWorkers"/>.</summary>
     [JsonIgnore]
     public bool IsBasic => Protocol == WorkerProtocol.Basic;
@@ -185,6 +189,9 @@ public sealed record Worker
     /// <summary>Whether the snapshots that its shard groups send and take carry all vectors.</summary>
     [JsonIgnore]
     public bool HasFullSnapshots => Capabilities.Contains(WorkerCapability.FullSnapshots);
+
+    /// <summary>Whether it has restarted so often that no replicas move to it at the given time.</summary>
+    public bool IsUnsteadyAt(long unixMs) => LastReturn?.UnsteadyUntilUnixMs > unixMs;
 
     /// <summary>How many vectors its replica of a shard holds; null when not reported.</summary>
     public long? CountVectors(ulong shardId) => IOfShard.Find(ShardLoads.AsSpan(), shardId)?.Vectors;

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Server.Diagnostics;
@@ -117,7 +117,7 @@ internal sealed record StateSummary
             Replicas += shard.Replicas.Length;
             LeaderlessShards += serving.Contains(shard.LeaderId) ? 0 : 1;
             UnderReplicatedShards += shard.Replicas.Length < asked ? 1 : 0;
-            DoubtfulShards += CopySentences.HasUnproven(Source, shard) ? 1 : 0;
+            DoubtfulShards += shard is { Bootstrapped: true, Move: null } && shard.Replicas.Any(id => !HealthOf.Copy(Source, shard, id).Allows(Permission.Redundancy) && !Source.Workers[id].IsRetired) ? 1 : 0;
             Redundancy[(int)ShardRedundancyRule.Evaluate(shard, asked, serving)]++;
         }
     }

@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Assignments;
 using Vectron.PlacementDriver.Domain.Freezing;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Scheduling;
@@ -91,12 +92,14 @@ internal static class OperationsAnswers
 
     public static GetSchedulingResponse OfScheduling(PlacementSnapshot snapshot)
     {
+        var findings = HealthReport.Of(snapshot).Findings;
+        string Describe(string check) => string.Join("; ", findings.Where(finding => finding.Check == check).Select(finding => finding.Problem));
         var response = new GetSchedulingResponse
         {
-            DoubtfulCopies = CopySentences.Of(snapshot) ?? "",
-            MarkedCopies = CopySentences.OfMarked(snapshot) ?? "",
-            ShardsWithoutSpare = SpareSentences.Of(snapshot) ?? "",
-            BasicWorkers = ProtocolSentences.Of(snapshot) ?? "",
+            DoubtfulCopies = Describe("copies"),
+            MarkedCopies = Describe("copies-marked"),
+            ShardsWithoutSpare = Describe("no-spare"),
+            BasicWorkers = Describe("basic-workers"),
         };
         response.WorkersWithTooLongLists.AddRange(ListSize.FindUndeliverable(snapshot));
         response.Pauses.AddRange(snapshot.Pauses.Select(pause => new SchedulingPause

@@ -84,7 +84,7 @@ internal sealed class OperationsService(ReplicaCalls calls, StateArchive archive
         var check = new RequestCheck();
         var command = check.Pass(new MoveReplica(request.ShardId, check.WorkerId(request.SourceWorkerId), check.WorkerId(request.TargetWorkerId)));
         var state = (await calls.CarryOutAsync(command, request, context)).Snapshot;
-        return new MoveReplicaResponse { Warning = state.FindShard(request.ShardId) is { } shard ? SpareSentences.Of(state, [shard]) ?? "" : "" };
+        return new MoveReplicaResponse { Warning = state.FindShard(request.ShardId) is { } shard ? SpareSentences.Of(state, shard) ?? "" : "" };
     }
 
     /// <inheritdoc/>

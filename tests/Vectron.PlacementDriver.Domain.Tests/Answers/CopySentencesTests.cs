@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.Tests.Health;
 using Vectron.PlacementDriver.Domain.Tests.Moves;
 using Vectron.PlacementDriver.Domain.Workers;
 
@@ -30,8 +31,7 @@ public sealed class CopySentencesTests
 
         var sentences = Explain();
 
-        sentences[^2].Should().Be("It waits for worker 1 to run it again.");
-        sentences[^1].Should().StartWith("However long that takes, the replica on worker 1 stays: ").And.EndWith(Advice + ".");
+        sentences[^1].Should().StartWith("Worker 1 is silent. The replica on worker 1 stays: ").And.Contain(Advice).And.NotContain("repair starts");
     }
 
     [Fact]
@@ -40,7 +40,7 @@ public sealed class CopySentencesTests
         cluster.MarkDown(1);
         Report(index: 151, 2, 3);
 
-        Explain()[^1].Should().Be("Start worker 1 again; if its disk is lost for good, say so: vectron-pd worker disk-lost 1.");
+        Explain()[^1].Should().EndWith("Start worker 1 again. If its disk is lost, run vectron-pd worker disk-lost 1.");
         cluster.Do(new RemoveWorker(1)).Message.ToString().Should()
             .Contain("start it again").And.EndWith("vectron-pd worker disk-lost 1");
     }
@@ -52,27 +52,27 @@ public sealed class CopySentencesTests
 
         forecast.CannotRefill.Should().BeEmpty();
         forecast.Sentences.TakeLast(2).Should().Equal(
-            "Shard 1 would get no other replicas, however long they stayed away, because new ones might be empty: see doctor.",
-            "They may stop. To take them away for good drain them first.");
+            "Shard 1 would never be repaired, because new replicas might be empty: see doctor.",
+            "They may stop. To remove them for good, drain them first.");
     }
 
     [Fact]
     public void ReplicaThatMissedTooManyWrites_IsReported()
     {
-        CopySentences.Of(cluster.Current).Should().NotContain("might lack vectors");
+        cluster.Current.TextOf("copies").Should().NotContain("might lack vectors");
         cluster.Register(3);
         Report(index: 300, 1, 2);
         cluster.UnixMs += 10_000;
         Report(index: 300, 1, 2, 3);
 
-        CopySentences.Of(cluster.Current).Should().StartWith(
-            "1 shard has a replica that might lack vectors, such as shard 1 on worker 3. Check it with vectron-pd scrub 'docs', then run vectron-pd worker confirm 3.");
-        Explain().Should().Contain("Worker 3 follows and serves; it might lack vectors, so requests go to others as long as there are complete replicas.");
+        cluster.Current.TextOf("copies").Should().StartWith(
+            "shard 1 has an unverified replica that might lack vectors on worker 3: check it with vectron-pd scrub 'docs', then run vectron-pd worker confirm 3");
+        Explain().Should().Contain("Worker 3 (follower) is live. Its copy is unverified and might lack vectors.");
     }
 
     [Fact]
     public void Progress_WhileMovesAreBlocked_GivesTheReasonAndADocsLink() =>
-        MoveProgress.Of(cluster.Current).Describe(cluster.Current)[^1].Should().Contain("might be empty").And.EndWith(Advice + ".");
+        MoveProgress.Of(cluster.Current).Describe(cluster.Current).Should().ContainMatch("*might be empty*see docs/vectron-workers.md.");
 
     private IReadOnlyList<string> Explain() => [.. Explainer.Explain(cluster.Current, cluster.Shard(1)).Sentences];
 

@@ -20,8 +20,8 @@ public sealed class ExplainerTests
 
         sentences[0].Should().Be("Shard 1 of collection 'docs' is at epoch 1 on workers "
             + $"{cluster.Shard(1).Replicas[0]}, {cluster.Shard(1).Replicas[1]} and {cluster.Shard(1).Replicas[2]}, 3 of 3 replicas; no leader was reported yet.");
-        sentences.Should().Contain("Worker 1 follows and serves.");
-        sentences[^1].Should().StartWith("It waits for its first leader");
+        sentences.Should().Contain("Worker 1 (follower) is live.");
+        sentences[^1].Should().StartWith("Its members cannot change before it has elected a leader.");
     }
 
     [Fact]
@@ -29,8 +29,8 @@ public sealed class ExplainerTests
     {
         ReportLeader();
 
-        Explain()[^1].Should().Be("It waits for nothing.");
-        Explain().Should().Contain("Worker 2 leads and serves.");
+        Explain()[^1].Should().Be("No move is due.");
+        Explain().Should().Contain("Worker 2 (leader) is live.");
     }
 
     [Fact]
@@ -40,9 +40,9 @@ public sealed class ExplainerTests
         cluster.Silence(3);
         ReportLeader(1, 2);
 
-        Explain().Should().Contain("Worker 3 follows and is silent for 30 s.");
+        Explain().Should().Contain("Worker 3 (follower) is silent: its last heartbeat came 30 s ago.");
         Explain()[^1].Should().Be(
-            "It waits for worker 3 to run it again; after 10 min a replica counts as dead and is replaced.");
+            "Worker 3 is silent. If it stays away, its replica cannot be replaced. No eligible worker: 3 already hold it.");
     }
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed class ExplainerTests
     {
         KillWorker3();
 
-        Explain()[^1].Should().StartWith("It waits for a worker that may take a replica, or for its own members: of 3 workers 0 may, the others are ");
+        Explain()[^1].Should().Be("No eligible worker: 3 already hold it.");
     }
 
     [Fact]
@@ -62,8 +62,8 @@ public sealed class ExplainerTests
 
         var sentences = Explain();
 
-        sentences[^2].Should().StartWith("A repair of shard 1 from worker 3 to worker 4 is wanted: ");
-        sentences[^1].Should().Be("It begins next.");
+        sentences[^2].Should().StartWith("A repair of shard 1 from worker 3 to worker 4 is due: ");
+        sentences[^1].Should().Be("It starts next.");
     }
 
     [Fact]
@@ -74,7 +74,7 @@ public sealed class ExplainerTests
         cluster.Beat(4);
         cluster.Do(new PauseScheduling(SchedulingKind.Repair, ""));
 
-        Explain()[^1].Should().Be("It waits: repair is paused by an operator.");
+        Explain()[^1].Should().Be("It waits: an operator has paused repair.");
     }
 
     [Fact]
@@ -93,7 +93,7 @@ public sealed class ExplainerTests
         cluster.UnixMs += 10_000;
         cluster.Do(TestCluster.Heartbeat(1) with { RunningShards = [1], Progress = [new ShardProgressReport(1, 1, 2)] });
 
-        Explain()[^1].Should().StartWith("Its collection was deleted 10 s ago; it waits until workers ").And.EndWith(" know that.");
+        Explain()[^1].Should().StartWith("Its collection was deleted 10 s ago. It waits for workers ").And.EndWith(" to acknowledge that.");
     }
 
     [Fact]
@@ -113,7 +113,7 @@ public sealed class ExplainerTests
 
         cluster.Do(new MarkHungReplicas([new HungReplicas(2, [1])])).IsAccepted.Should().BeTrue();
 
-        Explain().Should().Contain("Worker 2 leads and sends heartbeats, but does not serve it.");
+        Explain().Should().Contain("Worker 2 (leader) sends heartbeats, but the replica is hung.");
     }
 
     [Fact]
@@ -151,10 +151,10 @@ public sealed class ExplainerTests
 
     private void ShouldGetNoList(ulong worker, string reason)
     {
-        Explain().Should().ContainSingle(sentence => sentence.EndsWith($"; it gets no list, {reason}."))
+        Explain().Should().ContainSingle(sentence => sentence.EndsWith($" It gets no list, {reason}."))
             .Which.Should().StartWith($"Worker {worker} ");
         Explainer.Explain(cluster.Current, cluster.Shard(1), cluster.Worker(worker)).Sentences[^1]
-            .Should().Be($"Worker {worker} is to have it, but gets no list, {reason}.");
+            .Should().Be($"Worker {worker} should hold it, but gets no list, {reason}.");
     }
 
     private void ReportLeader()

@@ -75,7 +75,7 @@ public sealed class MovePlanTests
         progress.Wanted.Should().Be(held - 1);
         progress.MsLeft.Should().Be(-1);
         progress.Describe(cluster.Current)[0].Should().Be(
-            $"1 move on the way, {held - 1} more moves wanted, 0 moves completed in the last 10 min.");
+            $"1 move in progress, {held - 1} more planned, 0 completed in the last 10 min.");
         MoveProgress.WaitsFor(cluster.Current, progress.OnTheirWay[0]).Should().EndWith("has yet to report the shard running");
     }
 
@@ -84,7 +84,7 @@ public sealed class MovePlanTests
         MoveProgress.Of(cluster.Current).Describe(cluster.Current).Should().Equal("Nothing moves and nothing has to.");
 
     [Fact]
-    public void Describe_NoEligibleWorkerForALostReplica_PointsToExplain()
+    public void Describe_NoEligibleWorkerForALostReplica_GivesTheReason()
     {
         foreach (var id in new ulong[] { 3, 4 })
         {
@@ -93,7 +93,7 @@ public sealed class MovePlanTests
 
         var progress = MoveProgress.Of(cluster.Current).Describe(cluster.Current);
 
-        progress[0].Should().Be("Nothing can move, though 4 shards need another replica, first shard 1: explain 1 says why.");
+        progress.Should().StartWith("No move can start now.").And.ContainMatch("4 shards * Shard 1 waits. No eligible worker: 3 already hold it*");
         MovePlan.Next(cluster.Current).Describe(cluster.Current)[0].Should().Be(progress[0]);
     }
 
@@ -102,8 +102,8 @@ public sealed class MovePlanTests
     {
         var supposed = MovePlan.Suppose(cluster.Current, [], [3, 4]);
 
-        MovePlan.Whole(supposed).Describe(cluster.Current, supposed)[0].Should()
-            .Be("Nothing can move, though 4 shards would need another replica, first shard 1.");
+        MovePlan.Whole(supposed).Describe(cluster.Current, supposed).Should()
+            .StartWith("No move can start now.").And.ContainMatch("4 shards * have too few replicas * Shard 1 waits. *");
     }
 
     private void Beat(ulong id) => cluster.Do(TestCluster.Heartbeat(id) with

@@ -21,12 +21,12 @@ public sealed class StopCheckTests
         forecast.LosesRedundancy.Should().HaveCount(held);
         forecast.CannotRefill.Should().BeEmpty();
         forecast.Sentences.Should().Equal(
-            $"If worker 1 stopped now, {held} of 4 shards would lose a replica or more.",
+            $"If worker 1 stopped now, {held} of 4 shards would lose at least one replica.",
             "No shard would lose its quorum.",
-            $"{held} shards ({string.Join(", ", cluster.Worker(1).Shards)}) would go on serving with fewer live replicas than before.",
+            $"{held} shards ({string.Join(", ", cluster.Worker(1).Shards)}) would keep serving with reduced redundancy.",
             $"Gateways are sent there for {held} shards. To stop a worker without failed calls, first run worker maintenance ID TIME --wait.",
             "If they stayed away, the 3 other eligible workers could take over every lost replica.",
-            "They may stop. For a restart announce maintenance first: after 600 s of silence their replicas are replaced otherwise. To take them away for good drain them first.");
+            "They may stop. Before a restart, announce maintenance, or their replicas are replaced after 600 s of silence. To remove them for good, drain them first.");
     }
 
     [Fact]
@@ -88,6 +88,6 @@ public sealed class StopCheckTests
         cluster.Register(5);
 
         StopCheck.Of(cluster.Current, [5]).Sentences.Should().Equal(
-            "If worker 5 stopped now, 0 of 4 shards would lose a replica or more.", "No shard would lose its quorum.", "They may stop.");
+            "If worker 5 stopped now, 0 of 4 shards would lose at least one replica.", "No shard would lose its quorum.", "They may stop.");
     }
 }

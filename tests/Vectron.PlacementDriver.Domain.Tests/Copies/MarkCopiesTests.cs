@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Tests.Health;
 using Vectron.PlacementDriver.Domain.Tests.Moves;
 using Vectron.PlacementDriver.Domain.Workers;
 
@@ -19,11 +20,11 @@ public sealed class MarkCopiesTests
 
         one.Mark(2);
         one.Targets.Should().Equal(1, 3);
-        CopySentences.OfMarked(one.State).Should().Be("Shard 1 lacks vectors on worker 2, as a scrub found");
+        one.State.FindingOf("copies-marked")!.Problem.Should().Be("a scrub found that shard 1 lacks vectors on worker 2");
 
         one.Mark(1, 3);
         one.Targets.Should().Equal(1, 2, 3);
-        CopySentences.OfMarked(one.State).Should().EndWith("Shard 1 has no complete replica, so gateways are sent to all");
+        one.State.FindingOf("copies-marked")!.Problem.Should().EndWith("shard 1 has no complete replica, so gateways are sent to all");
     }
 
     [Fact]

@@ -74,7 +74,8 @@ public sealed class DeciderTests
     {
         cluster.Do(TestCluster.Heartbeat(5) with { Load = WorkerLoad.None with { DiskMilliPercent = 90_500 } });
 
-        ShouldRefuse(5, "disk", "the disk of worker 5 is 90 % full and must be below 85 %");
+        Explain(5).First(decision => decision.Verdict != Verdict.Yes)
+            .Should().Be(new Decision("disk", Verdict.No, "the disk of worker 5 is 90 % full and must be below 85 %"));
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.Tests.Health;
 using Vectron.PlacementDriver.Domain.Tests.Moves;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
@@ -20,12 +21,12 @@ public sealed class SpareWorkerTests
 
         cluster.ShouldBeHealthy(workers);
         cluster.Spread().Should().Be((6, 6));
-        SpareSentences.Of(cluster.Current).Should().StartWith($"6 shards ({string.Join(", ", cluster.Worker(4).Shards.Take(5))} and 1 more) have no spare worker");
+        cluster.Current.TextOf("no-spare").Should().StartWith($"6 shards ({string.Join(", ", cluster.Worker(4).Shards.Take(5))} and 1 more) have no spare worker");
         Explainer.Explain(cluster.Current, cluster.Shard(cluster.Worker(4).Shards[0])).Sentences.Should().ContainMatch("Shard * has no spare worker*");
         BalanceSentences.Of(cluster.Current).Should().Be("the replicas are balanced: 4 eligible workers hold 6 each");
 
         cluster.MarkDown(4);
-        SpareSentences.Of(cluster.Current).Should().StartWith("6 shards", "the lack of a spare now blocks their repairs");
+        cluster.Current.TextOf("no-spare").Should().StartWith("6 shards", "the lack of a spare now blocks their repairs");
     }
 
     [Fact]

@@ -221,9 +221,9 @@ public sealed class SplitTests
 
         MovePlanner.PlanWhole(split.Cluster.Current).Should().BeEmpty();
         Explainer.Explain(split.Cluster.Current, split.Cluster.Shard(1)).Sentences.Should()
-            .Contain("It is copying for 5 s and waits: the leader of shard 2, worker 1, has yet to report that it follows shard 1.")
+            .Contain("The phase copying started 5 s ago and waits: the leader of shard 2, worker 1, has yet to report that it follows shard 1.")
             .And.Contain("It serves meanwhile.");
         Explainer.Explain(split.Cluster.Current, split.Cluster.Shard(3)).Sentences.Should()
-            .Contain("Nobody is routed to it before its end.");
+            .Contain("It gets no requests until then.");
     }
 }

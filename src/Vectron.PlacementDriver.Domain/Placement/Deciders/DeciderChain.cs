@@ -25,10 +25,12 @@ public static class DeciderChain
         new ProtocolDecider(),
         new CopyDecider(),
         new FailedStartDecider(),
+        new SteadyDecider(),
         new RulesDecider(),
         new SpreadDecider(),
         new SpareDecider(),
         new ListDecider(),
+        new DiskSpaceDecider(),
         new MoveLimitDecider(),
     ];
 

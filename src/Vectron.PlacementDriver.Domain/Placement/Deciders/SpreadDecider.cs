@@ -36,18 +36,6 @@ internal sealed class SpreadDecider : IDecider
     }
 
     /// <summary>Counts the other replicas of the shard in the zone and in the rack of a worker.</summary>
-    public static (int InZone, int InRack) Closeness(in PlacementQuestion question, Worker worker)
-    {
-        var (zone, rack) = (0, 0);
-        foreach (var id in question.Shard!.Replicas)
-        {
-            if (id != question.SourceId && id != worker.Id && question.Context.State.FindWorker(id) is { } other)
-            {
-                zone += LocationOrder.ByZone.Compare(other.Location, worker.Location) == 0 ? 1 : 0;
-                rack += LocationOrder.ByRack.Compare(other.Location, worker.Location) == 0 ? 1 : 0;
-            }
-        }
-
-        return (zone, rack);
-    }
+    public static (int InZone, int InRack) Closeness(in PlacementQuestion question, Worker worker) =>
+        Topology.CountNeighbours(question.Context.State, question.Shard!, worker.Location, question.SourceId, worker.Id);
 }

@@ -1,0 +1,57 @@
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Placement.Deciders;
+using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Answers;
+
+/// <summary>Says why no worker may take a replica, by counting the objections of the deciders.</summary>
+internal static class RefusalSentences
+{
+    /// <summary>Explains a wait for a target.</summary>
+    public static string Of(PlacementSnapshot snapshot, Wait wait) => Find(snapshot, wait) ?? "Other planned moves take the room that it needs.";
+
+    /// <summary>Explains why no worker may take the replica; null if one may.</summary>
+    public static string? Find(PlacementSnapshot snapshot, Wait wait)
+    {
+        var context = new PlacementContext(snapshot, isLimited: false);
+        var refusals = new List<(string One, string Many)>();
+        foreach (var worker in snapshot.Workers.Values)
+        {
+            var refusal = wait.Shard.IsHost(worker.Id) ? MessageCode.WorkersHavingShard.With()
+                : wait.NeighbourLimit is { } limit && Topology.CountNeighbours(snapshot, wait.Shard, worker.Location, wait.WorkerId).CompareTo(limit) >= 0
+                    ? MessageCode.WorkersTooClose.With()
+                : DeciderChain.FindRefusal(new PlacementQuestion(context, worker, wait.Shard, wait.Kind, wait.WorkerId))?.Short;
+            if (refusal is null)
+            {
+                return null;
+            }
+
+            refusals.Add(Describe(refusal, worker));
+        }
+
+        var counts = refusals.GroupBy(refusal => refusal)
+            .OrderByDescending(same => same.Key.Many.StartsWith("already", StringComparison.Ordinal))
+            .Select(same => Sentence.Of($"{same.Count()} {(same.Count() == 1 ? same.Key.One : same.Key.Many)}"));
+        return $"No eligible worker: {string.Join(", ", counts)}.";
+    }
+
+    private static (string One, string Many) Describe(CodedMessage refusal, Worker worker) => refusal.Code switch
+    {
+        MessageCode.WorkersHavingShard => ("already holds it", "already hold it"),
+        MessageCode.WorkersFormerMembers => ("is a former member", "are former members"),
+        MessageCode.WorkersWithoutCopy => ("might get an empty copy", "might get an empty copy"),
+        MessageCode.WorkersWithFullDisk or MessageCode.WorkersWithoutSpace => ("has too little disk space", "have too little disk space"),
+        MessageCode.WorkersWithFullList => ("has a full assignment list", "have a full assignment list"),
+        MessageCode.WorkersThatFailed => ("recently failed to start a shard", "recently failed to start a shard"),
+        MessageCode.WorkersAgainstRules => Are("excluded by the collection's rules"),
+        MessageCode.WorkersStaying => Are(worker.IsDraining ? "draining" : "in maintenance"),
+        MessageCode.WorkersUnhealthy or MessageCode.WorkersJoining or MessageCode.WorkersHanging or MessageCode.WorkersOfAnotherHistory =>
+            Are(HealthNames.Of(HealthOf.Worker(worker))),
+        _ => Are(refusal),
+    };
+
+    private static (string One, string Many) Are(string adjective) => ("is " + adjective, "are " + adjective);
+}

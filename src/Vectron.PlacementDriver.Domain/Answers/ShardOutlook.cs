@@ -1,0 +1,81 @@
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.SplitMerge;
+
+namespace Vectron.PlacementDriver.Domain.Answers;
+
+/// <summary>Says what is wrong with one shard, and what happens to it next.</summary>
+internal static class ShardOutlook
+{
+    public static IEnumerable<string> Of(PlacementSnapshot snapshot, Shard shard)
+    {
+        var planning = new MovePlanning(snapshot, isLimited: false);
+        var tally = ShardTally.Of(snapshot, shard);
+        ShardChecker[] violated = HealthContext.IsChecked(shard)
+            ? [.. CheckerList.All.OfType<ShardChecker>().Where(checker => checker.IsViolated(planning.Health, tally))]
+            : [];
+        return violated.Select(checker => Wording.AsSentence(checker.Summarize(planning.Health, [shard.Id]).Problem))
+            .Concat(OfWorkInProgress(snapshot, shard) ?? OfPlannedMove(snapshot, shard) ?? OfWaits(planning, shard, violated));
+    }
+
+    private static string[]? OfWorkInProgress(PlacementSnapshot snapshot, Shard shard)
+    {
+        if (snapshot.Freeze is { } freeze)
+        {
+            return [$"It waits for an operator to end the freeze of the cluster: {freeze.Reason}."];
+        }
+
+        if (shard.Retiring)
+        {
+            var waiting = shard.Replicas.Where(id => !shard.ReleasedBy.Contains(id)).ToArray();
+            return [$"{(shard.Sealed ? "Other shards took over its keys" : "Its collection was deleted")} {Ago(shard.RetiringSinceUnixMs)}. It waits for {Wording.Workers(waiting)} to acknowledge that."];
+        }
+
+        if (snapshot.Reshapes.TryGetValue(shard.ReshapeId, out var reshape))
+        {
+            return
+            [
+                $"A {ReshapeName.Of(reshape)} started {Ago(reshape.StartedUnixMs)}, because {reshape.Reason}.",
+                $"The phase {ReshapeName.Of(reshape.Phase)} started {Ago(reshape.PhaseSinceUnixMs)} and waits: {ReshapeObstacle.Find(snapshot, reshape)}.",
+                shard.IsForming ? "It gets no requests until then." : shard.Sealed ? "It takes no writes until then." : "It serves meanwhile.",
+            ];
+        }
+
+        return shard.Move is { } move
+            ?
+            [
+                $"A {MoveName.Of(shard.Id, move)} started {Ago(move.StartedUnixMs)}, because {move.Reason}.",
+                $"The phase {MoveName.Of(move.Phase)} started {Ago(move.PhaseSinceUnixMs)} and waits: {MoveObstacle.Find(snapshot, shard) ?? "for the next heartbeat of the shard's leader"}.",
+            ]
+            : shard.Bootstrapped ? null : [WaitSentences.OfUnled(snapshot, shard)];
+
+        string Ago(long unixMs) => Wording.Duration(snapshot.ClockUnixMs - unixMs) + " ago";
+    }
+
+    private static string[]? OfPlannedMove(PlacementSnapshot snapshot, Shard shard) =>
+        MovePlanner.PlanWhole(snapshot with { Pauses = [] }).FirstOrDefault(start => start.ShardId == shard.Id) is { } planned
+            ?
+            [
+                $"A {MoveName.Of(planned.ShardId, planned.Kind, planned.SourceId, planned.TargetId)} is due: {planned.Reason}.",
+                MovePlanner.Plan(snapshot).Any(start => start.ShardId == shard.Id) ? "It starts next."
+                    : snapshot.Pauses.IsEmpty ? "It waits until fewer moves are in progress."
+                    : $"It waits: an operator has paused {string.Join(", ", snapshot.Pauses.Select(pause => SchedulingName.Of(pause.Kind)))}.",
+            ]
+            : null;
+
+    private static IEnumerable<string> OfWaits(MovePlanning planning, Shard shard, ShardChecker[] violated)
+    {
+        var ofWorkers =
+            from checker in CheckerList.All.OfType<WorkerChecker>()
+            from worker in shard.Replicas.Select(id => planning.Snapshot.Workers[id])
+            where checker.FindShardsToMove(planning, worker).Any(other => other.Id == shard.Id)
+            select checker.Mend(planning, worker, shard);
+        return violated.Select(checker => checker.Mend(planning, shard)).Concat(ofWorkers)
+            .OfType<Wait>()
+            .Select(wait => WaitSentences.Of(planning.Snapshot, wait))
+            .Distinct(StringComparer.Ordinal)
+            .DefaultIfEmpty("No move is due.");
+    }
+}

@@ -1,0 +1,118 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Health.Checkers;
+using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Health;
+
+/// <summary>Says in advance how an operator's change leaves shards worse off. Dry runs and real runs give the same warnings.</summary>
+public static class ChangeWarnings
+{
+    /// <summary>The warnings for an accepted command. For a drain or a rule, it plans the moves and walks over all shards.</summary>
+    /// <param name="command">The command.</param>
+    /// <param name="before">The state before it.</param>
+    /// <param name="after">The state after it.</param>
+    /// <returns>Sentences; empty for a command of another kind, and for a harmless change.</returns>
+    public static ImmutableArray<string> Of(Command command, PlacementSnapshot before, PlacementSnapshot after) =>
+    [
+        .. command switch
+        {
+            DrainWorker drain => OfMoves(before, after, finding => finding.Check == new DrainChecker().Name && finding.WorkerIds.Contains(drain.WorkerId)),
+            UndrainWorker undrain => OfUndrain(after, undrain.WorkerId),
+            SetCollectionPlacement rule when after.FindCollection(rule.Name) is { } collection => OfRules(after, collection).Concat(OfMoves(
+                before, after, finding => finding.ShardIds.Any(id => after.Shards[id].Collection == rule.Name))),
+            CreateCollection creation when after.FindCollection(creation.Name) is { } collection => OfCreation(after, collection),
+            _ => [],
+        },
+    ];
+
+    /// <summary>Says that fewer workers satisfy some rules than the replication factor; null if enough do.</summary>
+    public static string? FindTooFewWorkers(PlacementSnapshot snapshot, CollectionPlacement rules, int factor) =>
+        NarrowRuleChecker.Describe(new HealthContext(snapshot), rules, factor);
+
+    private static IEnumerable<string> OfRules(PlacementSnapshot snapshot, Collection collection)
+    {
+        var context = new HealthContext(snapshot);
+        var unknown = collection.Placement.AllowsAll ? [] : UnknownNameChecker.Describe(collection.Placement, UnknownNameChecker.FindNames(context));
+        return unknown.Append(NarrowRuleChecker.Describe(context, collection.Placement, collection.ReplicationFactor)).OfType<string>().Select(Wording.AsSentence);
+    }
+
+    private static IEnumerable<string> OfCreation(PlacementSnapshot snapshot, Collection collection)
+    {
+        var context = new HealthContext(snapshot);
+        var hasZones = context.WorkersFor(CollectionPlacement.Anywhere).Known.Zones > 1;
+        Shard[] shards = [.. collection.Routes.ShardIds.Select(id => snapshot.Shards[id])];
+        return OfRules(snapshot, collection).Concat(Describe(
+            shards.Where(shard => shard.Replicas.Length < shard.ReplicationFactor),
+            shards.Where(shard => hasZones && shard.Replicas.Length > 1 && !Topology.SurvivesAnyZone(snapshot, shard)),
+            crowded: [],
+            shards.Where(shard => shard.ReplicationFactor > 1 && !context.WorkersFor(shard).HasSpare(shard))));
+    }
+
+    private static IEnumerable<string> OfUndrain(PlacementSnapshot snapshot, ulong workerId)
+    {
+        var context = new HealthContext(snapshot);
+        Shard[] left = [.. context.Shards.Where(shard => shard.WasMember(workerId) || shard.Move?.SourceId == workerId)];
+        if (left.Length == 0)
+        {
+            yield break;
+        }
+
+        yield return Sentence.Of($"Worker {workerId} cannot get {Wording.Shards([.. left.Select(shard => shard.Id)])} back: former members cannot rejoin a shard. ")
+            + Sentence.Of($"To use it for all shards, drain it, empty its data directory and run worker disk-lost {workerId}, so that it gets a new id.");
+        if (left.Where(shard => !context.WorkersFor(shard).HasSpare(shard)).Select(shard => shard.Id).ToArray() is [_, ..] withoutSpare)
+        {
+            yield return Wording.AsSentence($"{Wording.Shards(withoutSpare, "has", "have")} no spare worker: {SpareChecker.Consequence}");
+        }
+    }
+
+    // Compares the ends of both states, so that moves that were due anyway are not blamed on the change.
+    private static IEnumerable<string> OfMoves(PlacementSnapshot before, PlacementSnapshot after, Func<Finding, bool> isRelated)
+    {
+        var (was, will) = (new HealthContext(PlacementForecast.Settle(before)), new HealthContext(PlacementForecast.Settle(after)));
+        (Shard Old, Shard New)[] shards = [.. will.Shards.Select(shard => (Old: was.Snapshot.FindShard(shard.Id) ?? shard, New: shard))];
+        var closer = shards.Where(one => one.New.Replicas != one.Old.Replicas && one.New.Replicas.Length > 1).ToLookup(one =>
+            Topology.SurvivesAnyZone(was.Snapshot, one.Old) && !Topology.SurvivesAnyZone(will.Snapshot, one.New) ? Spread.Exposed
+            : one.New.Replicas.Length <= one.Old.Replicas.Length
+                && Topology.CountMostTogether(will.Snapshot, one.New).CompareTo(Topology.CountMostTogether(was.Snapshot, one.Old)) > 0 ? Spread.Crowded
+            : Spread.Unchanged,
+            one => one.New);
+        var stuck = HealthReport.Of(will.Snapshot, checker => checker.MendedBy is not null).Findings.Where(isRelated);
+        return Describe(
+                shards.Where(one => one.New.Replicas.Length < one.Old.Replicas.Length).Select(one => one.New),
+                closer[Spread.Exposed],
+                closer[Spread.Crowded],
+                shards.Where(one => one.New.ReplicationFactor > 1 && !will.WorkersFor(one.New).HasSpare(one.New) && was.WorkersFor(one.Old).HasSpare(one.Old))
+                    .Select(one => one.New))
+            .Concat(stuck.Select(finding => $"Moves cannot mend this yet: {finding.Problem}. {finding.Outlook}".TrimEnd()));
+    }
+
+    private static IEnumerable<string> Describe(IEnumerable<Shard> fewer, IEnumerable<Shard> exposed, IEnumerable<Shard> crowded, IEnumerable<Shard> withoutSpare)
+    {
+        (IEnumerable<Shard> Shards, Func<Shard, string> Effect)[] effects =
+        [
+            (fewer, first => $"will have only {Wording.Count(first.Replicas.Length, "replica")}"),
+            (exposed, _ => "will have so many replicas in one zone that its failure stops writes"),
+            (crowded, _ => "will have more replicas in one zone or rack than now"),
+            (withoutSpare, _ => $"will have no spare worker: {SpareChecker.Consequence}"),
+        ];
+        foreach (var (shards, effect) in effects)
+        {
+            if (shards.OrderBy(shard => shard.Id).ToArray() is [var first, ..] all)
+            {
+                yield return Wording.AsSentence($"{Wording.Shards([.. all.Select(shard => shard.Id)])} {effect(first)}");
+            }
+        }
+    }
+
+    private enum Spread
+    {
+        Unchanged,
+        Crowded,
+        Exposed,
+    }
+}

@@ -1,0 +1,45 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Health.Checkers;
+
+namespace Vectron.PlacementDriver.Domain.Health;
+
+/// <summary>All checkers. The planner, <see cref="HealthReport"/> and explanations use this one list.</summary>
+internal static class CheckerList
+{
+    /// <summary>The checkers, most urgent first. Moves are planned in this order, and findings of equal severity are shown in it.</summary>
+    public static ImmutableArray<Checker> All { get; } =
+    [
+        new FreezeChecker(),
+        new MajorityChecker(),
+        new LeaderChecker(),
+        new LastCopyChecker(),
+        new MarkedCopyChecker(),
+        new SilentWorkerChecker(),
+        new RetiredWorkerChecker(),
+        new JoiningWorkerChecker(),
+        new LaterStateChecker(),
+        new ForeignDiskChecker(),
+        new HungWorkerChecker(),
+        new ListSizeChecker(),
+        new ReplicationFactorChecker(),
+        new NarrowRuleChecker(),
+        new AtRiskChecker(),
+        new RedundancyChecker(),
+        new SurplusChecker(),
+        new DrainChecker(),
+        new RuleChecker(),
+        new DiskChecker(),
+        new ZoneSpreadChecker(),
+        new RackSpreadChecker(),
+        new UnknownNameChecker(),
+        new UnsteadyWorkerChecker(),
+        new DrainedWorkerChecker(),
+        new BasicWorkerChecker(),
+        new UnverifiedCopyChecker(),
+        new EmptySnapshotChecker(),
+        new TrustChecker(),
+        new SpareChecker(),
+        new RoomChecker(),
+        new PauseChecker(),
+    ];
+}

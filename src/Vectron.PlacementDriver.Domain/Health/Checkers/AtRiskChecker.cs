@@ -1,0 +1,18 @@
+using Vectron.PlacementDriver.Domain.Answers;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Reports shards that the next failure would stop.</summary>
+internal sealed class AtRiskChecker : ShardChecker
+{
+    public override string Name => "shards-at-risk";
+
+    public override bool IsViolated(HealthContext context, in ShardTally tally) => tally.Shard.Replicas.Length > 1 && tally.Live == tally.Majority;
+
+    public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) => null;
+
+    public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
+        Severity.Error,
+        $"{Wording.Shards(shardIds, "loses its", "lose their")} majority if one more worker fails",
+        "bring the missing workers back before you stop another");
+}

@@ -1,0 +1,27 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Reports the workers whose replicas cannot move, see <see cref="BasicWorkers"/>.</summary>
+internal sealed class BasicWorkerChecker : ClusterChecker
+{
+    public override string Name => "basic-workers";
+
+    public override bool BlocksMoves => true;
+
+    public override IEnumerable<Violation> Check(HealthContext context)
+    {
+        ulong[] workers =
+        [
+            .. context.Snapshot.Workers.Values.Where(worker => worker is { IsBasic: true, IsSearchOnly: false, IsRetired: false }).Select(worker => worker.Id),
+        ];
+        if (workers.Length > 0)
+        {
+            yield return new Violation(
+                Severity.Warning,
+                $"repairs, drains and balancing wait for the shards of {Wording.Workers(workers)}: their heartbeats name only shard leaders, so membership changes cannot be verified",
+                "use workers that send running_shards, shard_membership and shard_progress");
+        }
+    }
+}

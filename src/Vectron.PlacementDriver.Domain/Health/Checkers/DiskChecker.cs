@@ -1,0 +1,49 @@
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Placement.Deciders;
+using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Moves replicas off workers whose disk is above the high-water mark, until it is expected to be below it.</summary>
+/// <remarks>These are balancing moves, so they go only to workers below the low-water mark and never crowd a zone or rack.</remarks>
+internal sealed class DiskChecker : WorkerChecker
+{
+    public override string Name => "worker-disk-full";
+
+    public override SchedulingKind? MendedBy => SchedulingKind.Rebalance;
+
+    public override Violation? Check(HealthContext context, Worker worker) => IsFull(context.Snapshot, worker)
+        ? new Violation(
+            Severity.Warning,
+            Sentence.Of($"the disk of {NameOf(worker)} is {worker.Load.DiskMilliPercent / 1000}% full, so it gets no new replicas"),
+            "add workers and rebalance, or give it a larger disk")
+        : null;
+
+    // Large replicas first, so that few have to move. Shards that keep a spare worker go before those that do not.
+    public override IEnumerable<Shard> FindShardsToMove(MovePlanning planning, Worker worker) =>
+        IsFull(planning.Snapshot, worker) && worker is { IsServing: true, IsSearchOnly: false, IsDraining: false, IsInMaintenance: false }
+            ? WorkerCopies.ShardsOf(planning.Snapshot, worker)
+                .OrderBy(shard => SpareDecider.CountSpare(planning.Context, shard) < 2)
+                .ThenByDescending(shard => ReplicaSize.Of(planning.Snapshot, shard).ReportedBytes)
+                .ThenBy(shard => shard.LeaderId == worker.Id)
+                .TakeWhile(_ => StaysFull(planning, worker))
+            : [];
+
+    public override Wait? Mend(MovePlanning planning, Worker worker, Shard shard) =>
+        planning.FindWaitForOptionalMove(shard)
+        ?? planning.TryAdd(shard, MoveKind.Rebalance, worker.Id, MessageCode.PlanFullDisk.With(worker.Id, worker.Load.DiskMilliPercent / 1000));
+
+    private static bool IsFull(PlacementSnapshot snapshot, Worker worker) =>
+        !worker.IsDown && worker.Load.DiskMilliPercent >= snapshot.Settings.DiskHighWaterMilliPercent;
+
+    // Workers report no disk usage per replica, so each replica is assumed to free an equal part.
+    private static bool StaysFull(MovePlanning planning, Worker worker) =>
+        (long)worker.Load.DiskMilliPercent * planning.Context.InFlight.ReplicasOf(worker)
+        >= (long)planning.Snapshot.Settings.DiskHighWaterMilliPercent * (worker.Shards.Count + planning.Health.CountRecentlyLeft(worker.Id));
+}

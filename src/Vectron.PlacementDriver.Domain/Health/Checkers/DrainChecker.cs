@@ -1,0 +1,37 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Moves replicas off draining workers. Each one leaves after its replacement has caught up.</summary>
+internal sealed class DrainChecker : WorkerChecker
+{
+    public override string Name => "worker-draining";
+
+    public override SchedulingKind? MendedBy => SchedulingKind.Drain;
+
+    public override Violation? Check(HealthContext context, Worker worker) => IsDraining(worker) && !worker.Shards.IsEmpty
+        ? new Violation(
+            Severity.Warning,
+            $"{NameOf(worker)} is draining and still holds {Wording.Count(worker.Shards.Count, "replica")}",
+            Sentence.Of($"keep it running until it is empty; worker undrain {worker.Id} stops the drain"))
+        : null;
+
+    public override IEnumerable<Shard> FindShardsToMove(MovePlanning planning, Worker worker) =>
+        IsDraining(worker) ? WorkerCopies.ShardsOf(planning.Snapshot, worker).Where(shard => shard.Replicas.Contains(worker.Id)) : [];
+
+    public override Wait? Mend(MovePlanning planning, Worker worker, Shard shard) =>
+        planning.FindWaitForAllLive(shard)
+        ?? (shard.Replicas.Length > shard.ReplicationFactor
+            ? new Wait(WaitReason.NotIntact, shard)
+            : planning.TryAdd(shard, MoveKind.Drain, worker.Id, MessageCode.DeciderDraining.With(worker.Id)));
+
+    // The replicas of a worker that is down are repaired instead.
+    private static bool IsDraining(Worker worker) => worker is { IsDraining: true, IsDown: false };
+}

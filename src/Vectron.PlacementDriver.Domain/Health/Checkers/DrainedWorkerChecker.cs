@@ -1,0 +1,17 @@
+using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Reports workers whose drain has finished.</summary>
+internal sealed class DrainedWorkerChecker : WorkerChecker
+{
+    public override string Name => "worker-drained";
+
+    public override Violation? Check(HealthContext context, Worker worker) => worker is { IsDraining: true, IsServing: true, Shards.IsEmpty: true }
+        ? new Violation(
+            Severity.Warning,
+            $"{NameOf(worker)} is drained and holds no replicas",
+            Sentence.Of($"stop it and run worker remove {worker.Id}; to use it again: stop it, empty its data directory, run worker disk-lost {worker.Id}, and start it"))
+        : null;
+}

@@ -1,0 +1,19 @@
+using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Reports workers that run a shard that was never assigned to them.</summary>
+internal sealed class ForeignDiskChecker : WorkerChecker
+{
+    public override string Name => "worker-disk";
+
+    public override bool Degrades => true;
+
+    public override Violation? Check(HealthContext context, Worker worker) => worker is { StrangeShardId: not 0, ShowsLaterState: not true }
+        ? new Violation(
+            Severity.Error,
+            Sentence.Of($"{NameOf(worker)} is impaired: it runs shard {worker.StrangeShardId}, which was never assigned to it"),
+            "its data directory belongs to another worker or cluster: mount the right one")
+        : null;
+}

@@ -1,0 +1,26 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Freezing;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Reports a frozen cluster. Nothing else can be mended until the freeze ends.</summary>
+internal sealed class FreezeChecker : ClusterChecker
+{
+    public override string Name => "frozen";
+
+    public override bool Degrades => true;
+
+    public override IEnumerable<Violation> Check(HealthContext context)
+    {
+        if (context.Snapshot.Freeze is { } freeze)
+        {
+            var obstacles = FreezeReview.Of(context.Snapshot, freeze).Obstacles;
+            yield return new Violation(
+                Severity.Error,
+                $"the cluster has been frozen since {Wording.Time(freeze.SinceUnixMs)}, so nothing is placed, moved or removed: {freeze.Reason}",
+                obstacles.Any()
+                    ? $"before freeze leave can end it: {string.Join("; ", obstacles)}"
+                    : "check that every worker is back, then end it with freeze leave");
+        }
+    }
+}

@@ -1,0 +1,19 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Reports workers that send heartbeats but do not serve their replicas.</summary>
+internal sealed class HungWorkerChecker : WorkerChecker
+{
+    public override string Name => "worker-hung";
+
+    public override bool Degrades => true;
+
+    public override Violation? Check(HealthContext context, Worker worker) => worker.HungShards is { } hung
+        ? new Violation(
+            Severity.Error,
+            $"{NameOf(worker)} is impaired: it sends heartbeats, but does not serve {Wording.Shards(hung)}",
+            "see its log, and restart it; requests go to other replicas until then")
+        : null;
+}

@@ -1,0 +1,18 @@
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Reports workers that have registered but do not send heartbeats yet.</summary>
+internal sealed class JoiningWorkerChecker : WorkerChecker
+{
+    public override string Name => "worker-joining";
+
+    public override bool Degrades => true;
+
+    public override Violation? Check(HealthContext context, Worker worker) => HealthOf.Worker(worker) == WorkerHealth.Joining
+        ? new Violation(
+            Severity.Warning,
+            $"{NameOf(worker)} is joining: it has registered, but has sent no heartbeat since",
+            "see its log: it should send one every 5 s")
+        : null;
+}

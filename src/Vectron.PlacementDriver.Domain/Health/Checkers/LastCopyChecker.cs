@@ -1,0 +1,24 @@
+using Vectron.PlacementDriver.Domain.Answers;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Reports shards that should have several complete copies, and have at most one that is live.</summary>
+internal sealed class LastCopyChecker : ShardChecker
+{
+    public override string Name => "last-copy";
+
+    public override bool Degrades => true;
+
+    public override bool IsViolated(HealthContext context, in ShardTally tally) =>
+        tally is { Live: > 0, CompleteCopies: <= 1, Shard.ReplicationFactor: > 1 };
+
+    public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
+        tally.CompleteCopies == 0 ? "no complete copy is live" : "only one complete copy is left";
+
+    public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
+        Severity.Error,
+        shardIds.Count(id => ShardTally.Of(context.Snapshot, context.Snapshot.Shards[id]).CompleteCopies == 0) is var none && none == shardIds.Count
+            ? $"{Wording.Shards(shardIds, "has", "have")} no complete copy on a live worker"
+            : $"{Wording.Shards(shardIds, "has", "have")} {(none == 0 ? "only" : "at most")} one complete copy left on a live worker",
+        "do not stop or wipe the workers that hold these copies; explain SHARD shows what each replica needs");
+}

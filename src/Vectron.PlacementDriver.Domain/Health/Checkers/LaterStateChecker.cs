@@ -1,0 +1,18 @@
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Reports workers that know a later state than the driver does.</summary>
+internal sealed class LaterStateChecker : WorkerChecker
+{
+    public override string Name => "worker-later";
+
+    public override bool Degrades => true;
+
+    public override Violation? Check(HealthContext context, Worker worker) => worker.ShowsLaterState == true
+        ? new Violation(
+            Severity.Error,
+            $"{NameOf(worker)} is impaired: it reports a worker, shard or epoch that the driver's state has not reached, so it gets empty lists",
+            "if its data directory belongs to another cluster, mount the right one; if the driver was put back to an old state, run freeze declare")
+        : null;
+}

@@ -1,0 +1,24 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Validation;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Reports shards without a serving leader.</summary>
+internal sealed class LeaderChecker : ShardChecker
+{
+    public override string Name => "shards-leaderless";
+
+    public override bool Degrades => true;
+
+    public override bool IsViolated(HealthContext context, in ShardTally tally) => !tally.HasLeader;
+
+    public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
+        tally.Shard.LeaderId == 0
+            ? "no leader yet"
+            : Sentence.Of($"leader {tally.Shard.LeaderId} is {HealthNames.Of(HealthOf.Replica(snapshot, tally.Shard, tally.Shard.LeaderId))}");
+
+    public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
+        Severity.Error,
+        $"{Wording.Shards(shardIds, "has", "have")} no serving leader, so writes fail",
+        "see shards --problems; a shard needs a majority of its replicas running");
+}

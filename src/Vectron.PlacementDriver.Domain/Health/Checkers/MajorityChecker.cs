@@ -1,0 +1,20 @@
+using Vectron.PlacementDriver.Domain.Answers;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Reports shards whose Raft group cannot commit.</summary>
+internal sealed class MajorityChecker : ShardChecker
+{
+    public override string Name => "shards-no-majority";
+
+    public override bool Degrades => true;
+
+    public override bool IsViolated(HealthContext context, in ShardTally tally) => tally.Health >= ShardHealth.NoMajority;
+
+    public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) => tally.Live == 0 ? "no live replica" : "no live majority";
+
+    public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
+        Severity.Error,
+        $"{Wording.Shards(shardIds, "has", "have")} no live majority, so writes fail",
+        "bring the missing workers back: a group without a majority cannot replace them");
+}

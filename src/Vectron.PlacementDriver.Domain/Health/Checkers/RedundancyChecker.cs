@@ -1,0 +1,103 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Validation;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Replaces dead replicas, then adds missing ones. Shards with the fewest live replicas come first.</summary>
+/// <remarks>
+/// If several replicas are dead, all but one are removed first, because no member is added while another is down. A silent worker keeps
+/// its replica if a new one might be empty: its disk may hold a complete copy, and a removed member never returns.
+/// </remarks>
+internal sealed class RedundancyChecker : ShardChecker
+{
+    public override string Name => "shards-under-replicated";
+
+    public override bool Degrades => true;
+
+    public override SchedulingKind? MendedBy => SchedulingKind.Repair;
+
+    public override bool IsViolated(HealthContext context, in ShardTally tally) => tally.Health != ShardHealth.Full;
+
+    public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally)
+    {
+        var shard = tally.Shard;
+        string[] missing =
+        [
+            .. shard.Replicas.Select(id => (Id: id, Health: HealthOf.Replica(snapshot, shard, id)))
+                .Where(replica => replica.Health != ReplicaHealth.Live)
+                .Select(replica => Sentence.Of($"{HealthNames.Of(replica.Health)} on worker {replica.Id}")),
+        ];
+        return tally.Describe() + (missing.Length == 0 ? "" : $" ({string.Join(", ", missing)})");
+    }
+
+    public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
+        Severity.Warning,
+        $"{Wording.Shards(shardIds, "has", "have")} too few replicas that are live and complete",
+        "see shards --problems, and explain SHARD");
+
+    public override Wait? Mend(MovePlanning planning, Shard shard)
+    {
+        var live = planning.Snapshot.CountLive(shard);
+        return !planning.IsFree(shard) ? new Wait(WaitReason.Busy, shard)
+            : live <= shard.Replicas.Length / 2 ? new Wait(WaitReason.NoMajority, shard)
+            : live < shard.Replicas.Length ? Repair(planning, shard, live)
+            : live < shard.ReplicationFactor
+                ? planning.TryAdd(shard, MoveKind.FillUp, 0, MessageCode.PlanReplicasWanted.With(shard.Id, live, shard.ReplicationFactor))
+            : new Wait(WaitReason.NeedsOperator, shard);
+    }
+
+    protected override IEnumerable<Shard> FindShardsToMend(MovePlanning planning)
+    {
+        var snapshot = planning.Snapshot;
+        var found = new SortedSet<(bool IsOnlyShort, int Live, ulong ShardId)>();
+        foreach (var worker in snapshot.Workers.Values)
+        {
+            foreach (var id in worker.IsDown ? worker.Shards : worker.StoppedShards.Select(stopped => stopped.ShardId))
+            {
+                if (snapshot.FindShard(id) is { } shard && shard.Replicas.Contains(worker.Id) && snapshot.IsDead(shard, worker.Id))
+                {
+                    found.Add((false, snapshot.CountLive(shard), id));
+                }
+            }
+        }
+
+        found.UnionWith(snapshot.MisreplicatedShards.Select(id => snapshot.Shards[id])
+            .Where(shard => shard.Replicas.Length < shard.ReplicationFactor && snapshot.CountLive(shard) == shard.Replicas.Length)
+            .Select(shard => (true, shard.Replicas.Length, shard.Id)));
+        return found.Select(one => snapshot.Shards[one.ShardId]);
+    }
+
+    private static Wait? Repair(MovePlanning planning, Shard shard, int live)
+    {
+        var (dead, source, wait) = (0, 0UL, (Wait?)null);
+        foreach (var id in shard.Replicas.Sort())
+        {
+            if (!planning.Snapshot.IsLive(shard, id))
+            {
+                var reason = FindReasonToKeep(planning, shard, id);
+                dead += reason is WaitReason.NotDeadYet or WaitReason.CutOff ? 0 : 1;
+                source = source == 0 && reason is null ? id : source;
+                wait ??= reason is null ? null : new Wait(reason.Value, shard, id);
+            }
+        }
+
+        var why = MessageCode.PlanDeadReplica.With(source, live, shard.Replicas.Length);
+        return source == 0 ? wait
+            : dead > 1 ? planning.TryRemove(shard, MoveKind.Repair, source, MessageCode.PlanMoreDead.With(why, dead))
+            : shard.Replicas.Length > shard.ReplicationFactor
+                ? planning.TryRemove(shard, MoveKind.Repair, source, MessageCode.PlanFewerWanted.With(why, shard.ReplicationFactor))
+            : planning.TryAdd(shard, MoveKind.Repair, source, why);
+    }
+
+    private static WaitReason? FindReasonToKeep(MovePlanning planning, Shard shard, ulong workerId) =>
+        !planning.Snapshot.IsDead(shard, workerId) ? WaitReason.NotDeadYet
+        : planning.IsCutOff(workerId) ? WaitReason.CutOff
+        : !CopyRule.MayReplace(planning.Snapshot, shard, MoveKind.Repair, workerId, target: null) ? WaitReason.CopyKept
+        : GracePeriod.FindEnd(planning.Snapshot, shard, workerId) != 0 ? WaitReason.GracePeriod
+        : null;
+}

@@ -1,0 +1,22 @@
+using Vectron.PlacementDriver.Domain.Answers;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Reports a cluster with fewer healthy workers than replicas per shard. A new, empty cluster is not degraded by that.</summary>
+internal sealed class ReplicationFactorChecker : ClusterChecker
+{
+    public override string Name => "replication-factor";
+
+    public override IEnumerable<Violation> Check(HealthContext context)
+    {
+        var wanted = context.Snapshot.Collections.Values.Select(collection => collection.ReplicationFactor)
+            .Append(context.Snapshot.Settings.ReplicationFactor).Max();
+        if (context.HealthyHolders < wanted)
+        {
+            yield return new Violation(
+                Severity.Error,
+                $"shards should have {Wording.Count(wanted, "replica")}, but {Wording.Count(context.HealthyHolders, "healthy worker")} can hold one",
+                "start more workers, or lower replication_factor for new collections");
+        }
+    }
+}

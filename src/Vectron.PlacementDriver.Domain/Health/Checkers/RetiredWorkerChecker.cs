@@ -1,0 +1,19 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Reports workers whose disk is lost, as long as they are listed.</summary>
+internal sealed class RetiredWorkerChecker : WorkerChecker
+{
+    public override string Name => "worker-retired";
+
+    public override bool Degrades => true;
+
+    public override Violation? Check(HealthContext context, Worker worker) => HealthOf.Worker(worker) == WorkerHealth.Retired
+        ? new Violation(
+            Severity.Warning,
+            $"{NameOf(worker)} is retired, with {Wording.Count(worker.Shards.Count, "replica")} still to replace",
+            "see moves; if no other worker may take them, stop this one, empty its data directory and start it: it gets a new id and takes them")
+        : null;
+}

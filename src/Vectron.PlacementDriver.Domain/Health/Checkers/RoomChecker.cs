@@ -1,0 +1,21 @@
+using Vectron.PlacementDriver.Domain.Validation;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Warns of a cluster with exactly as many healthy workers as replicas per shard.</summary>
+internal sealed class RoomChecker : ClusterChecker
+{
+    public override string Name => "room";
+
+    public override IEnumerable<Violation> Check(HealthContext context)
+    {
+        var wanted = context.Snapshot.Collections.Values.Select(collection => collection.ReplicationFactor).DefaultIfEmpty().Max();
+        if (wanted > 1 && context.HealthyHolders == wanted)
+        {
+            yield return new Violation(
+                Severity.Warning,
+                Sentence.Of($"{wanted} healthy workers hold {wanted} replicas of each shard, so none is left for a repair"),
+                "run at least one more worker than replicas");
+        }
+    }
+}

@@ -1,0 +1,66 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Shards;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Moves replicas off workers that the rules of their collection do not allow.</summary>
+internal sealed class RuleChecker : ShardChecker
+{
+    public override string Name => "collection-rules";
+
+    public override SchedulingKind? MendedBy => SchedulingKind.Rebalance;
+
+    public override bool IsViolated(HealthContext context, in ShardTally tally) =>
+        context.HasRules && FindOffenders(context.Snapshot, tally.Shard, context.WorkersFor(tally.Shard).Rules).Any();
+
+    public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
+        $"the collection's rules forbid {Wording.Workers([.. FindOffenders(snapshot, tally.Shard, RulesOf(snapshot, tally.Shard)).Select(one => one.WorkerId)])}";
+
+    public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
+        Severity.Warning,
+        $"{Wording.Shards(shardIds, "has", "have")} a replica on a worker that the collection's rules forbid",
+        "add workers that satisfy the rules, or change the rules with placement set");
+
+    public override Wait? Mend(MovePlanning planning, Shard shard)
+    {
+        if (planning.FindWaitForAllLive(shard) is { } notReady)
+        {
+            return notReady;
+        }
+
+        Wait? first = null;
+        foreach (var (workerId, lack) in FindOffenders(planning.Snapshot, shard, RulesOf(planning.Snapshot, shard)))
+        {
+            if (planning.TryAdd(shard, MoveKind.Rule, workerId, MessageCode.PlanLack.With(workerId, lack)) is not { } wait)
+            {
+                return null;
+            }
+
+            first ??= wait;
+        }
+
+        return first;
+    }
+
+    protected override IEnumerable<Shard> FindShardsToMend(MovePlanning planning) => planning.Snapshot.Collections.Values
+        .Where(collection => !collection.Placement.AllowsAll)
+        .SelectMany(collection => collection.Routes.ShardIds.Select(id => planning.Snapshot.Shards[id])
+            .Where(shard => FindOffenders(planning.Snapshot, shard, collection.Placement).Any()));
+
+    private static CollectionPlacement RulesOf(PlacementSnapshot snapshot, Shard shard) => snapshot.Collections[shard.Collection].Placement;
+
+    private static IEnumerable<(ulong WorkerId, CodedMessage Lack)> FindOffenders(PlacementSnapshot snapshot, Shard shard, CollectionPlacement rules)
+    {
+        foreach (var id in rules.AllowsAll ? [] : shard.Replicas)
+        {
+            if (snapshot.Workers[id] is var worker && rules.FindLack(worker.Capabilities, worker.Location.Zone) is { } lack)
+            {
+                yield return (id, lack);
+            }
+        }
+    }
+}

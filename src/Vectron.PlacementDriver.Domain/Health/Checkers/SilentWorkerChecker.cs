@@ -1,0 +1,30 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Reports workers that send no heartbeats.</summary>
+internal sealed class SilentWorkerChecker : WorkerChecker
+{
+    public override string Name => "worker-down";
+
+    public override bool Degrades => true;
+
+    public override Violation? Check(HealthContext context, Worker worker)
+    {
+        if (HealthOf.Worker(worker) is not ((WorkerHealth.Silent or WorkerHealth.Down) and var health))
+        {
+            return null;
+        }
+
+        var silence = Wording.Duration(context.Snapshot.ClockUnixMs - worker.LastHeartbeatUnixMs);
+        var problem = $"{NameOf(worker)} is {HealthNames.Of(health)}: it has sent no heartbeat for {silence} and holds ";
+        return worker.Shards.IsEmpty
+            ? new Violation(Severity.Warning, problem + "no replicas", "start it, or remove it if it is no longer needed")
+            : new Violation(
+                Severity.Error,
+                problem + Wording.Count(worker.Shards.Count, "replica"),
+                Sentence.Of($"start it again; if its disk is lost, run worker disk-lost {worker.Id} so that its replicas are replaced"));
+    }
+}

@@ -1,0 +1,84 @@
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Placement.Deciders;
+using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Moves a replica away from the others when the cluster has a place that is further from them.</summary>
+/// <remarks>
+/// Each move lowers the number of replica pairs that share a zone, or else a rack. Balancing never raises these numbers
+/// (<see cref="SpreadDecider"/>), so nothing moves back.
+/// </remarks>
+internal abstract class SpreadChecker : ShardChecker
+{
+    public override SchedulingKind? MendedBy => SchedulingKind.Rebalance;
+
+    public override bool IsViolated(HealthContext context, in ShardTally tally) => IsViolated(context, tally.Shard);
+
+    public override Wait? Mend(MovePlanning planning, Shard shard)
+    {
+        if (planning.FindWaitForOptionalMove(shard) is { } notReady)
+        {
+            return notReady;
+        }
+
+        var snapshot = planning.Snapshot;
+        var source = FindCrowded(planning.Health, shard)
+            .MaxBy(worker => (
+                Topology.CountNeighbours(snapshot, shard, worker.Location, worker.Id),
+                planning.Context.InFlight.ReplicasOf(worker),
+                worker.Id != shard.LeaderId,
+                worker.Id))!;
+        var neighbours = Topology.CountNeighbours(snapshot, shard, source.Location, source.Id);
+        return planning.TryAdd(shard, MoveKind.Rebalance, source.Id, Explain(shard, source.Location, neighbours), LimitFor(neighbours));
+    }
+
+    protected override IEnumerable<Shard> FindShardsToMend(MovePlanning planning) =>
+        planning.Snapshot.FeatureLevel >= FeatureLevels.MendedPlacement && HasChoice(planning.Health.WorkersFor(CollectionPlacement.Anywhere).Eligible)
+            ? planning.Health.Shards.TakeWhile(_ => !planning.IsFullForBalance).Where(shard => IsViolated(planning.Health, shard))
+            : [];
+
+    /// <summary>Whether the workers are in enough different places for this checker to find anything.</summary>
+    protected abstract bool HasChoice(Topology workers);
+
+    /// <summary>Whether too many replicas of a shard share a place.</summary>
+    /// <param name="shard">The shard.</param>
+    /// <param name="workers">The workers that satisfy the rules of its collection.</param>
+    /// <param name="together">The number of its replicas in a zone and in a named rack.</param>
+    protected abstract bool IsCrowded(Shard shard, Topology workers, (int InZone, int InRack) together);
+
+    /// <summary>A target must have fewer neighbours than this, given those of the source.</summary>
+    protected abstract (int InZone, int InRack) LimitFor((int InZone, int InRack) neighbours);
+
+    /// <summary>The reason for moving a replica away from a place.</summary>
+    protected abstract CodedMessage Explain(Shard shard, WorkerLocation place, (int InZone, int InRack) neighbours);
+
+    // A moving shard has an extra replica for a while, which is no violation.
+    private bool IsViolated(HealthContext context, Shard shard) =>
+        context.WorkersFor(shard).Known is var workers
+        && HasChoice(workers)
+        && shard.Replicas.Length <= shard.ReplicationFactor
+        && IsCrowded(shard, workers, Topology.CountMostTogether(context.Snapshot, shard))
+        && FindCrowded(context, shard).Any();
+
+    private IEnumerable<Worker> FindCrowded(HealthContext context, Shard shard)
+    {
+        var workers = context.WorkersFor(shard).Known;
+        foreach (var id in shard.Replicas)
+        {
+            var worker = context.Snapshot.Workers[id];
+            var neighbours = Topology.CountNeighbours(context.Snapshot, shard, worker.Location, id);
+            if (IsCrowded(shard, workers, (neighbours.InZone + 1, worker.Location.Rack.Length == 0 ? 1 : neighbours.InRack + 1))
+                && workers.HasPlaceBelow(context.Snapshot, shard, id, LimitFor(neighbours)))
+            {
+                yield return worker;
+            }
+        }
+    }
+}

@@ -1,0 +1,52 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Validation;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Removes the replicas that a shard has beyond its replication factor.</summary>
+internal sealed class SurplusChecker : ShardChecker
+{
+    public override string Name => "shards-over-replicated";
+
+    public override SchedulingKind? MendedBy => SchedulingKind.Repair;
+
+    public override bool IsViolated(HealthContext context, in ShardTally tally) =>
+        tally.Shard.Replicas.Length > tally.Shard.ReplicationFactor && tally.Shard.Move is null or { Kind: MoveKind.Trim };
+
+    public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
+        Sentence.Of($"{tally.Shard.Replicas.Length} replicas instead of {tally.Shard.ReplicationFactor}");
+
+    public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
+        Severity.Warning,
+        $"{Wording.Shards(shardIds, "has", "have")} more replicas than the replication factor",
+        "see moves");
+
+    public override Wait? Mend(MovePlanning planning, Shard shard) => planning.FindWaitForAllLive(shard) ?? planning.TryRemove(
+        shard, MoveKind.Trim, FindSurplus(planning, shard), MessageCode.PlanReplicasWanted.With(shard.Id, shard.Replicas.Length, shard.ReplicationFactor));
+
+    protected override IEnumerable<Shard> FindShardsToMend(MovePlanning planning) => planning.Snapshot.MisreplicatedShards
+        .Select(id => planning.Snapshot.Shards[id])
+        .Where(shard => shard.Replicas.Length > shard.ReplicationFactor)
+        .OrderBy(shard => shard.Replicas.Length);
+
+    // Prefers a replica that may be empty, then one that has to leave anyway, then the one closest to others, then a follower, then the
+    // one on the fullest worker.
+    private static ulong FindSurplus(MovePlanning planning, Shard shard)
+    {
+        var snapshot = planning.Snapshot;
+        var rules = snapshot.FindCollection(shard.Collection)?.Placement;
+        return shard.Replicas.Select(id => snapshot.Workers[id]).MaxBy(worker => (
+            HealthOf.Copy(snapshot, shard, worker).Allows(Permission.Remove),
+            worker.IsDraining,
+            rules?.FindLack(worker.Capabilities, worker.Location.Zone) is not null,
+            Topology.CountNeighbours(snapshot, shard, worker.Location, worker.Id),
+            worker.Id != shard.LeaderId,
+            planning.Context.InFlight.ReplicasOf(worker),
+            worker.Id))!.Id;
+    }
+}

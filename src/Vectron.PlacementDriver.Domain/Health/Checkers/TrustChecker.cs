@@ -1,0 +1,18 @@
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Reports the setting that turns off the protection of complete copies.</summary>
+internal sealed class TrustChecker : ClusterChecker
+{
+    public override string Name => "trust-replicas";
+
+    public override IEnumerable<Violation> Check(HealthContext context)
+    {
+        if (context.Snapshot.Settings.TrustsReplicas)
+        {
+            yield return new Violation(
+                Severity.Warning,
+                "trust_replicas=1 can lose data: the driver sends searches to replicas that may be empty, and gives up complete copies for them",
+                "run settings set trust_replicas=0, then scrub COLLECTION and worker confirm ID");
+        }
+    }
+}

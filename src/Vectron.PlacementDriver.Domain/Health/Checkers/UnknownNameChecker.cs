@@ -1,0 +1,52 @@
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Validation;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Warns of rules that name a zone or capability that no worker has. These are usually misspelt.</summary>
+internal sealed class UnknownNameChecker : ClusterChecker
+{
+    private const int MaxSuggested = 10;
+
+    public override string Name => "rule-unknown-name";
+
+    /// <summary>Describes each unknown zone or capability in some rules.</summary>
+    public static IEnumerable<string> Describe(CollectionPlacement rules, (SortedSet<string> Zones, SortedSet<string> Capabilities) known) =>
+        rules.UseZones.Concat(rules.AvoidZones).Where(zone => !known.Zones.Contains(zone))
+            .Select(zone => $"no worker is in zone {QuotedText.Of(zone)} ({Suggest("zones", known.Zones)})")
+            .Concat(rules.RequiredCapabilities.Where(capability => !known.Capabilities.Contains(capability))
+                .Select(capability => $"no worker has the capability {QuotedText.Of(capability)} ({Suggest("capabilities", known.Capabilities)})"));
+
+    /// <summary>The zones and capabilities of all workers that can hold replicas.</summary>
+    public static (SortedSet<string> Zones, SortedSet<string> Capabilities) FindNames(HealthContext context)
+    {
+        var workers = context.WorkersFor(CollectionPlacement.Anywhere).Known.Workers;
+        return (
+            new(workers.Select(worker => worker.Location.Zone).Where(zone => zone.Length > 0), StringComparer.Ordinal),
+            new(workers.SelectMany(worker => worker.Capabilities), StringComparer.Ordinal));
+    }
+
+    public override IEnumerable<Violation> Check(HealthContext context)
+    {
+        if (!context.HasRules)
+        {
+            yield break;
+        }
+
+        var known = FindNames(context);
+        foreach (var collection in context.Snapshot.Collections.Values)
+        {
+            if (Describe(collection.Placement, known).FirstOrDefault() is { } problem)
+            {
+                yield return new Violation(
+                    Severity.Warning,
+                    $"collection {QuotedText.Of(collection.Name)} has a rule that may be misspelt: {problem}",
+                    "correct the rule with placement set; names are case-sensitive");
+            }
+        }
+    }
+
+    private static string Suggest(string what, SortedSet<string> names) => names.Count == 0
+        ? $"workers report no {what}"
+        : $"known {what}: {string.Join(", ", names.Take(MaxSuggested).Select(name => QuotedText.Of(name)))}{(names.Count > MaxSuggested ? ", ..." : "")}";
+}

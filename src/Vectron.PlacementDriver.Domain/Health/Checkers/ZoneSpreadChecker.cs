@@ -1,0 +1,37 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Spreads shards that have more replicas in one zone than an even spread over the zones needs.</summary>
+internal sealed class ZoneSpreadChecker : SpreadChecker
+{
+    public override string Name => "zone-spread";
+
+    public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
+        Sentence.Of($"{Topology.CountMostTogether(snapshot, tally.Shard).InZone} replicas in one zone");
+
+    public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
+    {
+        var exposed = shardIds.Count(id => !Topology.SurvivesAnyZone(context.Snapshot, context.Snapshot.Shards[id]));
+        return new Violation(
+            Severity.Warning,
+            $"{Wording.Shards(shardIds, "has", "have")} too many replicas in one zone"
+                + (exposed == 0 ? "" : exposed == shardIds.Count ? " and would stop if that zone failed" : Sentence.Of($"; {exposed} of them would stop if that zone failed")),
+            "add workers to the other zones; former members of a shard cannot rejoin it");
+    }
+
+    protected override bool HasChoice(Topology workers) => workers.Zones > 1;
+
+    protected override bool IsCrowded(Shard shard, Topology workers, (int InZone, int InRack) together) =>
+        together.InZone > (shard.Replicas.Length + workers.Zones - 1) / workers.Zones;
+
+    protected override (int InZone, int InRack) LimitFor((int InZone, int InRack) neighbours) => (neighbours.InZone, 0);
+
+    protected override CodedMessage Explain(Shard shard, WorkerLocation place, (int InZone, int InRack) neighbours) =>
+        MessageCode.PlanCrowdedZone.With(shard.Id, neighbours.InZone + 1, place.Zone);
+}

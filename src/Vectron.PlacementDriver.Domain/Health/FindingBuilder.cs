@@ -1,0 +1,117 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Health;
+
+/// <summary>Turns violations into findings. It learns the outlook by letting the checker plan its moves, so it cannot differ from the plan.</summary>
+/// <param name="planning">A plan without limits, which is never carried out.</param>
+internal sealed class FindingBuilder(MovePlanning planning)
+{
+    private const int MaxFindingsPerChecker = 20;
+    private const int MaxListedIds = 100;
+
+    // Trying a shard may ask the deciders about every worker. Other shards that cannot move are tried once these have moved.
+    private const int MaxTriedShards = 32;
+
+    public IEnumerable<Finding> Build(ClusterChecker checker)
+    {
+        Violation[] found = [.. checker.Check(planning.Health)];
+        var findings = found.Take(MaxFindingsPerChecker).Select(violation => ToFinding(checker, violation));
+        return found.Length <= MaxFindingsPerChecker ? findings : findings.Append(SummarizeRest(checker, found, "collection"));
+    }
+
+    public IEnumerable<Finding> Build(WorkerChecker checker)
+    {
+        (Worker Worker, Violation Violation)[] found =
+        [
+            .. planning.Snapshot.Workers.Values.Select(worker => (Worker: worker, Violation: checker.Check(planning.Health, worker)!))
+                .Where(one => one.Violation is not null)
+                .OrderByDescending(one => one.Violation.Severity),
+        ];
+        foreach (var (worker, violation) in found.Take(MaxFindingsPerChecker))
+        {
+            var outlook = checker.MendedBy is { } kind
+                ? FindOutlook(
+                    kind,
+                    worker.MovingShards.Count(id => planning.Snapshot.Shards[id].Move?.SourceId == worker.Id),
+                    checker.FindShardsToMove(planning, worker),
+                    shard => checker.Mend(planning, worker, shard))
+                : "";
+            yield return ToFinding(checker, violation) with { WorkerIds = [worker.Id], Outlook = outlook };
+        }
+
+        if (found.Length > MaxFindingsPerChecker)
+        {
+            yield return SummarizeRest(checker, [.. found.Select(one => one.Violation)], "worker") with
+            {
+                WorkerIds = [.. found.Skip(MaxFindingsPerChecker).Select(one => one.Worker.Id).Order().Take(MaxListedIds)],
+            };
+        }
+    }
+
+    public IEnumerable<Finding> Build(ShardChecker checker, List<ulong> shardIds)
+    {
+        if (shardIds.Count == 0)
+        {
+            yield break;
+        }
+
+        var outlook = checker.MendedBy is { } kind
+            ? FindOutlook(
+                kind,
+                planning.Snapshot.MovingShards.Count(id => shardIds.BinarySearch(id) >= 0),
+                shardIds.Select(id => planning.Snapshot.Shards[id]),
+                shard => checker.Mend(planning, shard))
+            : "";
+        yield return ToFinding(checker, checker.Summarize(planning.Health, shardIds)) with
+        {
+            Count = shardIds.Count,
+            ShardIds = [.. shardIds.Take(MaxListedIds)],
+            Outlook = outlook,
+        };
+    }
+
+    private static Finding ToFinding(Checker checker, Violation violation) =>
+        new(checker.Name, violation.Severity, checker.Degrades, 1, [], [], violation.Problem, "", violation.Advice);
+
+    private static Finding SummarizeRest(Checker checker, Violation[] found, string what)
+    {
+        var rest = found[MaxFindingsPerChecker..];
+        var problem = $"the check {checker.Name} also fails for {Wording.Count(rest.Length, "more " + what)}";
+        return ToFinding(checker, new Violation(rest.Max(one => one.Severity), problem, "fix the ones above, then check again")) with { Count = rest.Length };
+    }
+
+    private string FindOutlook(SchedulingKind kind, int moving, IEnumerable<Shard> shards, Func<Shard, Wait?> mend)
+    {
+        var (waits, isPlanned) = (new List<Wait>(), false);
+        foreach (var shard in shards.Where(shard => !shard.IsMoving).Take(MaxTriedShards))
+        {
+            if (!planning.IsPlanned(shard) && mend(shard) is { } wait)
+            {
+                waits.Add(wait);
+            }
+
+            isPlanned |= planning.IsPlanned(shard);
+        }
+
+        var snapshot = planning.Snapshot;
+        string?[] sentences =
+        [
+            moving == 0 ? null : $"{Wording.Count(moving, "move")} {(moving == 1 ? "is" : "are")} in progress.",
+            !isPlanned ? null
+            : snapshot.Freeze is not null ? "Nothing moves while the cluster is frozen."
+            : !snapshot.MaySchedule(kind) ? $"Moves are due, but an operator has paused {SchedulingName.Of(kind)}."
+            : moving == 0 ? "Moves start next."
+            : "More follow.",
+
+            // A wait that ends by itself must not hide one that needs an operator.
+            waits.Count == 0 ? null : Explain(waits.OrderBy(wait => wait.Reason is WaitReason.NotDeadYet or WaitReason.GracePeriod).First()),
+        ];
+        return string.Join(' ', sentences.OfType<string>());
+    }
+
+    private string Explain(Wait wait) => Sentence.Of($"Shard {wait.Shard.Id} waits. {WaitSentences.Of(planning.Snapshot, wait)}");
+}

@@ -1,0 +1,16 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Shards;
+
+namespace Vectron.PlacementDriver.Domain.Health;
+
+/// <summary>Why a checker planned no move for a shard. <see cref="WaitSentences"/> puts it into words.</summary>
+/// <param name="Reason">The reason.</param>
+/// <param name="Shard">The shard.</param>
+/// <param name="WorkerId">The worker whose replica would leave, or that the shard waits for; 0 for none.</param>
+/// <param name="Kind">The kind of move that is wanted.</param>
+internal readonly record struct Wait(WaitReason Reason, Shard Shard, ulong WorkerId = 0, MoveKind Kind = MoveKind.Repair)
+{
+    /// <summary>For <see cref="WaitReason.NoTarget"/>: a target must have fewer replicas in its zone and rack than this.</summary>
+    public (int InZone, int InRack)? NeighbourLimit { get; init; }
+}

@@ -1,0 +1,41 @@
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Placement;
+
+namespace Vectron.PlacementDriver.Domain.Health;
+
+/// <summary>Why no move can mend a shard now.</summary>
+internal enum WaitReason
+{
+    /// <summary>No move may start in the shard at all, see <see cref="MoveStartRule"/>.</summary>
+    Busy,
+
+    /// <summary>Too many moves are in progress.</summary>
+    Limit,
+
+    /// <summary>The group has no live majority, so it cannot change its members.</summary>
+    NoMajority,
+
+    /// <summary>A replica is silent or stopped, but not dead yet.</summary>
+    NotDeadYet,
+
+    /// <summary>The worker is cut off only from the driver.</summary>
+    CutOff,
+
+    /// <summary>The shard has only just regained its majority, see <see cref="GracePeriod"/>.</summary>
+    GracePeriod,
+
+    /// <summary>The shard needs a repair or another number of replicas first.</summary>
+    NotIntact,
+
+    /// <summary>The replica runs, but hangs or may lack vectors. Such replicas are not replaced automatically.</summary>
+    NeedsOperator,
+
+    /// <summary>The new replica might be empty, see <see cref="CopyRule"/>.</summary>
+    CopyKept,
+
+    /// <summary>The deciders reject every worker that would help.</summary>
+    NoTarget,
+
+    /// <summary>The cluster's feature level is too low for such moves.</summary>
+    FeatureLevel,
+}

@@ -1,0 +1,40 @@
+using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Health;
+
+/// <summary>A checker of single workers. It mends a violation by moving replicas off the worker.</summary>
+internal abstract class WorkerChecker : Checker
+{
+    /// <summary>Checks a worker; null if it is fine.</summary>
+    public abstract Violation? Check(HealthContext context, Worker worker);
+
+    /// <summary>The shards that may have to leave a worker, in the order in which they are tried.</summary>
+    public virtual IEnumerable<Shard> FindShardsToMove(MovePlanning planning, Worker worker) => [];
+
+    /// <summary>Plans to move one of those shards off the worker.</summary>
+    /// <returns>Why it cannot move now; null if a move was planned or none is needed.</returns>
+    public virtual Wait? Mend(MovePlanning planning, Worker worker, Shard shard) => null;
+
+    /// <inheritdoc/>
+    public sealed override void Plan(MovePlanning planning)
+    {
+        foreach (var worker in planning.Snapshot.Workers.Values)
+        {
+            foreach (var shard in FindShardsToMove(planning, worker))
+            {
+                if (planning.IsFull)
+                {
+                    return;
+                }
+
+                Mend(planning, worker, shard);
+            }
+        }
+    }
+
+    /// <summary>Names a worker in a finding.</summary>
+    protected static string NameOf(Worker worker) => Sentence.Of($"worker {worker.Id} at {worker.RaftAddress}");
+}

@@ -1,0 +1,61 @@
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
+
+/// <summary>Rejects a move that would fill the target's disk, counting the replicas that are already being moved there.</summary>
+/// <remarks>
+/// Balancing stops at a low-water mark, so that a worker is not refilled right after it gave replicas away. A size that is only
+/// estimated never forbids a move. It delays the move until the earlier ones have finished and the disk shows their real size.
+/// </remarks>
+internal sealed class DiskSpaceDecider : IDecider
+{
+    private const int MarginMilliPercent = 5_000;
+
+    /// <inheritdoc/>
+    public string Name => "disk-space";
+
+    /// <inheritdoc/>
+    public CodedMessage Short { get; } = MessageCode.WorkersWithoutSpace.With();
+
+    /// <summary>Whether a worker's disk is too full for any balancing move.</summary>
+    public static bool IsAboveLowWater(IPlacementState state, Worker worker) =>
+        state.FeatureLevel >= FeatureLevels.MendedPlacement && worker.Load.DiskMilliPercent >= LimitFor(state, MoveKind.Rebalance);
+
+    /// <inheritdoc/>
+    public Verdict Judge(in PlacementQuestion question)
+    {
+        var (context, worker) = (question.Context, question.Worker);
+        if (context.State.FeatureLevel < FeatureLevels.MendedPlacement || question.Kind is not { } kind)
+        {
+            return Verdict.Yes;
+        }
+
+        var limit = LimitFor(context.State, kind);
+        var size = worker.Resources.DiskBytes > 0 ? ReplicaSize.Of(context.State, question.Shard!) : default;
+        var incoming = context.InFlight.IncomingAt(worker.Id);
+        return UsageWith(worker, size.ReportedBytes + (context.IsLimited ? 0 : incoming.ReportedBytes)) >= limit ? Verdict.No
+            : context.IsLimited && incoming.EstimatedBytes > 0 && UsageWith(worker, incoming.Plus(size).EstimatedBytes) >= limit ? Verdict.Throttle
+            : Verdict.Yes;
+    }
+
+    /// <inheritdoc/>
+    public CodedMessage Explain(in PlacementQuestion question) => Judge(question) switch
+    {
+        Verdict.Yes => MessageCode.DeciderHasSpace.With(question.Worker.Id, question.Shard!.Id),
+        Verdict.Throttle => MessageCode.DeciderSpacePromised.With(question.Worker.Id),
+        _ => MessageCode.DeciderNoSpace.With(
+            question.Worker.Id, question.Worker.Load.DiskMilliPercent / 1000, question.Shard!.Id, LimitFor(question.Context.State, question.Kind!.Value) / 1000),
+    };
+
+    private static int LimitFor(IPlacementState state, MoveKind kind)
+    {
+        var highWater = state.Settings.DiskHighWaterMilliPercent;
+        return kind == MoveKind.Rebalance ? Math.Max(highWater - MarginMilliPercent, highWater / 2) : highWater;
+    }
+
+    private static Int128 UsageWith(Worker worker, long bytes) =>
+        worker.Load.DiskMilliPercent + (bytes == 0 || worker.Resources.DiskBytes <= 0 ? 0 : (Int128)bytes * 100_000 / worker.Resources.DiskBytes);
+}

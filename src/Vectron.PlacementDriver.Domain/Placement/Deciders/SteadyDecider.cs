@@ -1,0 +1,31 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
+
+/// <summary>Rejects moves to workers that keep restarting, see <see cref="WorkerReturn"/>.</summary>
+internal sealed class SteadyDecider : IDecider
+{
+    /// <inheritdoc/>
+    public string Name => "steady";
+
+    /// <inheritdoc/>
+    public CodedMessage Short { get; } = MessageCode.WorkersUnsteady.With();
+
+    /// <summary>
+    /// The workers for new shards: the steady ones, or all if too few are steady. A replica on an unsteady worker is better than a
+    /// missing one, which would be empty when it is added later.
+    /// </summary>
+    public static ImmutableArray<Worker> Prefer(IPlacementState state, ImmutableArray<Worker> workers, int factor) =>
+        workers.RemoveAll(worker => worker.IsUnsteadyAt(state.ClockUnixMs)) is var steady && steady.Length >= factor ? steady : workers;
+
+    /// <inheritdoc/>
+    public Verdict Judge(in PlacementQuestion question) =>
+        question.Kind is not null && question.Worker.IsUnsteadyAt(question.Context.State.ClockUnixMs) ? Verdict.No : Verdict.Yes;
+
+    /// <inheritdoc/>
+    public CodedMessage Explain(in PlacementQuestion question) => Judge(question) == Verdict.No && question.Worker.LastReturn is { } last
+        ? MessageCode.DeciderUnsteady.With(question.Worker.Id, last.Restarts, (last.UnsteadyUntilUnixMs - question.Context.State.ClockUnixMs) / 1000)
+        : MessageCode.DeciderSteady.With(question.Worker.Id);
+}

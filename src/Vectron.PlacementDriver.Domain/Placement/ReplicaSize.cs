@@ -1,0 +1,40 @@
+using Vectron.PlacementDriver.Domain.Shards;
+
+namespace Vectron.PlacementDriver.Domain.Placement;
+
+/// <summary>The disk space that one or more replicas need. Workers do not report it, so there is a lower bound and a guess.</summary>
+/// <param name="ReportedBytes">The size of the vectors alone; 0 if no replica reports their number.</param>
+/// <param name="EstimatedBytes">At least that, or a member's used disk space divided by its number of replicas.</param>
+internal readonly record struct ReplicaSize(long ReportedBytes, long EstimatedBytes)
+{
+    private const int MaxReplicas = 16;
+
+    /// <summary>The size of one replica of a shard. Like <see cref="LoadMap"/>, it uses the lower median of the reports.</summary>
+    public static ReplicaSize Of(IPlacementState state, Shard shard)
+    {
+        Span<long> vectors = stackalloc long[MaxReplicas];
+        var (reports, share) = (0, 0L);
+        foreach (var id in shard.Replicas)
+        {
+            if (state.FindWorker(id) is not { Shards.IsEmpty: false } worker)
+            {
+                continue;
+            }
+
+            if (worker.CountVectors(shard.Id) is { } count && reports < MaxReplicas)
+            {
+                vectors[reports++] = count;
+            }
+
+            var used = (long)((Int128)worker.Resources.DiskBytes * worker.Load.DiskMilliPercent / 100_000) / worker.Shards.Count;
+            share = used > 0 && (share == 0 || used < share) ? used : share;
+        }
+
+        vectors[..reports].Sort();
+        var reported = reports == 0 ? 0 : LoadMap.BytesOf(shard, vectors[(reports - 1) / 2]);
+        return new ReplicaSize(reported, Math.Clamp(share, reported, LoadMap.MaxBytes));
+    }
+
+    /// <summary>The size of these replicas and others together.</summary>
+    public ReplicaSize Plus(ReplicaSize other) => new(ReportedBytes + other.ReportedBytes, EstimatedBytes + other.EstimatedBytes);
+}

@@ -1,0 +1,111 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Placement;
+
+/// <summary>A set of workers, grouped by zone and rack.</summary>
+internal sealed class Topology
+{
+    private readonly WorkerIndex index;
+
+    // The racks of each zone, with their numbers of workers.
+    private readonly (WorkerLocation Place, int Size)[][] zones;
+
+    /// <summary>Groups workers that are in order of their ids.</summary>
+    public Topology(ImmutableArray<Worker> workers)
+    {
+        var sizes = new SortedDictionary<WorkerLocation, int>(LocationOrder.ByRack);
+        foreach (var worker in workers)
+        {
+            sizes[worker.Location] = sizes.GetValueOrDefault(worker.Location) + 1;
+        }
+
+        (Workers, Racks) = (workers, sizes.Count);
+        index = new WorkerIndex([.. workers]);
+        zones = [.. sizes.GroupBy(rack => (rack.Key.Region, rack.Key.Zone), rack => (rack.Key, rack.Value)).Select(zone => zone.ToArray())];
+    }
+
+    public ImmutableArray<Worker> Workers { get; }
+
+    public int Count => Workers.Length;
+
+    public int Zones => zones.Length;
+
+    public int Racks { get; }
+
+    /// <summary>Counts the other replicas of a shard in the zone and in the rack of a location.</summary>
+    public static (int InZone, int InRack) CountNeighbours(IPlacementState state, Shard shard, WorkerLocation place, ulong exceptId, ulong alsoExceptId = 0)
+    {
+        var (zone, rack) = (0, 0);
+        foreach (var id in shard.Replicas)
+        {
+            if (id != exceptId && id != alsoExceptId && state.FindWorker(id)?.Location is { } other && other.Zone == place.Zone && other.Region == place.Region)
+            {
+                zone++;
+                rack += other.Rack == place.Rack ? 1 : 0;
+            }
+        }
+
+        return (zone, rack);
+    }
+
+    /// <summary>The highest number of a shard's replicas in one zone, and in one named rack.</summary>
+    public static (int InZone, int InRack) CountMostTogether(IPlacementState state, Shard shard)
+    {
+        var (mostInZone, mostInRack) = (1, 1);
+        for (var i = 0; i < shard.Replicas.Length - 1; i++)
+        {
+            if (state.FindWorker(shard.Replicas[i]) is { } worker)
+            {
+                var (zone, rack) = CountNeighbours(state, shard, worker.Location, worker.Id);
+                mostInZone = Math.Max(mostInZone, zone + 1);
+                mostInRack = worker.Location.Rack.Length == 0 ? mostInRack : Math.Max(mostInRack, rack + 1);
+            }
+        }
+
+        return (mostInZone, mostInRack);
+    }
+
+    /// <summary>Whether a shard keeps its majority whichever zone fails.</summary>
+    public static bool SurvivesAnyZone(IPlacementState state, Shard shard) =>
+        shard.Replicas.Length - CountMostTogether(state, shard).InZone > shard.Replicas.Length / 2;
+
+    /// <summary>Whether one of these workers holds no replica of a shard, and would have fewer neighbours than a limit.</summary>
+    /// <param name="state">The state.</param>
+    /// <param name="shard">The shard.</param>
+    /// <param name="sourceId">The worker whose replica would leave.</param>
+    /// <param name="limit">Other replicas in the zone and in the rack. The zone is compared first.</param>
+    public bool HasPlaceBelow(IPlacementState state, Shard shard, ulong sourceId, (int InZone, int InRack) limit)
+    {
+        foreach (var racks in zones)
+        {
+            foreach (var (place, size) in racks)
+            {
+                var neighbours = CountNeighbours(state, shard, place, sourceId);
+                if ((neighbours.InZone, 0).CompareTo(limit) >= 0)
+                {
+                    break;
+                }
+
+                if (neighbours.CompareTo(limit) < 0 && size > CountHolders(shard, place))
+                {
+                    return true;
+                }
+            }
+        }
+
+        return false;
+    }
+
+    private int CountHolders(Shard shard, WorkerLocation rack)
+    {
+        var holders = 0;
+        foreach (var id in shard.Replicas)
+        {
+            holders += index.Find(id)?.Location == rack ? 1 : 0;
+        }
+
+        return holders;
+    }
+}

@@ -1,0 +1,59 @@
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Upgrades;
+
+namespace Vectron.PlacementDriver.Domain.Workers;
+
+/// <summary>What the driver remembers about a worker's last restarts and silences. All times are by the cluster's clock.</summary>
+/// <param name="Restarts">Restarts in a row, each within ten minutes of the previous start. Those during maintenance do not count.</param>
+/// <param name="UnsteadyUntilUnixMs">Until when no replicas move to it because it keeps restarting; 0 for never.</param>
+/// <param name="GraceUntilUnixMs">Until when it is not relied on for a repair after a silence, see <see cref="GracePeriod"/>.</param>
+public sealed record WorkerReturn(int Restarts, long UnsteadyUntilUnixMs, long GraceUntilUnixMs)
+{
+    private const int UnsteadyRestarts = 3;
+    private const long RestartWindowMs = 600_000;
+
+    private static readonly WorkerReturn None = new(0, 0, 0);
+
+    /// <summary>The record after a worker has registered.</summary>
+    /// <param name="state">The state.</param>
+    /// <param name="before">The worker before the registration.</param>
+    internal static WorkerReturn? AfterRegistration(IPlacementState state, Worker before)
+    {
+        // A registration without a heartbeat since the last one may be a retry.
+        if (state.FeatureLevel < FeatureLevels.ReturningWorkers || before.State != WorkerState.Ready)
+        {
+            return before.LastReturn;
+        }
+
+        var last = AfterHeartbeat(state, before);
+        if (before.MayBeStopped)
+        {
+            return last;
+        }
+
+        var uptimeMs = state.ClockUnixMs - before.RegisteredUnixMs;
+        var restarts = uptimeMs < RestartWindowMs ? Math.Min(last?.Restarts ?? 0, int.MaxValue - 1) + 1 : 1;
+
+        // It must outlast its previous run clearly, or it would count as steady just before each crash.
+        var settleMs = Math.Max(2 * uptimeMs, Math.Min(state.Settings.SilenceUntilDownMs, RestartWindowMs));
+        return (last ?? None) with { Restarts = restarts, UnsteadyUntilUnixMs = restarts >= UnsteadyRestarts ? state.ClockUnixMs + settleMs : 0 };
+    }
+
+    /// <summary>
+    /// The record after a worker was heard from. Its grace period is as long as its silence, up to the down time, so a worker that often
+    /// misses a few heartbeats delays repairs only briefly.
+    /// </summary>
+    /// <param name="state">The state.</param>
+    /// <param name="before">The worker before the heartbeat.</param>
+    internal static WorkerReturn? AfterHeartbeat(IPlacementState state, Worker before)
+    {
+        var silenceMs = state.ClockUnixMs - before.LastHeartbeatUnixMs;
+        if (state.FeatureLevel < FeatureLevels.ReturningWorkers || before.Healthy || before.Shards.IsEmpty || silenceMs < state.Settings.UnhealthyAfterMs)
+        {
+            return before.LastReturn;
+        }
+
+        var last = before.LastReturn ?? None;
+        return last with { GraceUntilUnixMs = Math.Max(last.GraceUntilUnixMs, state.ClockUnixMs + Math.Min(silenceMs, state.Settings.SilenceUntilDownMs)) };
+    }
+}
