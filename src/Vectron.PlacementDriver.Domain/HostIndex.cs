@@ -28,7 +28,7 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot start)
     /// <summary>Updates the index after a shard changed. Null stands for a shard that does not exist.</summary>
     public void Replace(ulong shardId, Shard? before, Shard? after)
     {
-        if (before is not null && after is not null && SaysTheSame(before, after))
+        if (before is not null && after is not null && HasSameIndexedFields(before, after))
         {
             return;
         }
@@ -50,7 +50,7 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot start)
         }
     }
 
-    private static bool SaysTheSame(Shard before, Shard after) =>
+    private static bool HasSameIndexedFields(Shard before, Shard after) =>
         before.Replicas == after.Replicas
         && before.ReplicationFactor == after.ReplicationFactor
         && before.LeavingId == after.LeavingId
@@ -66,7 +66,7 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot start)
             return;
         }
 
-        var told = worker with
+        var updated = worker with
         {
             Shards = Mark(worker.Shards, shardId, isHost),
             LastShard = isHost ? null : worker.LastShard,
@@ -74,9 +74,9 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot start)
             RetiringShards = Mark(worker.RetiringShards, shardId, isHost && shard is { Retiring: true }),
             MovingShards = Mark(worker.MovingShards, shardId, isHost && shard is { IsMoving: true }),
         };
-        draft.Put(told);
+        draft.Put(updated);
     }
 
-    private static ImmutableSortedSet<ulong> Mark(ImmutableSortedSet<ulong> set, ulong id, bool isIn) =>
-        isIn ? set.Add(id) : set.Remove(id);
+    private static ImmutableSortedSet<ulong> Mark(ImmutableSortedSet<ulong> set, ulong id, bool isMember) =>
+        isMember ? set.Add(id) : set.Remove(id);
 }

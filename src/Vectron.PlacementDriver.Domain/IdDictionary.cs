@@ -91,11 +91,11 @@ public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
 
     private static int SlotOf(ulong id, int shift) => (int)(id >> shift) & (Width - 1);
 
-    private static bool Reaches(int shift, ulong id) => shift + Bits >= IdBits || id >> (shift + Bits) == 0;
+    private static bool Covers(int shift, ulong id) => shift + Bits >= IdBits || id >> (shift + Bits) == 0;
 
     private static T? Find(Node? root, int shift, ulong id)
     {
-        if (!Reaches(shift, id))
+        if (!Covers(shift, id))
         {
             return null;
         }
@@ -172,7 +172,7 @@ public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
             set
             {
                 ArgumentNullException.ThrowIfNull(value);
-                while (!Reaches(shift, id))
+                while (!Covers(shift, id))
                 {
                     Grow();
                 }

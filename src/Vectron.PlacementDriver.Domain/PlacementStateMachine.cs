@@ -41,7 +41,7 @@ public sealed class PlacementStateMachine
         var outcomes = ImmutableArray.CreateBuilder<CommandOutcome>(batch.Proposals.Length);
         foreach (var proposal in batch.Proposals)
         {
-            outcomes.Add(CarryOutOnce(proposal, draft));
+            outcomes.Add(ExecuteOnce(proposal, draft));
         }
 
         var after = draft.ToSnapshot(index);
@@ -57,11 +57,11 @@ public sealed class PlacementStateMachine
         current = snapshot;
     }
 
-    private static CommandOutcome CarryOutOnce(Proposal proposal, PlacementDraft draft)
+    private static CommandOutcome ExecuteOnce(Proposal proposal, PlacementDraft draft)
     {
         if (proposal.Key is not { } key)
         {
-            return CarryOut(proposal.Command, draft);
+            return Execute(proposal.Command, draft);
         }
 
         if (key.Validate() is { } fault)
@@ -80,12 +80,12 @@ public sealed class PlacementStateMachine
             return CommandOutcome.Rejected(RejectionReason.InvalidArgument, known);
         }
 
-        var outcome = CarryOut(proposal.Command, draft);
+        var outcome = Execute(proposal.Command, draft);
         draft.Idempotency.Remember(key, outcome, draft.ClockUnixMs, draft.Settings);
         return outcome;
     }
 
-    private static CommandOutcome CarryOut(Command command, PlacementDraft draft)
+    private static CommandOutcome Execute(Command command, PlacementDraft draft)
     {
         if (command.Validate() is { } fault)
         {

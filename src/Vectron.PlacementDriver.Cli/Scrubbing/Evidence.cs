@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// </summary>
 internal sealed class Evidence
 {
-    private const int EnoughExamples = 3;
+    private const int MaxExamples = 3;
 
     private readonly List<string> examples = [];
 
@@ -20,7 +20,7 @@ internal sealed class Evidence
     public bool IsProven => Count > 0;
 
     /// <summary>Whether the next difference must be read again before it is added.</summary>
-    public bool NeedsProof => examples.Count < EnoughExamples;
+    public bool NeedsProof => examples.Count < MaxExamples;
 
     /// <summary>Adds a vector.</summary>
     public void Add(string id)

@@ -11,8 +11,8 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// </summary>
 internal static class Scrubber
 {
-    private const int ShardsAtOnce = 8;
-    private const int MarksInOneCall = 200;
+    private const int MaxConcurrentShards = 8;
+    private const int MaxMarksPerCall = 200;
 
     /// <summary>Scrubs shards and shows the progress.</summary>
     /// <param name="admin">The driver.</param>
@@ -40,7 +40,7 @@ internal static class Scrubber
         {
             var (results, sync, left) = (new CopyResult[shards.Length][], new Lock(), shards.Length);
             report(left);
-            var parallel = new ParallelOptions { MaxDegreeOfParallelism = ShardsAtOnce, CancellationToken = cancellationToken };
+            var parallel = new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrentShards, CancellationToken = cancellationToken };
             await Parallel.ForAsync(0, shards.Length, parallel, async (i, token) =>
             {
                 CopyProbe[] probes = [.. shards[i].Copies.Select(copy => new CopyProbe(shards[i], copy, workers[copy.GrpcAddress]))];
@@ -67,7 +67,7 @@ internal static class Scrubber
     private static async Task<ScrubReport> MarkAsync(PlacementDriverAdmin admin, ScrubReport report, CancellationToken cancellationToken)
     {
         var byWorker = report.Copies.Where(copy => copy.Status == CopyStatus.Lacking).GroupBy(copy => copy.WorkerId);
-        foreach (var lacking in byWorker.SelectMany(copies => copies.Chunk(MarksInOneCall)))
+        foreach (var lacking in byWorker.SelectMany(copies => copies.Chunk(MaxMarksPerCall)))
         {
             try
             {

@@ -8,10 +8,10 @@ namespace Vectron.PlacementDriver.Cli.Takeover;
 /// <summary>Reads a running driver through ordinary client calls. Changes nothing, and never poses as a worker.</summary>
 internal static class FormerDriver
 {
-    private const int AtOnce = 16;
+    private const int MaxConcurrentCalls = 16;
 
     // Used instead of a call for a collection without a live replica, because that call would only return UNAVAILABLE.
-    private static readonly PlacementAnswer<ListWorkersForCollectionResponse> Nowhere = new(new ListWorkersForCollectionResponse(), "", 0);
+    private static readonly PlacementAnswer<ListWorkersForCollectionResponse> NoWorkers = new(new ListWorkersForCollectionResponse(), "", 0);
 
     /// <summary>Reads the cluster from one node.</summary>
     /// <param name="address">host:port, plain text.</param>
@@ -28,14 +28,14 @@ internal static class FormerDriver
         ImmutableArray<string> names = [.. listed.Value.Collections.Order(StringComparer.Ordinal)];
         var statuses = await ForEachAsync(names, name => client.GetCollectionStatusAsync(
             new GetCollectionStatusRequest { Name = name }, null, cancellationToken), cancellationToken);
-        var alive = Alive(workers.Value.Workers, statuses.Select(status => status.Value));
-        var rerankers = await IfServedAsync(
+        var alive = FindLiveCollections(workers.Value.Workers, statuses.Select(status => status.Value));
+        var rerankers = await IfSupportedAsync(
             "ListRerankers", () => client.ListRerankersAsync(new ListRerankersRequest(), null, cancellationToken), unserved);
-        var addresses = await IfServedAsync(
+        var addresses = await IfSupportedAsync(
             "ListWorkersForCollection",
             () => ForEachAsync(names, name => alive.Contains(name)
                 ? client.ListWorkersForCollectionAsync(new ListWorkersForCollectionRequest { Collection = name }, null, cancellationToken)
-                : Task.FromResult(Nowhere), cancellationToken),
+                : Task.FromResult(NoWorkers), cancellationToken),
             unserved);
         return new FormerCluster(
             [.. workers.Value.Workers],
@@ -56,28 +56,28 @@ internal static class FormerDriver
         var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [address], CallTimeout = timeout });
         await using var scope = client;
         var call = new PlacementCallOptions { Consistency = Consistency.Local };
-        var status = await IfServedAsync(
+        var status = await IfSupportedAsync(
             "GetClusterStatus", () => client.Admin.GetClusterStatusAsync(call, cancellationToken), unserved: null);
         return status?.Value.ClusterUid;
     }
 
-    private static HashSet<string> Alive(IEnumerable<WorkerInfo> workers, IEnumerable<GetCollectionStatusResponse> collections)
+    private static HashSet<string> FindLiveCollections(IEnumerable<WorkerInfo> workers, IEnumerable<GetCollectionStatusResponse> collections)
     {
-        var living = workers.Where(worker => worker.Healthy).Select(worker => ImportParts.IdOf(worker.WorkerId)).OfType<ulong>().ToHashSet();
-        return [.. collections.Where(collection => collection.Shards.Any(shard => shard.Replicas.Any(living.Contains))).Select(collection => collection.Name)];
+        var healthy = workers.Where(worker => worker.Healthy).Select(worker => ImportParts.IdOf(worker.WorkerId)).OfType<ulong>().ToHashSet();
+        return [.. collections.Where(collection => collection.Shards.Any(shard => shard.Replicas.Any(healthy.Contains))).Select(collection => collection.Name)];
     }
 
     private static async Task<T[]> ForEachAsync<T>(
         ImmutableArray<string> names, Func<string, Task<T>> ask, CancellationToken cancellationToken)
     {
         var answers = new T[names.Length];
-        var limits = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellationToken };
+        var limits = new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrentCalls, CancellationToken = cancellationToken };
         await Parallel.ForAsync(0, names.Length, limits, async (i, _) =>
             answers[i] = await ask(names[i]));
         return answers;
     }
 
-    private static async Task<T?> IfServedAsync<T>(
+    private static async Task<T?> IfSupportedAsync<T>(
         string call, Func<Task<T>> ask, ImmutableArray<string>.Builder? unserved)
         where T : class
     {

@@ -31,14 +31,14 @@ internal sealed class TakeoverChecks
     public static (ImmutableArray<string> Obstacles, ImmutableArray<string> Notes) Run(FormerCluster cluster, int replicationFactor)
     {
         var checks = new TakeoverChecks(cluster, replicationFactor);
-        checks.LookAtWorkers();
-        checks.LookAtCollections();
+        checks.CheckWorkers();
+        checks.CheckCollections();
         checks.CompareWorkers();
-        checks.Note();
+        checks.AddNotes();
         return (checks.obstacles.ToImmutable(), checks.notes.ToImmutable());
     }
 
-    private void LookAtWorkers()
+    private void CheckWorkers()
     {
         foreach (var worker in cluster.Workers)
         {
@@ -52,19 +52,19 @@ internal sealed class TakeoverChecks
             }
         }
 
-        RefuseRepeated("raft address", cluster.Workers.Select(worker => worker.RaftAddress));
-        RefuseRepeated("gRPC address", cluster.Workers.Select(worker => worker.GrpcAddress));
-        RefuseRepeated("reranker id", cluster.Rerankers.Select(reranker => reranker.RerankerId));
+        RefuseDuplicates("raft address", cluster.Workers.Select(worker => worker.RaftAddress));
+        RefuseDuplicates("gRPC address", cluster.Workers.Select(worker => worker.GrpcAddress));
+        RefuseDuplicates("reranker id", cluster.Rerankers.Select(reranker => reranker.RerankerId));
         foreach (var reranker in cluster.Rerankers.Where(reranker => ImportParts.IdOf(reranker.RerankerId) is null))
         {
             Refuse($"reranker id '{reranker.RerankerId}' is not a number from 1 to {ImportParts.HighestId}");
         }
     }
 
-    private void LookAtCollections()
+    private void CheckCollections()
     {
-        RefuseRepeated("collection", cluster.Names);
-        RefuseRepeated("shard id", cluster.Collections.SelectMany(collection => collection.Shards).Select(
+        RefuseDuplicates("collection", cluster.Names);
+        RefuseDuplicates("shard id", cluster.Collections.SelectMany(collection => collection.Shards).Select(
             shard => shard.ShardId.ToString(CultureInfo.InvariantCulture)));
         for (var i = 0; i < cluster.Collections.Length; i++)
         {
@@ -74,15 +74,15 @@ internal sealed class TakeoverChecks
                 Refuse($"the driver was asked for collection '{cluster.Names[i]}' but answered with '{collection.Name}'");
             }
 
-            LookAtRanges(collection);
+            CheckRanges(collection);
             foreach (var shard in collection.Shards.OrderBy(shard => shard.ShardId))
             {
-                LookAtShard(collection.Name, shard);
+                CheckShard(collection.Name, shard);
             }
         }
     }
 
-    private void LookAtRanges(GetCollectionStatusResponse collection)
+    private void CheckRanges(GetCollectionStatusResponse collection)
     {
         UInt128 next = 0;
         foreach (var shard in collection.Shards.OrderBy(shard => shard.KeyRangeStart).ThenBy(shard => shard.ShardId))
@@ -102,7 +102,7 @@ internal sealed class TakeoverChecks
         }
     }
 
-    private void LookAtShard(string collection, ShardStatus shard)
+    private void CheckShard(string collection, ShardStatus shard)
     {
         var name = string.Create(CultureInfo.InvariantCulture, $"shard {shard.ShardId} of '{collection}'");
         if (shard.ShardId == 0 || shard.ShardId > ImportParts.HighestId)
@@ -130,13 +130,13 @@ internal sealed class TakeoverChecks
 
         foreach (var id in shard.Replicas)
         {
-            LookAtReplica(name, collection, id);
+            CheckReplica(name, collection, id);
         }
 
         CompareAddresses(name, shard);
     }
 
-    private void LookAtReplica(string name, string collection, ulong id)
+    private void CheckReplica(string name, string collection, ulong id)
     {
         if (!workers.TryGetValue(id, out var worker))
         {
@@ -147,7 +147,7 @@ internal sealed class TakeoverChecks
         held.TryAdd(id, new SortedSet<string>(StringComparer.Ordinal));
         if (held[id].Count == 0)
         {
-            LookAtHost(worker);
+            CheckHost(worker);
         }
 
         held[id].Add(collection);
@@ -157,7 +157,7 @@ internal sealed class TakeoverChecks
         }
     }
 
-    private void LookAtHost(WorkerInfo worker)
+    private void CheckHost(WorkerInfo worker)
     {
         if (!worker.Healthy)
         {
@@ -222,7 +222,7 @@ internal sealed class TakeoverChecks
         }
     }
 
-    private void Note()
+    private void AddNotes()
     {
         foreach (var call in cluster.Unserved)
         {
@@ -241,7 +241,7 @@ internal sealed class TakeoverChecks
         }
     }
 
-    private void RefuseRepeated(string what, IEnumerable<string> values)
+    private void RefuseDuplicates(string what, IEnumerable<string> values)
     {
         foreach (var repeated in values.GroupBy(value => value, StringComparer.Ordinal).Where(group => group.Skip(1).Any()))
         {

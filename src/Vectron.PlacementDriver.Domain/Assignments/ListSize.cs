@@ -14,13 +14,13 @@ namespace Vectron.PlacementDriver.Domain.Assignments;
 public static class ListSize
 {
     /// <summary>The largest response that the workers' gRPC clients accept.</summary>
-    private const int MaxOfClients = 4 << 20;
+    private const int ClientLimitBytes = 4 << 20;
 
     /// <summary>
     /// New shards may grow a list up to this size. The headroom is for epochs and leader ids, which get more digits
     /// over time.
     /// </summary>
-    internal const long MaxBytes = MaxOfClients - (128 << 10);
+    internal const long MaxBytes = ClientLimitBytes - (128 << 10);
 
     /// <summary>This many shards always fit, whatever their names and addresses are.</summary>
     internal const int AlwaysFit = 1_000;
@@ -36,11 +36,11 @@ public static class ListSize
     public static ImmutableArray<ulong> FindUndeliverable(PlacementSnapshot snapshot)
     {
         var found = ImmutableArray.CreateBuilder<ulong>();
-        long? ofAll = null;
+        long? allShardsBytes = null;
         foreach (var worker in snapshot.Workers.Values)
         {
             if (worker is { Healthy: true, IsHeldBack: false }
-                && (worker.IsSearchOnly ? ofAll ??= Measure(snapshot, worker) : Measure(snapshot, worker)) > MaxOfClients)
+                && (worker.IsSearchOnly ? allShardsBytes ??= Measure(snapshot, worker) : Measure(snapshot, worker)) > ClientLimitBytes)
             {
                 found.Add(worker.Id);
             }
@@ -50,7 +50,7 @@ public static class ListSize
     }
 
     /// <summary>Whether a worker's client rejects its list.</summary>
-    internal static bool IsUndeliverable(PlacementSnapshot snapshot, Worker worker) => Measure(snapshot, worker) > MaxOfClients;
+    internal static bool IsUndeliverable(PlacementSnapshot snapshot, Worker worker) => Measure(snapshot, worker) > ClientLimitBytes;
 
     /// <summary>Approximate size of a worker's list in bytes; 0 for a short one.</summary>
     internal static long Of(IPlacementState state, Worker worker)
@@ -101,7 +101,7 @@ public static class ListSize
     private static long Measure(PlacementSnapshot snapshot, Worker worker)
     {
         var estimate = worker.IsSearchOnly ? snapshot.Shards.Values.Sum(shard => Of(snapshot, shard)) : Of(snapshot, worker);
-        if (estimate <= MaxOfClients)
+        if (estimate <= ClientLimitBytes)
         {
             return estimate;
         }
@@ -113,11 +113,11 @@ public static class ListSize
 
     private static long Of(IPlacementState state, string collection, ImmutableArray<ulong> replicas)
     {
-        const int IdTwiceAndAsKey = 3 * 11;
+        const int BytesPerReplicaId = 3 * 11;
         long bytes = FixedBytes + JsonEncodedText.Encode(collection).EncodedUtf8Bytes.Length;
         foreach (var replica in replicas)
         {
-            bytes += IdTwiceAndAsKey + (state.FindWorker(replica)?.RaftAddress.Length ?? 0);
+            bytes += BytesPerReplicaId + (state.FindWorker(replica)?.RaftAddress.Length ?? 0);
         }
 
         return bytes;

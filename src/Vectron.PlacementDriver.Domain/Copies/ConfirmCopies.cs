@@ -46,7 +46,7 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
         }
 
         ImmutableArray<Shard> held = [.. WorkerCopies.ShardsOf(draft, worker)];
-        if ((FindChangeOfWorker(draft, worker) ?? FindChangeOfShards(worker, held)) is { } change)
+        if ((FindWorkerChange(draft, worker) ?? FindShardChange(worker, held)) is { } change)
         {
             return CommandOutcome.Rejected(RejectionReason.Outdated, change);
         }
@@ -76,7 +76,7 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
 
     // The history records every event in which the worker could have lost vectors: a restart, silence, a hang, or a
     // mark from another scrub.
-    private CodedMessage? FindChangeOfWorker(PlacementDraft draft, Worker worker)
+    private CodedMessage? FindWorkerChange(PlacementDraft draft, Worker worker)
     {
         if (!worker.IsServing)
         {
@@ -92,7 +92,7 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
         return history.Entries.FirstOrDefault()?.Revision <= Revision ? null : MessageCode.ConfirmedWorkerUnknown.With(WorkerId);
     }
 
-    private CodedMessage? FindChangeOfShards(Worker worker, ImmutableArray<Shard> held)
+    private CodedMessage? FindShardChange(Worker worker, ImmutableArray<Shard> held)
     {
         var epochs = new SortedDictionary<ulong, ulong>();
         foreach (var (id, epoch) in Shards)

@@ -31,8 +31,8 @@ internal static class FreezeEvidence
     /// </returns>
     public static bool Take(PlacementDraft draft, RecordHeartbeat heartbeat)
     {
-        var isAsked = draft.FeatureLevel >= FeatureLevels.ConfirmedFreezes;
-        if (isAsked && !IsKnown(draft, heartbeat.WorkerId))
+        var needsConfirmation = draft.FeatureLevel >= FeatureLevels.ConfirmedFreezes;
+        if (needsConfirmation && !IsKnown(draft, heartbeat.WorkerId))
         {
             draft.NoteStranger(heartbeat.WorkerId);
             if (draft.Incoming is null)
@@ -43,31 +43,31 @@ internal static class FreezeEvidence
             // The sender may be one of the workers in the backup.
         }
 
-        var workerId = Unknown(heartbeat.WorkerId, draft.NextWorkerId);
+        var workerId = IfUnassigned(heartbeat.WorkerId, draft.NextWorkerId);
         ulong shardId = 0;
         ulong epoch = 0;
         foreach (var id in heartbeat.RunningShards)
         {
-            shardId = Math.Max(shardId, UnknownShard(draft, id));
+            shardId = Math.Max(shardId, IfUnknownShard(draft, id));
         }
 
         foreach (var report in heartbeat.Leaders)
         {
-            shardId = Math.Max(shardId, UnknownShard(draft, report.ShardId));
+            shardId = Math.Max(shardId, IfUnknownShard(draft, report.ShardId));
         }
 
         foreach (var report in heartbeat.Memberships)
         {
-            shardId = Math.Max(shardId, UnknownShard(draft, report.ShardId));
+            shardId = Math.Max(shardId, IfUnknownShard(draft, report.ShardId));
             foreach (var member in report.Members)
             {
-                workerId = Math.Max(workerId, Unknown(member, draft.NextWorkerId));
+                workerId = Math.Max(workerId, IfUnassigned(member, draft.NextWorkerId));
             }
         }
 
         foreach (var report in heartbeat.Progress)
         {
-            shardId = Math.Max(shardId, UnknownShard(draft, report.ShardId));
+            shardId = Math.Max(shardId, IfUnknownShard(draft, report.ShardId));
             if (report.ShardEpoch <= HighestEpoch && draft.FindShard(report.ShardId) is { } shard && report.ShardEpoch > shard.Epoch)
             {
                 epoch = Math.Max(epoch, report.ShardEpoch);
@@ -75,7 +75,7 @@ internal static class FreezeEvidence
         }
 
         var showsLaterState = (workerId | shardId | epoch) != 0;
-        if (showsLaterState && (!isAsked || IsConfirmed(draft, heartbeat.WorkerId)))
+        if (showsLaterState && (!needsConfirmation || IsConfirmed(draft, heartbeat.WorkerId)))
         {
             Freeze(draft, heartbeat.WorkerId, workerId, shardId, epoch);
         }
@@ -85,7 +85,7 @@ internal static class FreezeEvidence
             ReportedMembers.Take(draft, heartbeat);
         }
 
-        return isAsked && showsLaterState;
+        return needsConfirmation && showsLaterState;
     }
 
     private static bool IsKnown(PlacementDraft draft, ulong workerId) =>
@@ -98,7 +98,7 @@ internal static class FreezeEvidence
             return true;
         }
 
-        var isAlone = true;
+        var isOnlyWorker = true;
         foreach (var worker in draft.AllWorkers)
         {
             if (worker.Id == sender || worker.IsRetired)
@@ -111,10 +111,10 @@ internal static class FreezeEvidence
                 return true;
             }
 
-            isAlone = false;
+            isOnlyWorker = false;
         }
 
-        return isAlone;
+        return isOnlyWorker;
     }
 
     // The message names the raft address, because that is what a worker's credentials prove.
@@ -123,14 +123,14 @@ internal static class FreezeEvidence
             ? MessageCode.LaterStateSeenAt.With(seen, sender, worker.RaftAddress)
             : seen;
 
-    private static ulong Unknown(ulong id, ulong next) => id >= next && id <= HighestId ? id : 0;
+    private static ulong IfUnassigned(ulong id, ulong next) => id >= next && id <= HighestId ? id : 0;
 
     // Shard ids that a restore skipped count as evidence only during a freeze. Afterwards, a worker that runs such a
     // shard gets an empty list, and the others are unaffected.
-    private static ulong UnknownShard(PlacementDraft draft, ulong id) =>
+    private static ulong IfUnknownShard(PlacementDraft draft, ulong id) =>
         draft.Freeze is not null && draft.FindShard(id) is null && IdRange.Contains(draft.SkippedShardIds, id)
             ? id
-            : Unknown(id, draft.NextShardId);
+            : IfUnassigned(id, draft.NextShardId);
 
     private static void Freeze(PlacementDraft draft, ulong sender, ulong workerId, ulong shardId, ulong epoch)
     {

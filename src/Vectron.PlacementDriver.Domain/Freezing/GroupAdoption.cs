@@ -14,14 +14,14 @@ internal static class GroupAdoption
     /// </summary>
     public static bool Agrees(Shard shard, ReportedGroup group)
     {
-        if (IsSame(group.Members, shard.Replicas))
+        if (HaveSameIds(group.Members, shard.Replicas))
         {
             return true;
         }
 
         foreach (var earlier in shard.Move?.Earlier ?? [])
         {
-            if (IsSame(group.Members, earlier.Replicas))
+            if (HaveSameIds(group.Members, earlier.Replicas))
             {
                 return true;
             }
@@ -104,7 +104,7 @@ internal static class GroupAdoption
         return state.FindWorker(workerId) is { IsRetired: false, IsSearchOnly: false };
     }
 
-    private static bool IsSame(ImmutableArray<ulong> some, ImmutableArray<ulong> others)
+    private static bool HaveSameIds(ImmutableArray<ulong> some, ImmutableArray<ulong> others)
     {
         foreach (var id in some)
         {

@@ -54,7 +54,7 @@ public sealed record LeaveFreeze(bool Force) : Command
 
         var ended = LostEnd.Find(draft, freeze);
         draft.LeaveFreeze(workerId + Margin, shardId + Margin, AssignmentsEpochMargin, Force);
-        LeaveShards(draft, freeze);
+        UpdateShards(draft, freeze);
         foreach (var reshape in ended)
         {
             ReshapeSteps.Complete(draft, reshape);
@@ -80,7 +80,7 @@ public sealed record LeaveFreeze(bool Force) : Command
             ?? RaisedState.FindOverflow(MessageCode.HighestShardEpochName.With(), epoch, long.MaxValue);
     }
 
-    private static void LeaveShards(PlacementDraft draft, ClusterFreeze freeze)
+    private static void UpdateShards(PlacementDraft draft, ClusterFreeze freeze)
     {
         foreach (var id in draft.ShardIds)
         {

@@ -16,8 +16,8 @@ internal static class ReportedMembers
 {
     public static void Take(PlacementDraft draft, RecordHeartbeat heartbeat)
     {
-        var isAsked = draft.FeatureLevel >= FeatureLevels.ConfirmedFreezes;
-        if (isAsked)
+        var needsConfirmation = draft.FeatureLevel >= FeatureLevels.ConfirmedFreezes;
+        if (needsConfirmation)
         {
             TakeLeaders(draft, heartbeat);
         }
@@ -34,7 +34,7 @@ internal static class ReportedMembers
                 continue;
             }
 
-            if (isAsked && shard.IndexOfMember(heartbeat.WorkerId) < 0 && shard.NamedLeaderId != heartbeat.WorkerId)
+            if (needsConfirmation && shard.IndexOfMember(heartbeat.WorkerId) < 0 && shard.NamedLeaderId != heartbeat.WorkerId)
             {
                 if (shard.ClaimedById is null)
                 {

@@ -31,7 +31,7 @@ internal static class BackupCheck
         return FindHighId(MessageCode.BackupWorkerIdTooHigh, state.Workers.Keys.Concat(state.AbsentWorkers.Keys), state.NextWorkerId)
             ?? FindHighId(MessageCode.BackupShardIdTooHigh, state.Shards.Keys, state.NextShardId)
             ?? FindHighId(MessageCode.BackupRerankerIdTooHigh, state.Rerankers.Keys, state.NextRerankerId)
-            ?? FindLooseEnd(state);
+            ?? FindDanglingReference(state);
     }
 
     private static CodedMessage? FindHighId(MessageCode what, IEnumerable<ulong> ids, ulong next)
@@ -47,7 +47,7 @@ internal static class BackupCheck
         return null;
     }
 
-    private static CodedMessage? FindLooseEnd(PlacementSnapshot state)
+    private static CodedMessage? FindDanglingReference(PlacementSnapshot state)
     {
         foreach (var worker in state.Workers.Values)
         {
@@ -60,10 +60,10 @@ internal static class BackupCheck
             }
         }
 
-        return state.Shards.Values.Select(shard => FindLooseEnd(state, shard)).FirstOrDefault(fault => fault is not null);
+        return state.Shards.Values.Select(shard => FindDanglingReference(state, shard)).FirstOrDefault(fault => fault is not null);
     }
 
-    private static CodedMessage? FindLooseEnd(PlacementSnapshot state, Shard shard)
+    private static CodedMessage? FindDanglingReference(PlacementSnapshot state, Shard shard)
     {
         if (!shard.Retiring && !state.Collections.ContainsKey(shard.Collection))
         {

@@ -22,7 +22,7 @@ public static class ReshapeReview
     /// <summary>Explains why a split or merge should be given up; null if it should continue.</summary>
     public static CodedMessage? FindEnd(IPlacementState state, ShardReshape reshape, long nowUnixMs)
     {
-        if (!reshape.Origins.All(id => IsLed(state, id)))
+        if (!reshape.Origins.All(id => HasLeader(state, id)))
         {
             return null;
         }
@@ -49,7 +49,7 @@ public static class ReshapeReview
             : null;
     }
 
-    private static bool IsLed(IPlacementState state, ulong shardId) =>
+    private static bool HasLeader(IPlacementState state, ulong shardId) =>
         state.FindShard(shardId) is { LeaderId: not 0 } shard
         && state.FindWorker(shard.LeaderId) is { IsServing: true }
         && shard.LeaderViewOf(shard.LeaderId) == shard.LeaderId;

@@ -16,7 +16,7 @@ internal static class ReshapeSteps
         ImmutableArray<Shard> origins = [.. start.Origins.Select(id => draft.FindShard(id)!)];
         var hosts = draft.FindShard(start.HostsOfId)!.Replicas;
         var successors = RangesOf(start.Kind, origins)
-            .Select((range, i) => Found(draft, origins[0], range, start.Origins, Rotated(hosts, i), start.Reason)).ToImmutableArray();
+            .Select((range, i) => CreateSuccessor(draft, origins[0], range, start.Origins, Rotated(hosts, i), start.Reason)).ToImmutableArray();
         var reshape = new ShardReshape
         {
             Id = origins[0].Id,
@@ -136,18 +136,18 @@ internal static class ReshapeSteps
             : [new KeyRange(start, middle), new KeyRange(middle + 1, end)];
     }
 
-    private static ulong Found(
-        PlacementDraft draft, Shard like, KeyRange range, ImmutableArray<ulong> origins, ImmutableArray<ulong> hosts, CodedMessage reason)
+    private static ulong CreateSuccessor(
+        PlacementDraft draft, Shard template, KeyRange range, ImmutableArray<ulong> origins, ImmutableArray<ulong> hosts, CodedMessage reason)
     {
         var shard = new Shard
         {
             Id = draft.TakeShardId(),
-            Collection = like.Collection,
-            Dimension = like.Dimension,
-            Distance = like.Distance,
+            Collection = template.Collection,
+            Dimension = template.Dimension,
+            Distance = template.Distance,
             Range = range,
             Epoch = 1,
-            ReplicationFactor = like.ReplicationFactor,
+            ReplicationFactor = template.ReplicationFactor,
             Replicas = hosts,
             BootstrapMembers = hosts,
             PlacementReason = draft.Keep(reason),

@@ -9,13 +9,13 @@ internal static class ImportCheck
 {
     /// <summary>Returns a rejection; null if the part can be imported.</summary>
     public static CommandOutcome? Of(PlacementDraft draft, ImportCluster part) =>
-        Refuse(FindDisorder(draft, part) ?? FindContradiction(draft, part), RejectionReason.FailedPrecondition)
+        Refuse(FindOrderError(draft, part) ?? FindContradiction(draft, part), RejectionReason.FailedPrecondition)
         ?? Refuse(FindLimit(draft, part), RejectionReason.LimitReached);
 
     private static CommandOutcome? Refuse(CodedMessage? why, RejectionReason reason) =>
         why is null ? null : CommandOutcome.Rejected(reason, why);
 
-    private static CodedMessage? FindDisorder(PlacementDraft draft, ImportCluster part)
+    private static CodedMessage? FindOrderError(PlacementDraft draft, ImportCluster part)
     {
         var begun = draft.Freeze?.Import;
         return part.Part > 0
@@ -36,17 +36,17 @@ internal static class ImportCheck
         var isFirst = part.Part == 0;
         foreach (var worker in part.Workers)
         {
-            if (!isFirst && (draft.FindWorker(worker.Id) ?? draft.FindIdentity(worker.RaftAddress)) is { } twin)
+            if (!isFirst && (draft.FindWorker(worker.Id) ?? draft.FindIdentity(worker.RaftAddress)) is { } duplicate)
             {
-                return MessageCode.ImportedWorkerTwice.With(worker.Id, worker.RaftAddress, twin.Id, twin.RaftAddress);
+                return MessageCode.ImportedWorkerTwice.With(worker.Id, worker.RaftAddress, duplicate.Id, duplicate.RaftAddress);
             }
         }
 
         foreach (var reranker in part.Rerankers)
         {
-            if (!isFirst && (draft.FindReranker(reranker.Id) ?? draft.FindReranker(reranker.GrpcAddress)) is { } twin)
+            if (!isFirst && (draft.FindReranker(reranker.Id) ?? draft.FindReranker(reranker.GrpcAddress)) is { } duplicate)
             {
-                return MessageCode.ImportedRerankerTwice.With(reranker.Id, reranker.GrpcAddress, twin.Id, twin.GrpcAddress);
+                return MessageCode.ImportedRerankerTwice.With(reranker.Id, reranker.GrpcAddress, duplicate.Id, duplicate.GrpcAddress);
             }
         }
 
@@ -73,9 +73,9 @@ internal static class ImportCheck
     private static CodedMessage? FindContradiction(
         PlacementDraft draft, ImportedShard shard, bool isFirst, ImmutableSortedDictionary<ulong, ImportedWorker> workers)
     {
-        if (!isFirst && draft.FindShard(shard.Id) is { } twin)
+        if (!isFirst && draft.FindShard(shard.Id) is { } duplicate)
         {
-            return MessageCode.ImportedShardTwice.With(shard.Id, twin.Collection);
+            return MessageCode.ImportedShardTwice.With(shard.Id, duplicate.Collection);
         }
 
         foreach (var id in shard.Replicas)

@@ -49,7 +49,7 @@ public sealed record ImportCluster(
     public const ulong Margin = RaisedState.Step;
 
     // A generous estimate for an address, a name or a list of replicas of the usual length.
-    private const int BytesOfEach = 512;
+    private const int BytesPerItem = 512;
 
     // The other driver does not reveal its assignments epoch, so this one must be above any that it could have reached.
     private const ulong AssignmentsEpochMargin = 1UL << 40;
@@ -59,7 +59,7 @@ public sealed record ImportCluster(
 
     /// <inheritdoc/>
     public override int EstimateBytes() => base.EstimateBytes()
-        + (BytesOfEach * (Workers.Length + Rerankers.Length + Collections.Sum(collection => 1 + collection.Shards.Length)));
+        + (BytesPerItem * (Workers.Length + Rerankers.Length + Collections.Sum(collection => 1 + collection.Shards.Length)));
 
     /// <summary>Explains why a state cannot accept this part.</summary>
     /// <returns>The reason; null if it can.</returns>

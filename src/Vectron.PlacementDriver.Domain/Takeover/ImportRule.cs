@@ -38,13 +38,13 @@ public static class ImportRule
         ?? part.Workers.Select(Validate).FirstOrDefault(fault => fault is not null)
         ?? part.Rerankers.Select(Validate).FirstOrDefault(fault => fault is not null)
         ?? part.Collections.Select(Validate).FirstOrDefault(fault => fault is not null)
-        ?? FindRepetition("worker id", part.Workers.Select(worker => worker.Id))
-        ?? FindRepetition("raft_address", part.Workers.Select(worker => worker.RaftAddress))
-        ?? FindRepetition("grpc_address", part.Workers.Select(worker => worker.GrpcAddress))
-        ?? FindRepetition("reranker id", part.Rerankers.Select(reranker => reranker.Id))
-        ?? FindRepetition("reranker grpc_address", part.Rerankers.Select(reranker => reranker.GrpcAddress))
-        ?? FindRepetition("collection", part.Collections.Select(collection => collection.Name))
-        ?? FindRepetition("shard id", part.Collections.SelectMany(collection => collection.Shards).Select(shard => shard.Id));
+        ?? FindDuplicate("worker id", part.Workers.Select(worker => worker.Id))
+        ?? FindDuplicate("raft_address", part.Workers.Select(worker => worker.RaftAddress))
+        ?? FindDuplicate("grpc_address", part.Workers.Select(worker => worker.GrpcAddress))
+        ?? FindDuplicate("reranker id", part.Rerankers.Select(reranker => reranker.Id))
+        ?? FindDuplicate("reranker grpc_address", part.Rerankers.Select(reranker => reranker.GrpcAddress))
+        ?? FindDuplicate("collection", part.Collections.Select(collection => collection.Name))
+        ?? FindDuplicate("shard id", part.Collections.SelectMany(collection => collection.Shards).Select(shard => shard.Id));
 
     private static string? FindPartFault(ImportCluster part)
     {
@@ -83,7 +83,7 @@ public static class ImportRule
         ?? (shard.Replicas.IsDefaultOrEmpty || shard.Replicas.Length > replicationFactor
             ? Sentence.Of($"shard {shard.Id} has {(shard.Replicas.IsDefault ? 0 : shard.Replicas.Length)} replicas, must have from 1 to {replicationFactor}")
             : null)
-        ?? FindRepetition(Sentence.Of($"shard {shard.Id}'s replica"), shard.Replicas)
+        ?? FindDuplicate(Sentence.Of($"shard {shard.Id}'s replica"), shard.Replicas)
         ?? (shard.Replicas.Contains(shard.LeaderId)
             ? null
             : Sentence.Of($"shard {shard.Id} is led by worker {shard.LeaderId}, which is not one of its replicas"));
@@ -106,7 +106,7 @@ public static class ImportRule
         ? null
         : Sentence.Of($"{what} id {id} must be from 1 to {HighestId}");
 
-    private static string? FindRepetition<T>(string what, IEnumerable<T> values)
+    private static string? FindDuplicate<T>(string what, IEnumerable<T> values)
     {
         var seen = ImmutableSortedSet.CreateBuilder<T>(
             typeof(T) == typeof(string) ? (IComparer<T>)StringComparer.Ordinal : Comparer<T>.Default);

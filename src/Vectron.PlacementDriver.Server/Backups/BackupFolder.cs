@@ -69,7 +69,7 @@ internal sealed partial class BackupFolder(string path, ulong nodeId)
     {
         var cluster = state.Identity!;
         var older = List(cluster).Where(backup => backup.Path != saved && backup.Index <= state.AppliedIndex);
-        foreach (var backup in older.Where(backup => IsOf(backup.Path, cluster)).Skip(keep - 1))
+        foreach (var backup in older.Where(backup => BelongsTo(backup.Path, cluster)).Skip(keep - 1))
         {
             File.Delete(backup.Path);
         }
@@ -85,7 +85,7 @@ internal sealed partial class BackupFolder(string path, ulong nodeId)
         }
     }
 
-    private static bool IsOf(string file, ClusterIdentity cluster)
+    private static bool BelongsTo(string file, ClusterIdentity cluster)
     {
         try
         {

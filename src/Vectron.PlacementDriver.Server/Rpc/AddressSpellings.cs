@@ -11,7 +11,7 @@ internal sealed class AddressSpellings
     private readonly Lock sync = new();
     private readonly Dictionary<string, string> spellings = new(StringComparer.OrdinalIgnoreCase);
 
-    public AddressSpellings(IReplica replica) => replica.Observe(Follow);
+    public AddressSpellings(IReplica replica) => replica.Observe(Update);
 
     /// <summary>Returns the address in the letter case that the cluster has stored; null if no worker has it.</summary>
     public string? Find(PlacementSnapshot state, string address)
@@ -27,7 +27,7 @@ internal sealed class AddressSpellings
         }
     }
 
-    private void Follow(PlacementSnapshot state, StateChanges? changes)
+    private void Update(PlacementSnapshot state, StateChanges? changes)
     {
         lock (sync)
         {

@@ -9,7 +9,7 @@ internal sealed record HistoryFilter(
     ulong WorkerId, ulong ShardId, string Collection, HistorySubject? Subject, long AfterRevision, int Limit)
 {
     private const int MaxEntries = 1_000;
-    private const int UsualEntries = 100;
+    private const int DefaultEntries = 100;
 
     /// <summary>Reads and checks a request.</summary>
     public static HistoryFilter Of(GetHistoryRequest request)
@@ -29,7 +29,7 @@ internal sealed record HistoryFilter(
             request.Collection,
             SubjectOf(request.Subject),
             request.AfterRevision,
-            request.Limit == 0 ? UsualEntries : request.Limit);
+            request.Limit == 0 ? DefaultEntries : request.Limit);
     }
 
     /// <summary>The newest entries that match, oldest first.</summary>

@@ -51,7 +51,7 @@ internal sealed class MemberService(ReplicationHost replica, ReplicaCalls calls)
         {
             var successor = await calls.WithDeadlineAsync(
                 context, cancellationToken => new ValueTask<ulong>(replica.FindSuccessorAsync(cancellationToken)));
-            trial.Tell(successor == 0 ? throw NobodyElse() : $"node {successor} is up to date and can lead");
+            trial.Tell(successor == 0 ? throw NoSuccessor() : $"node {successor} is up to date and can lead");
             return new TransferLeadershipResponse { LeaderNodeId = successor };
         }
 
@@ -59,10 +59,10 @@ internal sealed class MemberService(ReplicationHost replica, ReplicaCalls calls)
             context, cancellationToken => new ValueTask<bool>(replica.TransferLeadershipAsync(cancellationToken)));
         return transferred
             ? new TransferLeadershipResponse { LeaderNodeId = replica.Status.LeaderNodeId }
-            : throw NobodyElse();
+            : throw NoSuccessor();
     }
 
-    private static RpcException NobodyElse() => new(new Status(
+    private static RpcException NoSuccessor() => new(new Status(
         StatusCode.FailedPrecondition, "no other node answers and is up to date, so leadership stays here"));
 
     private async Task<string> ChangeAsync(
@@ -90,11 +90,11 @@ internal sealed class MemberService(ReplicationHost replica, ReplicaCalls calls)
     {
         if (replica.Status is { Role: not ReplicaRole.Leader, LeaderNodeId: var leader })
         {
-            throw PointTo(leader);
+            throw RedirectTo(leader);
         }
     }
 
-    private RpcException PointTo(ulong leader) => replica.Current.Peers.TryGetValue(leader, out var peer)
+    private RpcException RedirectTo(ulong leader) => replica.Current.Peers.TryGetValue(leader, out var peer)
         ? new RpcException(
             new Status(StatusCode.FailedPrecondition, $"node {leader} leads: ask it at {peer.GrpcAddress}"),
             new Metadata { { RpcMetadata.Leader, peer.GrpcAddress } })

@@ -87,16 +87,16 @@ internal sealed class RequestCheck
         return distance;
     }
 
-    private long Thousandths(string field, float value, double most)
+    private long Thousandths(string field, float value, double max)
     {
         // NaN fails both comparisons. Values that round to zero count as zero, even negative ones.
         var thousandths = Math.Round(value * 1000.0, MidpointRounding.AwayFromZero);
-        if (thousandths >= 0 && value <= most)
+        if (thousandths >= 0 && value <= max)
         {
             return (long)thousandths;
         }
 
-        Add(string.Create(CultureInfo.InvariantCulture, $"{field} {value} must be from 0 to {most}"));
+        Add(string.Create(CultureInfo.InvariantCulture, $"{field} {value} must be from 0 to {max}"));
         return 0;
     }
 

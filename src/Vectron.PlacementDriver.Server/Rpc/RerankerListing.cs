@@ -12,12 +12,12 @@ internal static class RerankerListing
     /// Lists every reranker in order of id. Omits the metadata if the response would be too large for clients.
     /// </summary>
     /// <param name="snapshot">The state.</param>
-    /// <param name="mostBytes">The largest message that clients accept.</param>
-    public static ListRerankersResponse Of(PlacementSnapshot snapshot, int mostBytes = WorkerListing.MaxBytes)
+    /// <param name="maxBytes">The largest message that clients accept.</param>
+    public static ListRerankersResponse Of(PlacementSnapshot snapshot, int maxBytes = WorkerListing.MaxBytes)
     {
         var response = new ListRerankersResponse();
         response.Rerankers.AddRange(snapshot.Rerankers.Values.Select(Describe));
-        if (response.CalculateSize() > mostBytes)
+        if (response.CalculateSize() > maxBytes)
         {
             foreach (var reranker in response.Rerankers)
             {

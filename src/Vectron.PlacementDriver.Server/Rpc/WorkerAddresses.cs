@@ -14,7 +14,7 @@ internal sealed partial class WorkerAddresses(AddressSpellings spellings, Operat
     private const int MaxRemembered = 10_000;
 
     // A worker that really moved does not return to its old address this soon.
-    private static readonly TimeSpan Suspicious = TimeSpan.FromMinutes(30);
+    private static readonly TimeSpan FlappingWindow = TimeSpan.FromMinutes(30);
 
     private readonly Lock sync = new();
     private readonly Dictionary<string, (string Left, long At)> moves = new(StringComparer.OrdinalIgnoreCase);
@@ -28,19 +28,19 @@ internal sealed partial class WorkerAddresses(AddressSpellings spellings, Operat
         if (known is not null && state.FindWorker(state.WorkerIdsByRaftAddress[known]) is { } worker
             && !worker.GrpcAddress.Equals(registration.GrpcAddress, StringComparison.OrdinalIgnoreCase))
         {
-            Move(worker, registration.GrpcAddress);
+            RecordAddressChange(worker, registration.GrpcAddress);
         }
 
         return known is null ? registration : registration with { RaftAddress = known };
     }
 
-    private void Move(Worker worker, string to)
+    private void RecordAddressChange(Worker worker, string to)
     {
         lock (sync)
         {
             var cameBack = moves.TryGetValue(worker.RaftAddress, out var before)
                 && before.Left.Equals(to, StringComparison.OrdinalIgnoreCase)
-                && time.GetElapsedTime(before.At) < Suspicious;
+                && time.GetElapsedTime(before.At) < FlappingWindow;
             if (moves.Count >= MaxRemembered)
             {
                 moves.Clear();

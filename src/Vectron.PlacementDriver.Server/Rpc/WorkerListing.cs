@@ -19,8 +19,8 @@ internal static class WorkerListing
     /// all metadata except the role are omitted. The call must succeed, because clients use it to find a working node.
     /// </summary>
     /// <param name="snapshot">The state.</param>
-    /// <param name="mostBytes">The largest message that clients accept.</param>
-    public static ListWorkersResponse Of(PlacementSnapshot snapshot, int mostBytes = MaxBytes)
+    /// <param name="maxBytes">The largest message that clients accept.</param>
+    public static ListWorkersResponse Of(PlacementSnapshot snapshot, int maxBytes = MaxBytes)
     {
         var response = new ListWorkersResponse();
         foreach (var worker in snapshot.Workers.Values)
@@ -28,7 +28,7 @@ internal static class WorkerListing
             response.Workers.Add(Describe(worker, snapshot));
         }
 
-        if (response.CalculateSize() > mostBytes)
+        if (response.CalculateSize() > maxBytes)
         {
             foreach (var worker in response.Workers)
             {

@@ -13,8 +13,8 @@ internal sealed partial class AuditLog(ILoggerFactory loggers)
     /// <summary>The log category.</summary>
     public const string Category = "Vectron.PlacementDriver.Audit";
 
-    private const string Nobody = "an anonymous caller";
-    private const int LongestRequest = 1_024;
+    private const string Anonymous = "an anonymous caller";
+    private const int MaxRequestLength = 1_024;
 
     private readonly ILogger logger = loggers.CreateLogger(Category);
 
@@ -23,7 +23,7 @@ internal sealed partial class AuditLog(ILoggerFactory loggers)
     {
         var text = request.ToString()!;
         Log.Ended(
-            logger, caller?.ToString() ?? Nobody, call.Peer, call.Method, text.Length <= LongestRequest ? text : text[..LongestRequest] + "…", outcome, detail);
+            logger, caller?.ToString() ?? Anonymous, call.Peer, call.Method, text.Length <= MaxRequestLength ? text : text[..MaxRequestLength] + "…", outcome, detail);
     }
 
     /// <summary>Logs a call that was refused before its request was read.</summary>

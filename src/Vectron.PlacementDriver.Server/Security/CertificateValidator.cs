@@ -41,7 +41,7 @@ internal static class CertificateValidator
         chain.ChainPolicy.DisableCertificateDownloads = true;
         return chain.Build(certificate)
             ? Identify(certificate, clusterId)
-            : AuthenticationResult.Refused($"{Describe(certificate)} {WhyNot(chain, certificate)}");
+            : AuthenticationResult.Refused($"{Describe(certificate)} {ExplainFailure(chain, certificate)}");
     }
 
     /// <summary>Describes a certificate for messages.</summary>
@@ -68,7 +68,7 @@ internal static class CertificateValidator
             : AuthenticationResult.Refused($"{Describe(certificate)} is for {names[0]}, of cluster {cluster}; this is cluster {clusterId}");
     }
 
-    private static string WhyNot(X509Chain chain, X509Certificate2 certificate)
+    private static string ExplainFailure(X509Chain chain, X509Certificate2 certificate)
     {
         var flags = chain.ChainStatus.Aggregate(X509ChainStatusFlags.NoError, (all, status) => all | status.Status);
         if (flags.HasFlag(X509ChainStatusFlags.UntrustedRoot) || flags.HasFlag(X509ChainStatusFlags.PartialChain))

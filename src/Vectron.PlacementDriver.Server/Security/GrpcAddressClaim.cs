@@ -17,17 +17,17 @@ internal static class GrpcAddressClaim
     /// <param name="address">The gRPC address that it registers.</param>
     public static Worker? FindOwner(PlacementSnapshot state, Identity caller, string address)
     {
-        var isProven = IsOfHost(caller.Name, address);
+        var isProven = HasSameHost(caller.Name, address);
         foreach (var worker in state.Workers.Values)
         {
             if (worker.GrpcAddress.Equals(address, StringComparison.OrdinalIgnoreCase)
                 && worker.RaftAddress != caller.Name
                 && !worker.IsRetired
-                && (IsOfHost(worker.RaftAddress, address), isProven) switch
+                && (HasSameHost(worker.RaftAddress, address), isProven) switch
                 {
                     (true, false) => true,
                     (false, true) => false,
-                    _ => IsHeardOf(worker),
+                    _ => IsAlive(worker),
                 })
             {
                 return worker;
@@ -38,9 +38,9 @@ internal static class GrpcAddressClaim
     }
 
     // A worker that has just registered has not sent a heartbeat yet.
-    private static bool IsHeardOf(Worker worker) => !worker.IsDown && (worker.Healthy || worker.State == WorkerState.Joining);
+    private static bool IsAlive(Worker worker) => !worker.IsDown && (worker.Healthy || worker.State == WorkerState.Joining);
 
-    private static bool IsOfHost(string raftAddress, string address) =>
+    private static bool HasSameHost(string raftAddress, string address) =>
         HostOf(raftAddress).Equals(HostOf(address), StringComparison.OrdinalIgnoreCase);
 
     private static ReadOnlySpan<char> HostOf(string address) => address.AsSpan(0, Math.Max(0, address.LastIndexOf(':')));

@@ -36,16 +36,16 @@ internal static class PlainTextRefusal
     public static async Task ServeAsync(ConnectionContext connection, TimeSpan limit, Action refused, ConnectionDelegate next)
     {
         bool isPlain;
-        using (var patience = CancellationTokenSource.CreateLinkedTokenSource(connection.ConnectionClosed))
+        using (var timeout = CancellationTokenSource.CreateLinkedTokenSource(connection.ConnectionClosed))
         {
-            patience.CancelAfter(limit);
+            timeout.CancelAfter(limit);
             try
             {
-                isPlain = await BeginsWithPlainTextAsync(connection.Transport.Input, patience.Token);
+                isPlain = await BeginsWithPlainTextAsync(connection.Transport.Input, timeout.Token);
                 if (isPlain)
                 {
                     refused();
-                    await AnswerAsync(connection, patience.Token);
+                    await AnswerAsync(connection, timeout.Token);
                 }
             }
             catch (Exception e) when (e is OperationCanceledException or IOException)

@@ -10,9 +10,9 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// </summary>
 internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> logger) : IDisposable
 {
-    private const int MaxLinesOfOneSource = 20;
+    private const int MaxLinesPerSource = 20;
     private const int MaxSources = 200;
-    private const int LongestMethod = 256;
+    private const int MaxMethodLength = 256;
     private const string Others = "other addresses";
 
     private static readonly TimeSpan Window = TimeSpan.FromMinutes(1);
@@ -25,7 +25,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     public void Peer(EndPoint? from, string reason)
     {
         var address = Address(from);
-        if (IsNews(address, reason))
+        if (ShouldLog(address, reason))
         {
             Log.PeerRefused(logger, address, reason);
         }
@@ -34,7 +34,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     /// <summary>This node rejected the certificate of the server at another node's address.</summary>
     public void Node(ulong nodeId, string reason)
     {
-        if (IsNews($"node {nodeId}", reason, isStranger: false))
+        if (ShouldLog($"node {nodeId}", reason, isStranger: false))
         {
             Log.NodeRefused(logger, nodeId, reason);
         }
@@ -44,8 +44,8 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     public void Call(EndPoint? from, string method, string reason)
     {
         var address = Address(from);
-        var name = method.Length <= LongestMethod ? method : method[..LongestMethod] + "…";
-        if (IsNews(address, $"{name} {reason}"))
+        var name = method.Length <= MaxMethodLength ? method : method[..MaxMethodLength] + "…";
+        if (ShouldLog(address, $"{name} {reason}"))
         {
             Log.CallRefused(logger, name, address, reason);
         }
@@ -55,7 +55,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     public void Flood(EndPoint? from)
     {
         var address = Address(from);
-        if (IsNews($"{address} floods", ""))
+        if (ShouldLog($"{address} floods", ""))
         {
             Log.Flood(logger, address);
         }
@@ -67,7 +67,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     public void Tarpit(EndPoint? from)
     {
         var address = Address(from);
-        if (IsNews($"{address} waits", ""))
+        if (ShouldLog($"{address} waits", ""))
         {
             Log.Tarpit(logger, address);
         }
@@ -77,7 +77,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     public void Handshake(EndPoint? from, ListenerKind kind)
     {
         var address = Address(from);
-        if (IsNews($"{address} {kind} handshake", ""))
+        if (ShouldLog($"{address} {kind} handshake", ""))
         {
             Log.Handshake(logger, address, FlagOf(kind));
         }
@@ -87,7 +87,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     public void PlainText(EndPoint? from, ListenerKind kind)
     {
         var address = Address(from);
-        if (IsNews($"{address} {kind} plain text", ""))
+        if (ShouldLog($"{address} {kind} plain text", ""))
         {
             Log.PlainText(logger, address, FlagOf(kind));
         }
@@ -96,7 +96,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     /// <summary>A connection was closed because the connection limit is reached.</summary>
     public void TooMany(int limit)
     {
-        if (IsNews("too many connections", "", isStranger: false))
+        if (ShouldLog("too many connections", "", isStranger: false))
         {
             Log.TooMany(logger, limit);
         }
@@ -111,7 +111,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     // Without the port, which changes with every attempt.
     private static string Address(EndPoint? from) => (from as IPEndPoint)?.Address.ToString() ?? "an unknown address";
 
-    private bool IsNews(string from, string what, bool isStranger = true)
+    private bool ShouldLog(string from, string what, bool isStranger = true)
     {
         lock (sync)
         {
@@ -122,7 +122,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
                 sources[key] = source = new Source();
             }
 
-            return source.IsNews(key == Others ? $"{from} {what}" : what);
+            return source.ShouldLog(key == Others ? $"{from} {what}" : what);
         }
     }
 
@@ -145,20 +145,20 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
 
     private sealed class Source
     {
-        private readonly HashSet<string> told = new(StringComparer.Ordinal);
+        private readonly HashSet<string> logged = new(StringComparer.Ordinal);
 
         public long LeftOut { get; private set; }
 
-        public bool IsNews(string what)
+        public bool ShouldLog(string what)
         {
-            if (told.Contains(what))
+            if (logged.Contains(what))
             {
                 return false;
             }
 
-            if (told.Count < MaxLinesOfOneSource)
+            if (logged.Count < MaxLinesPerSource)
             {
-                return told.Add(what);
+                return logged.Add(what);
             }
 
             LeftOut++;

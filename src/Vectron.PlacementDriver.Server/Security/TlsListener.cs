@@ -33,7 +33,7 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
         });
         listener.Use(next => connection =>
         {
-            _ = EndWithCredentialsAsync(connection);
+            _ = AbortWhenSupersededAsync(connection);
             if (connection.Features.Get<CallerFeature>() is { AuthenticationResult.Identity: not null } caller)
             {
                 _ = new ConnectionEnd(time).WatchAsync(connection, caller.NotAfter, isCutOff: kind != ListenerKind.Peers);
@@ -45,7 +45,7 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
 
     // After the credentials change, a connection closes gracefully at its next call (see Callers). An idle connection
     // or an endless watch makes no further call, so it is aborted after a grace period.
-    private async Task EndWithCredentialsAsync(ConnectionContext connection)
+    private async Task AbortWhenSupersededAsync(ConnectionContext connection)
     {
         try
         {

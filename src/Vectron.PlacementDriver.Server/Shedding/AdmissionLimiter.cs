@@ -29,19 +29,19 @@ internal sealed class AdmissionLimiter(string what, TimeProvider time)
     public const int MinLimit = 512;
 
     private const double Smoothing = 0.25;
-    private const int WindowsOfRest = 4;
+    private const int IdleWindows = 4;
 
     private static readonly TimeSpan Window = TimeSpan.FromMilliseconds(50);
 
     private readonly Lock sync = new();
-    private int underWay;
+    private int inFlight;
     private int finished;
     private long refused;
     private long refusedBefore;
     private volatile int limit = int.MaxValue;
     private volatile EncodedStatus refusal = EncodedStatus.Of(Status.DefaultSuccess);
     private long windowBegan = time.GetTimestamp();
-    private TimeSpan tooLongFor;
+    private TimeSpan overloadedFor;
     private TimeSpan calmFor;
     private double perSecond;
 
@@ -59,8 +59,8 @@ internal sealed class AdmissionLimiter(string what, TimeProvider time)
     /// </summary>
     public EncodedStatus? FindRefusal(bool isBulk)
     {
-        var most = limit;
-        if (Volatile.Read(ref underWay) < (isBulk ? most / 2 : most))
+        var currentLimit = limit;
+        if (Volatile.Read(ref inFlight) < (isBulk ? currentLimit / 2 : currentLimit))
         {
             return null;
         }
@@ -70,15 +70,15 @@ internal sealed class AdmissionLimiter(string what, TimeProvider time)
     }
 
     /// <summary>Counts a call as in flight.</summary>
-    public void Enter() => Interlocked.Increment(ref underWay);
+    public void Enter() => Interlocked.Increment(ref inFlight);
 
     /// <summary>Undoes <see cref="Enter"/> without counting the call as finished.</summary>
-    public void Withdraw() => Interlocked.Decrement(ref underWay);
+    public void Withdraw() => Interlocked.Decrement(ref inFlight);
 
     /// <summary>Counts a call as finished at the given timestamp.</summary>
     public void Leave(long now)
     {
-        Interlocked.Decrement(ref underWay);
+        Interlocked.Decrement(ref inFlight);
         Interlocked.Increment(ref finished);
         if (time.GetElapsedTime(Volatile.Read(ref windowBegan), now) >= Window && sync.TryEnter())
         {
@@ -103,9 +103,9 @@ internal sealed class AdmissionLimiter(string what, TimeProvider time)
 
         Volatile.Write(ref windowBegan, now);
         var measured = Interlocked.Exchange(ref finished, 0) / length.TotalSeconds;
-        var turnedAway = Refused - refusedBefore;
-        refusedBefore += turnedAway;
-        if (length > Window * WindowsOfRest)
+        var refusedInWindow = Refused - refusedBefore;
+        refusedBefore += refusedInWindow;
+        if (length > Window * IdleWindows)
         {
             // The node was paused or idle, so the earlier measurements are stale.
             Admit();
@@ -113,7 +113,7 @@ internal sealed class AdmissionLimiter(string what, TimeProvider time)
         else if (IsShedding)
         {
             perSecond += Smoothing * (measured - perSecond);
-            calmFor = turnedAway > 0 ? TimeSpan.Zero : calmFor + length;
+            calmFor = refusedInWindow > 0 ? TimeSpan.Zero : calmFor + length;
             if (calmFor >= ReactionTime)
             {
                 Admit();
@@ -125,9 +125,9 @@ internal sealed class AdmissionLimiter(string what, TimeProvider time)
         }
         else
         {
-            var waiting = Volatile.Read(ref underWay);
-            tooLongFor = waiting > Math.Max(MinLimit, measured * LongestWait.TotalSeconds) ? tooLongFor + length : TimeSpan.Zero;
-            if (tooLongFor >= ReactionTime)
+            var waiting = Volatile.Read(ref inFlight);
+            overloadedFor = waiting > Math.Max(MinLimit, measured * LongestWait.TotalSeconds) ? overloadedFor + length : TimeSpan.Zero;
+            if (overloadedFor >= ReactionTime)
             {
                 perSecond = measured;
                 Limit();
@@ -138,7 +138,7 @@ internal sealed class AdmissionLimiter(string what, TimeProvider time)
     private void Admit()
     {
         limit = int.MaxValue;
-        tooLongFor = calmFor = TimeSpan.Zero;
+        overloadedFor = calmFor = TimeSpan.Zero;
     }
 
     private void Limit()

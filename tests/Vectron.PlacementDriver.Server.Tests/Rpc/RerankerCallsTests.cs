@@ -61,7 +61,7 @@ public sealed class RerankerCallsTests : ServiceFixture
     {
         await Client.RegisterRerankerAsync(new RegisterRerankerRequest { GrpcAddress = "a:1", Zone = "z" });
 
-        RerankerListing.Of(Replica.Current, mostBytes: 10).Rerankers.Should().ContainSingle().Which.Metadata.Should().BeEmpty();
+        RerankerListing.Of(Replica.Current, maxBytes: 10).Rerankers.Should().ContainSingle().Which.Metadata.Should().BeEmpty();
     }
 
     [Theory]
