@@ -65,7 +65,7 @@ public sealed record CollectionPlacement(
     {
         if (words.IsDefault || words.Length > MaxWords)
         {
-            return string.Create(CultureInfo.InvariantCulture, $"{what}: at most {MaxWords} are allowed");
+            return string.Create(CultureInfo.InvariantCulture, $"at most {MaxWords} of {what} are allowed");
         }
 
         foreach (var word in words)

@@ -26,6 +26,6 @@ public static class CollectionRule
     /// <summary>Returns an error message for an invalid replication factor; null when it is valid.</summary>
     internal static string? FindFactorFault(int factor, bool isForced) =>
         factor is < 1 or > 7 ? Sentence.Of($"replication_factor {factor} must be from 1 to 7")
-        : factor % 2 == 0 && !isForced ? Sentence.Of($"replication_factor {factor} must be odd: an even number of replicas adds no safety. Force it to override this check")
+        : factor % 2 == 0 && !isForced ? Sentence.Of($"replication_factor {factor} must be odd: an even number of replicas adds no safety; force it if you must")
         : null;
 }

@@ -86,7 +86,7 @@ public static class ImportRule
         ?? FindDuplicate(Sentence.Of($"shard {shard.Id}'s replica"), shard.Replicas)
         ?? (shard.Replicas.Contains(shard.LeaderId)
             ? null
-            : Sentence.Of($"shard {shard.Id} is led by worker {shard.LeaderId}, which is not one of its replicas"));
+            : Sentence.Of($"shard {shard.Id} is led by worker {shard.LeaderId}, which is none of its replicas"));
 
     private static string? FindRangeFault(ImportedCollection collection)
     {
@@ -114,7 +114,7 @@ public static class ImportRule
         {
             if (!seen.Add(value))
             {
-                return Sentence.Of($"{what} {value} is listed twice");
+                return Sentence.Of($"{what} {value} is there twice");
             }
         }
 

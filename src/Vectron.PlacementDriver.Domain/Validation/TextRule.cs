@@ -25,7 +25,7 @@ public static class TextRule
         {
             if (Rune.IsControl(rune) || rune == Rune.ReplacementChar)
             {
-                return $"{field} {QuotedText.Of(value)} contains a control character or invalid Unicode";
+                return $"{field} {QuotedText.Of(value)} holds a control character or broken text";
             }
         }
 

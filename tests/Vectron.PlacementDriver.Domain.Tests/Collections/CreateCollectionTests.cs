@@ -113,8 +113,8 @@ public sealed class CreateCollectionTests
 
     [Theory]
     [InlineData("", 1, "collection name is required")]
-    [InlineData("a\n", 1, "collection name 'a\\u000a' contains a control character or invalid Unicode")]
-    [InlineData("a\ud800", 1, "contains a control character or invalid Unicode")]
+    [InlineData("a\n", 1, "collection name 'a\\u000a' holds a control character or broken text")]
+    [InlineData("a\ud800", 1, "holds a control character or broken text")]
     [InlineData("a", 0, "dimension 0 must be from 1 to 65536")]
     [InlineData("a", -1, "dimension -1 must be from 1 to 65536")]
     [InlineData("a", 65_537, "dimension 65537 must be from 1 to 65536")]
