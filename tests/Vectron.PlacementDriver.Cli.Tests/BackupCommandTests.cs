@@ -11,23 +11,23 @@ public sealed class BackupCommandTests(ClusterFixture cluster) : IDisposable
     private string File => Path.Combine(directory, "backup.jsonl");
 
     [Fact]
-    public async Task Backup_OfACluster_IsWholeAndTellsWhatIsInIt()
+    public async Task Backup_OfACluster_WritesAValidFileAndPrintsASummary()
     {
         var run = await cluster.RunAsync("backup", File);
 
-        GoldenOutput.ShouldEqual("backup", Nameless(run), cluster);
-        GoldenOutput.ShouldEqual("backup-check", Nameless(await InProcess.RunAsync("backup", "check", File)), cluster);
+        GoldenOutput.ShouldEqual("backup", MaskDirectory(run), cluster);
+        GoldenOutput.ShouldEqual("backup-check", MaskDirectory(await InProcess.RunAsync("backup", "check", File)), cluster);
         Directory.GetFiles(directory).Should().Equal(File);
     }
 
     [Fact]
-    public async Task Backup_ToStandardOutput_IsTheFileAndTellsAsideWhatIsInIt()
+    public async Task Backup_ToStandardOutput_PrintsTheSummaryToStandardError()
     {
         var run = await CliProcess.RunAsync("backup", "-", "--address", cluster.Addresses);
         await System.IO.File.WriteAllTextAsync(File, run.Output);
 
         GoldenOutput.ShouldEqual("backup-standard", run with { Output = "" }, cluster);
-        GoldenOutput.ShouldEqual("backup-check", Nameless(await InProcess.RunAsync("backup", "check", File)), cluster);
+        GoldenOutput.ShouldEqual("backup-check", MaskDirectory(await InProcess.RunAsync("backup", "check", File)), cluster);
     }
 
     [Fact]
@@ -44,8 +44,8 @@ public sealed class BackupCommandTests(ClusterFixture cluster) : IDisposable
         shell.StandardOutput.Close();
         shell.StandardInput.Close();
 
-        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        using var ending = patience.Token.Register(shell.Kill);
+        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        using var ending = timeout.Token.Register(shell.Kill);
         var errors = await shell.StandardError.ReadToEndAsync();
         await shell.WaitForExitAsync();
 
@@ -54,26 +54,26 @@ public sealed class BackupCommandTests(ClusterFixture cluster) : IDisposable
     }
 
     [Fact]
-    public async Task Backup_OntoAFileThatExists_IsRefused()
+    public async Task Backup_ToAnExistingFile_IsRefused()
     {
         await System.IO.File.WriteAllTextAsync(File, "mine");
 
-        GoldenOutput.ShouldEqual("backup-exists", Nameless(await cluster.RunAsync("backup", File)), cluster);
+        GoldenOutput.ShouldEqual("backup-exists", MaskDirectory(await cluster.RunAsync("backup", File)), cluster);
         (await System.IO.File.ReadAllTextAsync(File)).Should().Be("mine");
     }
 
     [Fact]
     [UnsupportedOSPlatform("windows")]
-    public async Task Backup_IsReadableByItsOwnerAlone()
+    public async Task Backup_IsReadableOnlyByItsOwner()
     {
         (await cluster.RunAsync("backup", File)).ExitCode.Should().Be(0);
 
         System.IO.File.GetUnixFileMode(File).Should().Be(UnixFileMode.UserRead | UnixFileMode.UserWrite);
     }
 
-    // Another user of a shared directory may have put the link there.
+    // In a shared directory, another user may have created the link.
     [Fact]
-    public async Task Backup_BesideALinkUnderTheNameOfItsUnfinishedFile_LeavesTheTargetAlone()
+    public async Task Backup_WithASymlinkAtItsTemporaryPath_DoesNotWriteToTheLinkTarget()
     {
         var target = Path.Combine(directory, "target");
         await System.IO.File.WriteAllTextAsync(target, "mine");
@@ -102,7 +102,7 @@ public sealed class BackupCommandTests(ClusterFixture cluster) : IDisposable
 
     public void Dispose() => Directory.Delete(directory, recursive: true);
 
-    private CliRun Nameless(CliRun run) => run with
+    private CliRun MaskDirectory(CliRun run) => run with
     {
         Output = run.Output.Replace(directory, "<directory>", StringComparison.Ordinal),
         Errors = run.Errors.Replace(directory, "<directory>", StringComparison.Ordinal),

@@ -2,10 +2,10 @@ using System.Diagnostics;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary>The completion script in the shell that it is for.</summary>
+/// <summary>Runs the completion script in a real bash.</summary>
 public sealed class BashCompletionTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan WaitLimit = TimeSpan.FromMinutes(1);
 
     [Theory]
     [InlineData("vectron-pd wor", "worker", "workers")]
@@ -36,7 +36,8 @@ public sealed class BashCompletionTests
         shell.ExitCode.Should().Be(0);
     }
 
-    // As bash calls it on TAB: the program under its name, the script loaded as its first line says, and the words of the line.
+    // Completes a line as bash does on TAB: defines the vectron-pd command, sources the script, and sets the COMP_
+    // variables.
     private static async Task<string[]> CompleteAsync(string line)
     {
         const string Script = """
@@ -58,10 +59,10 @@ public sealed class BashCompletionTests
         using var shell = Process.Start(start)!;
         var output = shell.StandardOutput.ReadToEndAsync();
         var errors = shell.StandardError.ReadToEndAsync();
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeout = new CancellationTokenSource(WaitLimit);
         try
         {
-            await shell.WaitForExitAsync(patience.Token);
+            await shell.WaitForExitAsync(timeout.Token);
         }
         finally
         {

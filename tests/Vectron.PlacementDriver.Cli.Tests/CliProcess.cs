@@ -3,18 +3,18 @@ using Vectron.PlacementDriver.Cluster.Tests;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary>Runs the command line as a process of its own.</summary>
+/// <summary>Runs the command line in a separate process.</summary>
 internal static class CliProcess
 {
-    /// <summary>The command line, for <see cref="Host"/>.</summary>
+    /// <summary>The path of the command line program, which <see cref="Host"/> runs.</summary>
     public static readonly string Program = TestedPrograms.Cli;
 
     /// <summary>The command that runs <see cref="Program"/>.</summary>
     public static readonly string Host = TestedPrograms.HostOf(Program);
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan WaitLimit = TimeSpan.FromMinutes(1);
 
-    /// <summary>Starts it; its output is redirected, as in a script.</summary>
+    /// <summary>Starts the command line with redirected streams, as a script would.</summary>
     public static Process Start(params string[] arguments)
     {
         var start = new ProcessStartInfo(Host, [Program, .. arguments])
@@ -26,10 +26,10 @@ internal static class CliProcess
         return Process.Start(start)!;
     }
 
-    /// <summary>Runs it to its end, with nothing on its standard input.</summary>
+    /// <summary>Runs the command line to completion with empty standard input.</summary>
     public static Task<CliRun> RunAsync(params string[] arguments) => RunAsync(ReadOnlyMemory<byte>.Empty, arguments);
 
-    /// <summary>Runs it to its end, with something on its standard input.</summary>
+    /// <summary>Runs the command line to completion with the given standard input.</summary>
     public static async Task<CliRun> RunAsync(ReadOnlyMemory<byte> input, string[] arguments)
     {
         using var process = Start(arguments);
@@ -37,10 +37,10 @@ internal static class CliProcess
         var errors = process.StandardError.ReadToEndAsync();
         await process.StandardInput.BaseStream.WriteAsync(input);
         process.StandardInput.Close();
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeout = new CancellationTokenSource(WaitLimit);
         try
         {
-            await process.WaitForExitAsync(patience.Token);
+            await process.WaitForExitAsync(timeout.Token);
         }
         catch (OperationCanceledException)
         {

@@ -3,7 +3,10 @@ using System.Text.RegularExpressions;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary>The commands of <c>docs/getting-started.md</c> work in their order. They run in namespaces of their own, on the page's ports.</summary>
+/// <summary>
+/// Runs the commands of <c>docs/getting-started.md</c> in order. They run in their own Linux namespaces, so they can
+/// use the ports that the page names.
+/// </summary>
 public sealed partial class GettingStartedTests : IDisposable
 {
     // "dotnet run" starts the programs that were built with the tests. Like the page, it never uses native ones.
@@ -30,7 +33,7 @@ public sealed partial class GettingStartedTests : IDisposable
 
     [SkippableFact]
     [Trait("Category", "Long")]
-    public async Task Commands_InTheirOrder_AllSucceed()
+    public async Task Commands_RunInOrder_AllSucceed()
     {
         Skip.If((await RunAsync("curl --version")).ExitCode != 0, "this needs curl, ip, and the right to create namespaces");
         var page = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "getting-started.md"));
@@ -63,12 +66,12 @@ public sealed partial class GettingStartedTests : IDisposable
     [GeneratedRegex("```\n(.*?)\n```", RegexOptions.Singleline)]
     private static partial Regex Block();
 
-    // A block that begins with a prompt goes on with the command's output.
+    // If a block starts with a prompt, only its first line is a command. The rest is output.
     private static string CommandsOf(string block) =>
         (block.StartsWith("$ ", StringComparison.Ordinal) ? block[2..block.IndexOf('\n', StringComparison.Ordinal)] : block)
         .Replace("--duration 2m", "--duration 45s", StringComparison.Ordinal);
 
-    // The nodes end with the script, because it is the first process of its namespace.
+    // The script is the first process of its PID namespace, so the nodes are killed when it ends.
     private async Task<CliRun> RunAsync(string script)
     {
         using var shell = Process.Start(new ProcessStartInfo(

@@ -5,7 +5,10 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary>In a node's container, the command line inherits the node's certificate. <c>docs/security.md</c> gives it a token too.</summary>
+/// <summary>
+/// In a node's container, the command line inherits the node's certificate. It also needs an operator's token, as
+/// <c>docs/security.md</c> describes.
+/// </summary>
 public sealed class NodeEnvironmentTests
 {
     [Fact]

@@ -8,7 +8,9 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary>The commands of <c>docs/backups.md</c> lead from a scheduled backup of a TLS cluster to a new cluster that works.</summary>
+/// <summary>
+/// Runs the commands of <c>docs/backups.md</c>, which restore a scheduled backup of a TLS cluster into a new cluster.
+/// </summary>
 public sealed partial class ScheduledBackupTests : IAsyncLifetime
 {
     private readonly TestAuthority authority = TestAuthority.Create();
@@ -21,7 +23,7 @@ public sealed partial class ScheduledBackupTests : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Manual_FromAScheduledBackup_LeadsToAWorkingCluster()
+    public async Task Manual_RestoresAScheduledBackupIntoAWorkingCluster()
     {
         var manual = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "backups.md"));
         var scripts = Script().Matches(manual).Select(match => match.Groups[1].Value).ToArray();
@@ -35,7 +37,7 @@ public sealed partial class ScheduledBackupTests : IAsyncLifetime
             _ = await old.Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
             _ = await BeatAsync(old);
 
-            // The next file may have been begun before the collection was created, but not the one after it.
+            // Wait for two new files, because the first may have been started before the collection was created.
             var known = ListBackups();
             await Eventually.TrueAsync(() => Task.FromResult(ListBackups().Except(known).Count() >= 2), () => old.Output);
         }
@@ -96,7 +98,7 @@ public sealed partial class ScheduledBackupTests : IAsyncLifetime
             node.Start();
             await node.WaitUntilReadyAsync();
 
-            // The first values of the settings apply once the cluster has its id.
+            // The initial settings take effect once the cluster has its id.
             await Eventually.TrueAsync(
                 async () => (await node.Operator.GetClusterStatusAsync(new GetClusterStatusRequest())).ClusterUid.Length > 0, () => node.Output);
             return node;
