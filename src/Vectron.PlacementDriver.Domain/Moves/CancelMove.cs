@@ -6,12 +6,13 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>
-/// An operator cancels the move of a shard. A move that has not changed the group ends at once. A target that has joined is removed again
-/// and can never hold the shard afterwards: the command is then accepted with its id.
+/// Cancels a shard's move at an operator's request. If the group has not changed yet, the move ends at once. If the
+/// target has already joined, it is removed again and can never rejoin the shard; the outcome is then its id.
 /// </summary>
 /// <remarks>
-/// Refused as <see cref="RejectionReason.NotFound"/> for an unknown shard, and as <see cref="RejectionReason.FailedPrecondition"/> without
-/// a move, or once the removal of the source was served to the shard's leader.
+/// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown shard. Rejected with
+/// <see cref="RejectionReason.FailedPrecondition"/> if there is no move, or the shard's leader was already told to
+/// remove the source.
 /// </remarks>
 public sealed record CancelMove(ulong ShardId) : Command
 {
@@ -42,7 +43,8 @@ public sealed record CancelMove(ulong ShardId) : Command
             return CommandOutcome.Accepted(targetId);
         }
 
-        // Ending a move blames a target that has not started the shard. This one was not given the time.
+        // Ending a move records a failed start on the target. Undo that, because a cancellation is not the target's
+        // fault.
         var startFailedUnixMs = draft.FindWorker(targetId)?.StartFailedUnixMs;
         MoveSteps.End(draft, shard, completed: false, MessageCode.CancelledByOperator.With());
         if (startFailedUnixMs is { } before)

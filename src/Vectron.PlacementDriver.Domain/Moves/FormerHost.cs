@@ -6,9 +6,9 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// <param name="WorkerId">The worker.</param>
 /// <param name="RaftAddress">Its address in the shard's group.</param>
 /// <param name="WasMember">
-/// Whether the shard's leader was ever told to make it a member. A group never accepts the id of a former
-/// member again (dragonboat 3.3), and it is unknown whether the leader did as told.
+/// Whether the shard's leader was ever told to add it as a member. If so, it may have been one, and a group never
+/// accepts a former member's id again (dragonboat 3.3).
 /// </param>
-/// <param name="UnixMs">When the shard left its list, cluster clock.</param>
+/// <param name="UnixMs">When the shard left its list, by the cluster clock.</param>
 [method: JsonConstructor]
 public readonly record struct FormerHost(ulong WorkerId, string RaftAddress, bool WasMember, long UnixMs);

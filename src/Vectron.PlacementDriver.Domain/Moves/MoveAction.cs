@@ -6,15 +6,15 @@ public enum MoveAction
     /// <summary>Nothing: its deadline has not passed.</summary>
     Wait,
 
-    /// <summary>Give it twice as much time.</summary>
+    /// <summary>Extend the deadline, doubling the timeout.</summary>
     Retry,
 
-    /// <summary>End it; the group was not touched.</summary>
+    /// <summary>End the move. The group has not changed.</summary>
     GiveUp,
 
     /// <summary>Remove the target again, which may be a member by now.</summary>
     RollBack,
 
-    /// <summary>Remove another replica, which died, in place of the live source.</summary>
+    /// <summary>Remove another replica that has died, instead of the live source.</summary>
     RemoveInstead,
 }

@@ -5,20 +5,19 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Moves;
 
-/// <summary>What heartbeats prove about moves, and the steps that follow.</summary>
+/// <summary>Advances moves based on what workers report in heartbeats.</summary>
 /// <remarks>
-/// <para>Only what a worker demonstrably knows counts as proof. Leaders report the membership every 15 s. It is collected before the
-/// progress in the same heartbeat and may be older than a change, so it proves a change only if the same worker showed the epoch of that
-/// change in an earlier heartbeat. A group's configuration changes are numbered, and a report older than the newest accepted one proves
-/// nothing: a deposed leader may not know yet that it was deposed.</para>
-/// <para>Membership changes are ordered only while a heartbeat of the shard's leader is recorded, because the answer to that heartbeat
-/// tells the leader. So nothing can change between the decision and the order, and an order that was never sent does not exist. Once
-/// ordered, a removal is irrevocable.</para>
+/// <para>Leaders report their members every 15 s. A worker collects that report before the progress in the same
+/// heartbeat, so it may predate a change. It therefore proves a change only if the worker already reported the change's
+/// epoch in an earlier heartbeat. A report with an older configuration change id is ignored, because it may come from a
+/// deposed leader.</para> <para>A membership change is ordered only while a heartbeat from the shard's leader is
+/// applied, because the response to that heartbeat delivers the order. So the state cannot change between the decision
+/// and the order, and every order is actually sent. A removal cannot be undone once it is ordered.</para>
 /// </remarks>
 internal static class MoveEvidence
 {
     /// <summary>
-    /// Evaluates a heartbeat for the moving shards in the worker's list, after the leaders that it names were recorded.
+    /// Applies a heartbeat to the worker's moving shards. The leaders that it reports must be recorded first.
     /// </summary>
     public static void TakeHeartbeat(PlacementDraft draft, Worker worker, RecordHeartbeat heartbeat)
     {
@@ -66,7 +65,7 @@ internal static class MoveEvidence
         TakeNextStep(draft, shard.Id, worker, leads);
     }
 
-    // The leader follows the list of the epoch that it showed, so all replicas must be members. One that claims to be alone is wrong.
+    // The leader must have seen the current epoch, and its report must list every replica of that epoch.
     private static bool IsProof(Shard shard, ulong leaderId, ShardMembershipReport membership)
     {
         if (membership.ConfigChangeId < shard.ConfigChangeId
@@ -124,8 +123,8 @@ internal static class MoveEvidence
         draft.Put(leads ? Publish(observed, workerId, report.Progress.ShardEpoch) : observed);
     }
 
-    // The newest epoch is published at once, because the answer to this heartbeat tells it to the leader. If the next heartbeat shows
-    // that the answer did not arrive, gateways get the epoch that the leader knows until it shows the newest.
+    // Publish the newest epoch at once, because the response to this heartbeat delivers it to the leader. If the next
+    // heartbeat shows that the response was lost, fall back to the epoch that the leader knows.
     private static Shard Publish(Shard shard, ulong leaderId, ulong shownEpoch)
     {
         var move = shard.Move!;

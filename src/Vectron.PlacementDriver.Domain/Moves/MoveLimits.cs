@@ -3,19 +3,21 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// <summary>Limits of moves that cannot be configured.</summary>
 public static class MoveLimits
 {
-    /// <summary>How often a joining replica gets more time before the move is given up.</summary>
+    /// <summary>How often a starting replica gets more time before the move is given up.</summary>
     public const int MaxStartAttempts = 3;
 
     /// <summary>
-    /// How often a change that can still be undone gets more time. Undoing an add bars the target from the group for
-    /// good, so it happens late.
+    /// How often a reversible membership change gets more time. The limit is high because undoing an addition bars the
+    /// target from the group permanently.
     /// </summary>
     public const int MaxChangeAttempts = 6;
 
-    /// <summary>How long a worker that did not start a shard gets no replica of that shard, in milliseconds.</summary>
+    /// <summary>
+    /// After a worker fails to start a shard, how long it gets no replica of that shard, in milliseconds.
+    /// </summary>
     public const long SparedAfterFailureMs = 600_000;
 
-    /// <summary>How long no replica is rebalanced to a worker that did not start a shard, in milliseconds.</summary>
+    /// <summary>After a worker fails to start a shard, how long it gets no balancing moves, in milliseconds.</summary>
     public const long NotBalancedAfterFailureMs = 3_600_000;
 
     /// <summary>The time limit doubles at most this often.</summary>

@@ -6,15 +6,15 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Moves;
 
-/// <summary>What a move waits for.</summary>
+/// <summary>Explains what a move is waiting for.</summary>
 public static class MoveObstacle
 {
-    /// <summary>Finds what keeps a move from its next step.</summary>
+    /// <summary>Finds what blocks the next step of a move.</summary>
     /// <param name="state">The state.</param>
     /// <param name="shard">A shard of that state with a move in progress.</param>
     /// <returns>
-    /// A sentence for people. Null when the next heartbeat of the shard's leader triggers the step; a move that waits for a report always
-    /// has a sentence.
+    /// The reason; null if the next heartbeat from the shard's leader will trigger the step. Never null while the move
+    /// waits for a report.
     /// </returns>
     public static CodedMessage? Find(IPlacementState state, Shard shard) => shard.Move switch
     {
@@ -27,10 +27,12 @@ public static class MoveObstacle
     };
 
     /// <summary>
-    /// Finds a live member that still names a silent worker as leader of a shard that the worker is believed to lead. The worker is then
-    /// cut off only from the driver. It still serves all of its shards, including those in which it is a follower.
+    /// Finds a live replica that still reports a silent worker as its shard's leader. That shows that the worker is cut
+    /// off only from the driver, and still serves all its shards, including those where it is a follower.
     /// </summary>
-    /// <returns>0 when there is none, the worker is not silent, or its disk is known to be lost.</returns>
+    /// <returns>
+    /// The live replica's worker; 0 if there is none, or if the worker is not silent or has lost its disk.
+    /// </returns>
     internal static ulong FindWitness(IPlacementState state, ulong workerId)
     {
         if (state.FindWorker(workerId) is not { Healthy: false, IsRetired: false } worker)
@@ -138,14 +140,14 @@ public static class MoveObstacle
             : FindNewcomer(state, shard, move) ?? FindAtLeader(state, shard);
     }
 
-    // Whether it takes part now. A worker may still count as healthy because a new leader has not listened long enough to judge it. For
-    // membership changes, only recent heartbeats count.
+    // Membership changes need a recent heartbeat. A silent worker can still be marked healthy, if the driver's leader
+    // is too new to have noticed the silence.
     private static bool IsHeard(IPlacementState state, Shard shard, ulong workerId) =>
         state.IsLive(shard, workerId)
         && state.ClockUnixMs - state.FindWorker(workerId)!.LastHeartbeatUnixMs <= state.Settings.UnhealthyAfterMs;
 
-    // A restarted worker may have found its disk empty, which looks like any other restart. Until it has shown that it has what the
-    // others have, or enough time has passed, no good replica may leave in reliance on it.
+    // A restarted worker may have come back with an empty disk, and the driver cannot tell. So no good replica is
+    // removed until that worker has caught up or enough time has passed.
     private static CodedMessage? FindNewcomer(IPlacementState state, Shard shard, ShardMove move)
     {
         var neededMs = move.HighestIndexOfMembers() == 0 ? state.Settings.CatchUpWaitMs : state.Settings.CatchUpIdleMs;

@@ -1,31 +1,29 @@
 namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>
-/// What a move waits for. Persisted by name. A live replica is replaced in the order below; for a dead one, the last
+/// The phases of a move. Persisted by name. A live replica is replaced in the order below. For a dead replica, the last
 /// two phases come first.
 /// </summary>
 public enum MovePhase
 {
     /// <summary>
-    /// Only the target's list holds the shard. Waits until the target reports it as running and the shard's leader can
-    /// be told.
+    /// The shard is in the target's list, but the target is not a replica yet. Waits until the target runs the shard
+    /// and the shard's leader sends a heartbeat.
     /// </summary>
     Starting,
 
     /// <summary>The target is among the replicas. Waits until the leader reports it as a member of the group.</summary>
     Adding,
 
-    /// <summary>The target is a member. Waits until it has what the others have.</summary>
+    /// <summary>The target is a member. Waits until it has caught up with the others.</summary>
     CatchingUp,
 
-    /// <summary>
-    /// A replica is to leave. Waits until the shard's leader can be told and the others can do without it.
-    /// </summary>
+    /// <summary>A replica must be removed. Waits until that is safe and the shard's leader sends a heartbeat.</summary>
     RemovalDue,
 
     /// <summary>
-    /// It has left the shard's replicas for good. Waits until another leader reports it gone from the group. Only then does
-    /// the shard leave its worker's list.
+    /// The source is no longer a replica. Waits until a leader other than the source reports its removal from the
+    /// group. Only then does the shard leave the source's list.
     /// </summary>
     Removing,
 }

@@ -6,12 +6,12 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>
-/// An operator moves one replica. It is a balancing move, or part of a drain if its worker is draining, and follows the same rules. Pauses
-/// do not hold it back.
+/// Moves one replica at an operator's request. It counts as a balancing move, or as a drain if the source is draining,
+/// and follows the same rules. It ignores scheduling pauses.
 /// </summary>
 /// <remarks>
-/// Refused as <see cref="RejectionReason.NotFound"/> for an unknown shard or worker, and as
-/// <see cref="RejectionReason.FailedPrecondition"/> when a rule forbids it.
+/// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown shard or worker, and with
+/// <see cref="RejectionReason.FailedPrecondition"/> if a rule forbids the move.
 /// </remarks>
 public sealed record MoveReplica(ulong ShardId, ulong SourceId, ulong TargetId) : Command
 {

@@ -2,12 +2,12 @@ using Vectron.PlacementDriver.Domain.Messages;
 
 namespace Vectron.PlacementDriver.Domain.Moves;
 
-/// <summary>A move that a planner wants to start, and what it assumes.</summary>
+/// <summary>A move that a planner wants to start, with the epoch that the plan is based on.</summary>
 /// <param name="ShardId">The shard.</param>
-/// <param name="Kind">Why the replicas change.</param>
+/// <param name="Kind">The kind of move.</param>
 /// <param name="SourceId">The worker whose replica leaves; 0 when none does.</param>
 /// <param name="TargetId">The worker that gets a replica; 0 when none does.</param>
 /// <param name="Epoch">The shard's epoch in the state that the plan is based on.</param>
-/// <param name="Reason">What was considered and why this was chosen, in one sentence for people.</param>
+/// <param name="Reason">The planner's reason, for operators.</param>
 public sealed record MoveStart(
     ulong ShardId, MoveKind Kind, ulong SourceId, ulong TargetId, ulong Epoch, CodedMessage Reason);

@@ -5,11 +5,11 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Moves;
 
-/// <summary>Decides in which shards a move may start, whatever its kind.</summary>
+/// <summary>The conditions that a shard must meet before any move can start.</summary>
 public static class MoveStartRule
 {
     /// <summary>Finds what prevents a move from starting in a shard.</summary>
-    /// <returns>A sentence, or null.</returns>
+    /// <returns>The reason; null if a move may start.</returns>
     public static CodedMessage? FindObstacle(IPlacementState state, Shard shard) => shard switch
     {
         { Retiring: true } => MessageCode.CollectionOfShardDeleted.With(shard.Id),

@@ -9,7 +9,7 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Moves;
 
-/// <summary>The steps of a move. Callers must know that a step is allowed.</summary>
+/// <summary>The state changes of a move. Callers must check that a step is allowed.</summary>
 internal static class MoveSteps
 {
     /// <summary>Begins a move.</summary>
@@ -53,7 +53,7 @@ internal static class MoveSteps
             ? shard.Move
             : shard.Move! with
             {
-                // A worker that can take all vectors only after its next restart may get a snapshot before that.
+                // The target must already support full snapshots: it may receive one before a later upgrade.
                 SentVectors = CopyProof.SendsVectors(draft, shard, shard.LeaderId)
                     && draft.FindWorker(shard.Move.TargetId) is { HasFullSnapshots: true },
             },
@@ -73,7 +73,7 @@ internal static class MoveSteps
     }
 
     /// <summary>
-    /// Continues once the target has what the others have: the source may leave, or the move is complete.
+    /// Continues after the target has caught up: either the source is removed next, or the move is complete.
     /// </summary>
     public static void CaughtUp(PlacementDraft draft, Shard shard)
     {
@@ -89,7 +89,7 @@ internal static class MoveSteps
         }
     }
 
-    /// <summary>Removes the shard from the list of a worker whose replica has left the group, for good.</summary>
+    /// <summary>Removes the shard from the source's list, after the source has left the group.</summary>
     public static void LetGo(PlacementDraft draft, Shard shard)
     {
         var move = shard.Move!;
@@ -104,7 +104,8 @@ internal static class MoveSteps
         }
         else if (MoveTimeouts.FindRefusal(draft, move.TargetId) is { } refusal)
         {
-            // The target held nothing of the shard yet, so it may be gone by now, or have become search-only.
+            // The target does not hold the shard yet, so it may have been removed or become search-only in the
+            // meantime.
             End(draft, left, completed: false, MessageCode.ReplicaLeftBut.With(refusal));
         }
         else
@@ -114,7 +115,7 @@ internal static class MoveSteps
         }
     }
 
-    /// <summary>Ends a move. A target that never was among the replicas loses the shard again.</summary>
+    /// <summary>Ends a move. If the target never became a replica, the shard is removed from its list.</summary>
     public static void End(PlacementDraft draft, Shard shard, bool completed, CodedMessage ending)
     {
         var move = shard.Move!;
@@ -126,7 +127,7 @@ internal static class MoveSteps
         Note(draft, shard, what.With(MoveName.Of(shard.Id, move), seconds, ending));
     }
 
-    /// <summary>Starts to remove the target again, although it may be a member.</summary>
+    /// <summary>Starts to remove the target, which may already be a member.</summary>
     public static void RollBack(PlacementDraft draft, Shard shard, CodedMessage why)
     {
         var move = shard.Move!;
@@ -155,7 +156,7 @@ internal static class MoveSteps
             {
                 Kind = MoveKind.Repair,
                 SourceId = deadId,
-                // The replica that leaves now may be complete, so it is judged like any other until it has left.
+                // The replica that is removed now may be complete, so the usual checks must apply to it.
                 IsRollBack = shard.Move.IsRollBack && draft.FeatureLevel < FeatureLevels.CompleteCopies,
                 Reason = draft.Keep(MessageCode.ReasonChanged.With(shard.Move.Reason, why)),
             },
@@ -216,7 +217,7 @@ internal static class MoveSteps
     {
         draft.ListChanged(workerId);
         var address = draft.FindWorker(workerId)?.RaftAddress ?? "";
-        // A worker that never starts the shard is tried again and again. Only the last time matters.
+        // A worker that never starts the shard is retried many times. Keep only the last attempt.
         var others = draft.FeatureLevel >= FeatureLevels.OneFormerHost
             ? shard.FormerHosts.RemoveAll(former => former.WorkerId == workerId && !former.WasMember)
             : shard.FormerHosts;

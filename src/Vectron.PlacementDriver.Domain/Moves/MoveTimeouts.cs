@@ -10,10 +10,10 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Moves;
 
-/// <summary>Judges moves that take too long or no longer make sense. Has no side effects.</summary>
+/// <summary>Decides what to do with moves that are overdue or can no longer succeed. Has no side effects.</summary>
 /// <remarks>
-/// Retrying comes before undoing. Lists are sent again with every heartbeat, so a retry costs nothing, while undoing an
-/// add bars the target from the group for good. A removal is never undone once it was ordered.
+/// Retrying is preferred to undoing. A retry is free, because lists are resent with every heartbeat, while undoing an
+/// addition bars the target from the group permanently. A removal is never undone once it is ordered.
 /// </remarks>
 public static class MoveTimeouts
 {
@@ -49,7 +49,7 @@ public static class MoveTimeouts
 
     private static MoveVerdict JudgeStarting(IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
     {
-        // A worker without replicas shows only with its first one that it is a basic worker.
+        // A basic worker is recognized only once it runs its first replica, which may be this one.
         if ((FindRefusal(state, move.TargetId) ?? BasicWorkers.FindObstacle(state, shard)) is { } refusal)
         {
             return new MoveVerdict(MoveAction.GiveUp, refusal);
@@ -88,7 +88,8 @@ public static class MoveTimeouts
                 : RetryWhenDue(move, nowUnixMs);
     }
 
-    // Where no other worker can, waiting for a restart is better: a replica that was taken back never returns.
+    // Roll back only if another worker can take the replica. Otherwise wait for a restart, because a removed member
+    // cannot rejoin.
     private static bool CanAnotherJoin(IPlacementState state, Shard shard)
     {
         var context = new PlacementContext(state);
@@ -135,7 +136,8 @@ public static class MoveTimeouts
             }
         }
 
-        // A new replica that was complete before its worker restarted is judged again soon. Taken back, it could never return.
+        // Do not roll back a new replica that was complete before its worker restarted. It will be checked again soon,
+        // and a removed member cannot rejoin.
         return nowUnixMs >= move.DeadlineUnixMs
             && !CopyProof.WasProven(state, shard, move.TargetId)
             && CopyRule.FindObstacleToLeaving(state, shard, move) is { } incomplete
@@ -147,7 +149,7 @@ public static class MoveTimeouts
         new(nowUnixMs >= move.DeadlineUnixMs ? MoveAction.Retry : MoveAction.Wait);
 
     /// <summary>Explains why the target of a move can no longer get the replica.</summary>
-    /// <returns>A sentence; null when it can.</returns>
+    /// <returns>The reason; null if it can.</returns>
     internal static CodedMessage? FindRefusal(IPlacementState state, ulong targetId) => state.FindWorker(targetId) switch
     {
         null => MessageCode.TargetGone.With(targetId),

@@ -2,7 +2,7 @@ using Vectron.PlacementDriver.Domain.Messages;
 
 namespace Vectron.PlacementDriver.Domain.Moves;
 
-/// <summary>What to do with a move that takes too long or no longer makes sense.</summary>
+/// <summary>The decision about a move that is overdue or can no longer succeed.</summary>
 /// <param name="Action">What to do.</param>
 /// <param name="Why">
 /// The reason in one sentence; null for <see cref="MoveAction.Wait"/> and <see cref="MoveAction.Retry"/>.

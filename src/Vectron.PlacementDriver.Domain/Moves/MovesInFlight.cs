@@ -52,8 +52,8 @@ public sealed class MovesInFlight
     public int IntoZone(WorkerLocation location) => intoZone.GetValueOrDefault(location);
 
     /// <summary>
-    /// Replicas that a worker will hold once all moves are complete: those in its list, without retiring and leaving
-    /// ones, plus those that are promised to it.
+    /// The number of replicas that a worker will hold once all moves are complete. It counts the worker's list, minus
+    /// retiring and leaving replicas, plus arriving ones.
     /// </summary>
     public int ReplicasOf(Worker worker)
     {
@@ -65,7 +65,7 @@ public sealed class MovesInFlight
     internal ReplicaSize IncomingAt(ulong workerId) => byWorker.GetValueOrDefault(workerId).Incoming;
 
     /// <summary>Finds a limit on moves that is already reached, whatever the target.</summary>
-    /// <returns>A sentence, or null.</returns>
+    /// <returns>The limit that is reached; null if there is none.</returns>
     internal CodedMessage? FindLimit(ClusterSettings settings, ulong leaderId, ulong sourceId) =>
         Total >= settings.MaxMoves
             ? MessageCode.TooManyMoves.With(settings.MaxMoves)

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// <param name="ShownEpoch">The highest shard epoch that it showed; 0 for none.</param>
 /// <param name="AppliedIndex">The highest index that it reported; 0 for none.</param>
 /// <param name="RunningSinceUnixMs">
-/// Since when every heartbeat has reported the shard as running, cluster clock; 0 when the last one did not.
+/// Since when every heartbeat has reported the shard as running, by the cluster clock; 0 if the last one did not.
 /// </param>
 [method: JsonConstructor]
 public readonly record struct ReplicaEvidence(

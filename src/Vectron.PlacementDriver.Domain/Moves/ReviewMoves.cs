@@ -4,8 +4,8 @@ using Vectron.PlacementDriver.Domain.Messages;
 namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>
-/// Reviews moves that the leader found to take too long or to make no sense any more. Each is judged again by the
-/// current state, and left alone if nothing is wrong with it any more.
+/// Handles moves that the leader found overdue or unable to succeed. Each is checked again against the current state,
+/// and continues if the problem is gone.
 /// </summary>
 /// <param name="ShardIds">The shards whose moves are reviewed.</param>
 public sealed record ReviewMoves(ImmutableArray<ulong> ShardIds) : Command

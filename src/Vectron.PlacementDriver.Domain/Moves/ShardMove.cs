@@ -9,14 +9,14 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// changes.
 /// </summary>
 /// <remarks>
-/// It changes the shard's own membership: the epoch of the current change is <see cref="Shards.Shard.Epoch"/>.
+/// The move has no epoch of its own. Its current membership change has the shard's <see cref="Shards.Shard.Epoch"/>.
 /// </remarks>
 public sealed record ShardMove
 {
-    /// <summary>Why replicas change.</summary>
+    /// <summary>The kind of move.</summary>
     public required MoveKind Kind { get; init; }
 
-    /// <summary>What it waits for.</summary>
+    /// <summary>The current phase.</summary>
     public required MovePhase Phase { get; init; }
 
     /// <summary>The worker whose replica leaves; 0 when none does.</summary>
@@ -31,22 +31,25 @@ public sealed record ShardMove
     /// </summary>
     public bool RemovesFirst { get; init; }
 
-    /// <summary>Whether the source is the former target, which did not become a good replica.</summary>
+    /// <summary>Whether the move is being rolled back. The source is then the former target.</summary>
     public bool IsRollBack { get; init; }
 
-    /// <summary>What was considered and why this was chosen, in one sentence for people.</summary>
+    /// <summary>Why the move was started, for operators.</summary>
     public required CodedMessage Reason { get; init; }
 
-    /// <summary>Replicas that served when it began. It never leaves the shard with fewer, unless there are more than wanted.</summary>
+    /// <summary>
+    /// The number of live replicas when the move began. The move never goes below it, except to remove a surplus
+    /// replica.
+    /// </summary>
     public int LiveAtStart { get; init; }
 
-    /// <summary>When it began, cluster clock.</summary>
+    /// <summary>When the move began, by the cluster clock.</summary>
     public required long StartedUnixMs { get; init; }
 
-    /// <summary>When the phase began, cluster clock.</summary>
+    /// <summary>When the current phase began, by the cluster clock.</summary>
     public required long PhaseSinceUnixMs { get; init; }
 
-    /// <summary>When the time limit of the phase ends, cluster clock.</summary>
+    /// <summary>The deadline of the current phase, by the cluster clock.</summary>
     public required long DeadlineUnixMs { get; init; }
 
     /// <summary>How often the time limit of this phase has expired. It doubles each time.</summary>
@@ -58,11 +61,12 @@ public sealed record ShardMove
     /// </summary>
     public ulong CatchUpGoal { get; init; }
 
-    /// <summary>Since when no member has reported a higher index, cluster clock; 0 before the target joined.</summary>
+    /// <summary>When a member last reported a higher index, by the cluster clock; 0 before the target joined.</summary>
     public long QuietSinceUnixMs { get; init; }
 
     /// <summary>
-    /// Whether the target took snapshots with all vectors when it was added, and every leader since then sends them; null before.
+    /// Whether the target accepted full snapshots when it was added, and every leader since then has sent full
+    /// snapshots; null before it is added.
     /// </summary>
     [SinceLevel(FeatureLevels.CompleteCopies)]
     public bool? SentVectors { get; init; }
@@ -70,13 +74,13 @@ public sealed record ShardMove
     /// <summary>The leader that was sent the newest epoch in the answer to a heartbeat; 0 for none.</summary>
     public ulong ServedLeaderId { get; init; }
 
-    /// <summary>Earlier memberships, in order of epoch, that the leader may still take for the newest.</summary>
+    /// <summary>Earlier memberships that the leader may still consider current, in order of epoch.</summary>
     public ImmutableArray<Membership> Earlier { get; init; } = [];
 
     /// <summary>What the members and the target have reported, in order of their ids.</summary>
     public ImmutableArray<ReplicaEvidence> Evidence { get; init; } = [];
 
-    /// <summary>What a worker has reported; zeros when nothing.</summary>
+    /// <summary>Returns what a worker has reported; all zeros if it has reported nothing.</summary>
     public ReplicaEvidence EvidenceOf(ulong workerId)
     {
         foreach (var evidence in Evidence)
@@ -104,10 +108,12 @@ public sealed record ShardMove
             : this with { Evidence = Evidence.Insert(position, evidence) };
     }
 
-    /// <summary>Whether a worker has reported, since it last registered, the index that the others had when the goal was set.</summary>
+    /// <summary>
+    /// Whether a worker has reported an index of at least <see cref="CatchUpGoal"/> since it last registered.
+    /// </summary>
     internal bool HasReachedGoal(ulong workerId) => CatchUpGoal > 0 && EvidenceOf(workerId).AppliedIndex >= CatchUpGoal;
 
-    /// <summary>The highest index that a worker other than the target has reported; 0 when nobody has.</summary>
+    /// <summary>The highest index that a worker other than the target has reported; 0 for none.</summary>
     internal ulong HighestIndexOfMembers()
     {
         ulong highest = 0;

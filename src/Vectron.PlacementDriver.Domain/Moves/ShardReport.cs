@@ -9,11 +9,13 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 internal readonly record struct ShardReport(
     bool Runs, ShardProgressReport Progress, ShardMembershipReport? Membership)
 {
-    // Nine years at a million entries a second. A higher index is an error: if it were accepted as the newest, every later report would
-    // look old.
+    // Nine years at a million entries a second. A higher index is an error, and accepting it would make every later
+    // report look old.
     private const ulong HighestIndex = 1UL << 48;
 
-    /// <summary>Whether a group's log can have reached an index. Membership changes are numbered by log index as well.</summary>
+    /// <summary>
+    /// Whether a log index is plausible. This also applies to configuration change ids, which are log indexes.
+    /// </summary>
     public static bool IsPossible(ulong index) => index <= HighestIndex;
 
     /// <summary>Collects the report. If a heartbeat reports the same thing several times, the most advanced report counts.</summary>

@@ -9,10 +9,10 @@ using Vectron.PlacementDriver.Domain.Validation;
 namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>
-/// Starts the moves that a plan asks for. Each is checked again against the current state, and skipped if no longer
-/// allowed. Accepted with the number of moves started; refused as <see cref="RejectionReason.Outdated"/>, with the
-/// first reason, when all were skipped, and as <see cref="RejectionReason.FailedPrecondition"/> while the cluster is
-/// frozen.
+/// Starts planned moves. Each is checked again against the current state, and skipped if it is no longer allowed. The
+/// outcome is the number of moves started. If all are skipped, the command is rejected with
+/// <see cref="RejectionReason.Outdated"/> and the first reason. Rejected with
+/// <see cref="RejectionReason.FailedPrecondition"/> while the cluster is frozen.
 /// </summary>
 /// <param name="Moves">The requested moves, the most urgent first.</param>
 public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command

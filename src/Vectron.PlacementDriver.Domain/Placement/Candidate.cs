@@ -38,7 +38,7 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     /// <summary>Number of replica sets that it shares with the members chosen so far.</summary>
     public int Pairings { get; set; }
 
-    /// <summary>In how many of <see cref="Sets"/> it comes first.</summary>
+    /// <summary>The number of <see cref="Sets"/> in which it is the first replica.</summary>
     public int Firsts { get; private set; }
 
     /// <summary>Adds a replica set that contains it.</summary>
@@ -63,8 +63,8 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     public void LoseReplica() => Load--;
 
     /// <summary>
-    /// Whether this candidate, after giving a replica to the other, is still at least as loaded for its capacity as the
-    /// other. Then the sum of the squared loads falls with each such move, so a series of them ends and never reverses.
+    /// Whether moving one replica to the other candidate leaves this one at least as loaded, relative to capacity.
+    /// Every such move lowers the sum of the squared loads, so balancing terminates and never reverses a move.
     /// </summary>
     public bool IsRelievedBy(Candidate other) =>
         (UInt128)(uint)Math.Max(Load - 1, 0) * other.Capacity >= (UInt128)(uint)(other.Load + 1) * Capacity;

@@ -72,8 +72,10 @@ internal sealed class CandidatePool
     /// <summary>The candidate with the least load for its capacity. The pool must not be empty.</summary>
     public Candidate LeastLoaded => zones.Min!.First;
 
-    /// <summary>Represents a worker that already holds a replica of a shard, whether it is eligible for new ones or not.</summary>
-    /// <returns>Null when its zone has no candidates, so that it makes no difference.</returns>
+    /// <summary>
+    /// Returns a candidate that stands for the location of an existing replica, even if its worker is not eligible.
+    /// </summary>
+    /// <returns>Null if its zone has no candidates, in which case its location does not matter.</returns>
     public Candidate? FindPlaceOf(Worker worker) => Find(worker.Id) is { } candidate ? candidate
         : racksByPlace.TryGetValue(worker.Location, out var rack) ? new Candidate(worker, 0, 1, rack)
         : zonesByPlace.TryGetValue(worker.Location, out var zone) ? new Candidate(worker, 0, 1, new Rack(zone))
@@ -99,9 +101,8 @@ internal sealed class CandidatePool
     }
 
     /// <summary>
-    /// The equally good candidates for the next replica of a shard, at most <see cref="MaxTied"/>. They are in a zone
-    /// without other replicas if there is one, else in a rack without any, else anywhere. Among these, they are the
-    /// least loaded.
+    /// Returns the equally good candidates for a shard's next replica, at most <see cref="MaxTied"/>. It prefers a zone
+    /// without other replicas, then a rack without any, and within those the least loaded workers.
     /// </summary>
     public IEnumerable<Candidate> Best(IReadOnlyList<Candidate> chosen)
     {
@@ -118,8 +119,10 @@ internal sealed class CandidatePool
 
     /// <summary>Finds the best candidate for one more replica of a shard.</summary>
     /// <param name="others">The other replicas of the shard, as far as they are candidates or their location is known.</param>
-    /// <param name="closest">How close to the others the new replica may be at most.</param>
-    /// <param name="donor">The candidate that gives the replica away and must be relieved by it; null when that does not matter.</param>
+    /// <param name="closest">The minimum separation between the new replica and the others.</param>
+    /// <param name="donor">
+    /// The candidate that gives up the replica; the move must improve the balance with it. Null to skip that check.
+    /// </param>
     /// <param name="accepts">Whether a candidate is acceptable. Called in order of load until one is.</param>
     /// <returns>Null when no candidate fits.</returns>
     public Candidate? FindBest(
@@ -136,7 +139,8 @@ internal sealed class CandidatePool
         return null;
     }
 
-    // Zones and racks are sorted by their first candidates, so none after the best candidate found so far can hold a better one.
+    // Zones and racks are sorted by their best candidates, so the search can stop at the first one that is worse than
+    // the current best.
     private Candidate? FindBestAt(
         IReadOnlyList<Candidate> chosen, Apart apart, Candidate? donor, Func<Candidate, bool> accepts)
     {

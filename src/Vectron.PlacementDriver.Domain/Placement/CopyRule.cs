@@ -8,22 +8,24 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>
-/// Decides which replicas may be removed. A replica that may be complete is never given up for one that may be empty.
+/// Decides which replicas may be removed. A replica that may be complete is never replaced by one that may be empty.
 /// <see cref="CopyProof"/> explains why a new replica can be empty.
 /// </summary>
 internal static class CopyRule
 {
-    // Lower than the limit for compaction: a silent worker's replica is removed before the new one is added, and the log grows in between.
+    // Lower than the compaction threshold, because the log keeps growing between the removal of a silent replica and
+    // the addition of the new one.
     private const ulong ReplacedBelow = 50;
 
     /// <summary>Whether a new replica might not count as complete.</summary>
     /// <param name="state">The state.</param>
     /// <param name="shard">A shard of that state.</param>
-    /// <param name="target">The worker that gets the replica; null for a worker like the others.</param>
+    /// <param name="target">The worker that gets the replica; null if none is chosen yet.</param>
     public static bool NewReplicaMayBeEmpty(IPlacementState state, Shard shard, Worker? target = null) =>
         MayGetEmptySnapshot(state, shard, target, CopyProof.CompactedFrom) && !(shard.CopyFailedUnixMs is null && CopyProof.CountsVectors(state, shard));
 
-    // Whether nothing known in advance makes a new replica complete. Its vectors can be counted only once it exists.
+    // Whether a new replica might get a snapshot without vectors. Vector counts cannot help here: the replica does not
+    // exist yet.
     private static bool MayGetEmptySnapshot(IPlacementState state, Shard shard, Worker? target, ulong compactedFrom) =>
         CopyProof.IsRequired(state)
         && !(CopyProof.HighestIndex(state, shard) is var highest && highest > 0 && highest < compactedFrom)
@@ -43,7 +45,9 @@ internal static class CopyRule
     public static CodedMessage ExplainKeeping(IPlacementState state, Shard shard, ulong workerId) =>
         CopyMarks.FindObstacleToLeaving(state, shard, workerId) ?? MessageCode.CopyUnproven.With(shard.Id);
 
-    /// <summary>Whether a replica would stay if its worker fell silent, because a new one might be empty.</summary>
+    /// <summary>
+    /// Whether a replica would be kept if its worker went silent, because its replacement might be empty.
+    /// </summary>
     public static bool IsKeptInSilence(IPlacementState state, Shard shard, ulong workerId) =>
         !CopyMarks.MayLeave(state, shard, workerId) || (!IsExpendable(state, shard, workerId) && MayGetEmptySnapshot(state, shard, target: null, ReplacedBelow));
 
@@ -71,7 +75,9 @@ internal static class CopyRule
             : MayGetEmptySnapshot(state, shard, state.FindWorker(move.TargetId), ReplacedBelow) ? MessageCode.CopyUnproven.With(shard.Id) : null;
     }
 
-    /// <summary>Whether the new replica of a move that is rolled back had caught up without being proven complete.</summary>
+    /// <summary>
+    /// Whether a move that is rolled back had a target that caught up but could not be proven complete.
+    /// </summary>
     public static bool HasFailed(IPlacementState state, Shard shard, ShardMove move) =>
         CopyProof.IsRequired(state) && move.Phase == MovePhase.RemovalDue && !shard.IsCompleteOn(move.TargetId);
 
@@ -80,8 +86,9 @@ internal static class CopyRule
         || (!(kind == MoveKind.Trim && IsLast(state, shard, sourceId))
             && !(state.IsLive(shard, sourceId) ? NewReplicaMayBeEmpty(state, shard, target) : MayGetEmptySnapshot(state, shard, target, ReplacedBelow)));
 
-    // Whether a replica can go: its disk is lost, or it is not complete and others are, or there are enough complete replicas
-    // without it. A first member that is away is kept all the same: if it started late, it may still have received the whole log.
+    // A replica can be removed if its disk is lost, if it is incomplete and another one is complete, or if enough
+    // complete replicas remain. An incomplete initial member that is offline is kept: even if it started late, it may
+    // have received the whole log.
     private static bool IsExpendable(IPlacementState state, Shard shard, ulong workerId)
     {
         var others = 0;
@@ -95,8 +102,8 @@ internal static class CopyRule
             || others >= shard.ReplicationFactor;
     }
 
-    // Whether a replica is the only one that may hold all vectors. It never leaves, not even where new replicas would be complete: they get
-    // everything from this one.
+    // Whether this is the only replica that may hold all vectors. It is never removed, because any new replica must
+    // copy from it.
     private static bool IsLast(IPlacementState state, Shard shard, ulong workerId) => CopyProof.IsRequired(state)
         && CopyProof.WasProven(state, shard, workerId)
         && !shard.Replicas.Any(id => id != workerId && CopyProof.WasProven(state, shard, id))

@@ -48,7 +48,8 @@ internal sealed class EligibleWorkers
         : ImmutableArray.CreateRange(DeciderChain.AboutWorkers.RemoveAll(IsUnheardOf), decider =>
             (MessageArgument)MessageCode.ListItemWithCount.With(refusals.GetValueOrDefault(CodeOf(decider)), decider.Short));
 
-    // At the first feature level, this message is part of the state. So a reason that was added later appears only if it applies.
+    // At the first feature level, this message is stored in the state and must not change. So a reason that was added
+    // later is listed only if it applies.
     private bool IsUnheardOf(IDecider decider) => decider is ServingDecider && !refusals.ContainsKey(CodeOf(decider));
 
     private static MessageCode CodeOf(IDecider decider) => decider.Short.Code!.Value;

@@ -5,11 +5,10 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>The loads of all shards of one state, as reported by their workers. Immutable.</summary>
 /// <remarks>
-/// <para>The size of a shard is the lower median of what its replicas report, so one replica that is wrong or still
-/// catching up changes nothing. Its query rate is the sum over its replicas. It counts as load of the leader, where
-/// gateways send requests.</para>
-/// <para>Loads belong to shards, not to the workers that reported them. So a plan knows the effect of a move before it
-/// is done, and late reports do not make it move the same load twice.</para>
+/// <para>A shard's size is the lower median of its replicas' reports, so one wrong or lagging replica has no effect.
+/// Its query rate is the sum over its replicas, and is attributed to the leader, because gateways send requests
+/// there.</para> <para>Loads are attributed to shards, not to the reporting workers. So a plan can predict the effect
+/// of a move, and late reports do not make it move the same load twice.</para>
 /// </remarks>
 public sealed class LoadMap
 {
@@ -19,7 +18,9 @@ public sealed class LoadMap
     // A shard below ten queries per second is never hot, however idle the others are.
     private const long ColdMilliQueriesPerSecond = 10_000;
 
-    /// <summary>16 TiB. A larger shard is a wrong report, and the sum of half a million such values still fits.</summary>
+    /// <summary>
+    /// 16 TiB. Any larger report is wrong. The sum of half a million such values still fits into a long.
+    /// </summary>
     internal const long MaxBytes = 1L << 44;
 
     private readonly Shard[] shards;
@@ -50,7 +51,7 @@ public sealed class LoadMap
     /// <summary>The active shards, ascending.</summary>
     internal ReadOnlySpan<Shard> Shards => shards;
 
-    /// <summary>Adds up the reports of the workers. Looks at every replica if there are any reports.</summary>
+    /// <summary>Adds up the workers' reports. Scans every replica, unless there are no reports.</summary>
     public static LoadMap Of(PlacementSnapshot snapshot)
     {
         if (snapshot.Workers.Values.All(worker => worker.ShardLoads.IsEmpty))

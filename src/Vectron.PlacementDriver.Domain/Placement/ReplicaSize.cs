@@ -2,9 +2,14 @@ using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Placement;
 
-/// <summary>The disk space that one or more replicas need. Workers do not report it, so there is a lower bound and a guess.</summary>
+/// <summary>
+/// The disk space that one or more replicas need. Workers do not report it, so this holds a lower bound and an
+/// estimate.
+/// </summary>
 /// <param name="ReportedBytes">The size of the vectors alone; 0 if no replica reports their number.</param>
-/// <param name="EstimatedBytes">At least that, or a member's used disk space divided by its number of replicas.</param>
+/// <param name="EstimatedBytes">
+/// A member's used disk space divided by its number of replicas, but at least the reported size.
+/// </param>
 internal readonly record struct ReplicaSize(long ReportedBytes, long EstimatedBytes)
 {
     private const int MaxReplicas = 16;

@@ -71,7 +71,9 @@ internal sealed class Topology
     public static bool SurvivesAnyZone(IPlacementState state, Shard shard) =>
         shard.Replicas.Length - CountMostTogether(state, shard).InZone > shard.Replicas.Length / 2;
 
-    /// <summary>Whether one of these workers holds no replica of a shard, and would have fewer neighbours than a limit.</summary>
+    /// <summary>
+    /// Whether one of these workers could take a replica of a shard and have fewer neighbouring replicas than a limit.
+    /// </summary>
     /// <param name="state">The state.</param>
     /// <param name="shard">The shard.</param>
     /// <param name="sourceId">The worker whose replica would leave.</param>

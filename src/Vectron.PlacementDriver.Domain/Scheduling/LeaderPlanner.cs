@@ -7,15 +7,14 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
-/// Plans how to balance shard leaders. Workers that lead many or busy shards hand some over to replicas that lead less.
-/// Only workers that announce <see cref="WorkerCapability.LeaderTransfer"/> can do this: no others transfer leadership
-/// on request. A pure function of one state.
+/// Plans leader transfers, from workers that lead many or busy shards to replicas with less leader load. Only workers
+/// that announce <see cref="WorkerCapability.LeaderTransfer"/> can transfer leadership. A pure function of one state.
 /// </summary>
 /// <remarks>
-/// A shard weighs one unit, plus its query rate relative to the mean of all shards: a hot shard weighs as much as many
-/// others. It is handed over only if the old leader still leads more than the new one afterwards, by a margin if query
-/// rates are known. So the sum of the squares falls, and nothing swings back even if reports fluctuate. A replica that may be empty does
-/// not get the leadership, and gives it away, whatever it weighs (<see cref="HealthTable"/>).
+/// A shard's weight is one unit plus its query rate relative to the mean, so a hot shard weighs as much as many others.
+/// Leadership is transferred only if the old leader is still more loaded than the new one afterwards, by a margin if
+/// query rates are known. That prevents oscillation, even if reports fluctuate. A replica that may be empty never gets
+/// the leadership, and gives it up regardless of load (see <see cref="HealthTable"/>).
 /// </remarks>
 public static class LeaderPlanner
 {
@@ -105,7 +104,8 @@ public static class LeaderPlanner
     private static bool CanLead(PlacementSnapshot snapshot, Shard shard, ulong workerId) =>
         HealthOf.Replica(snapshot, shard, workerId).Allows(Permission.Lead) && HasCopyToLead(snapshot, shard, workerId);
 
-    // A leader sends its data to members that missed much. So a replica that may be empty should lead only if all may be empty.
+    // A leader sends its data to members that are far behind. So a replica that may be empty should lead only if all
+    // may be empty.
     private static bool HasCopyToLead(PlacementSnapshot snapshot, Shard shard, ulong workerId) =>
         HealthOf.Copy(snapshot, shard, workerId).Allows(Permission.Lead)
         || !shard.Replicas.Any(id => HealthOf.Copy(snapshot, shard, id).Allows(Permission.Lead));

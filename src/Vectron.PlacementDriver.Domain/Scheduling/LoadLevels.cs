@@ -53,18 +53,17 @@ internal sealed class LoadLevels
     /// <summary>The share of a candidate.</summary>
     public long ShareOf(int position) => (long)(total * capacities[position] / capacity);
 
-    /// <summary>Whether a candidate is so far above its share that something should move.</summary>
+    /// <summary>Whether a candidate exceeds its share by more than the tolerance.</summary>
     public bool IsTooMuch(int position) => IsAbove(position, loads[position], 100, tolerance);
 
     /// <summary>
-    /// Whether a candidate can take more load and still stay far enough below the point where it would give some away
-    /// again.
+    /// Whether a candidate can take more load and still exceed its share by at most half the tolerance.
     /// </summary>
     public bool Fits(int position, long more) => !IsAbove(position, loads[position] + more, 200, tolerance);
 
     /// <summary>
-    /// Whether load may move from one candidate to another. Either it fits there, or it is too heavy to fit anywhere
-    /// and the more loaded of the two ends up clearly lighter.
+    /// Whether load may move between two candidates. Either it fits on the target, or the target still ends up clearly
+    /// less loaded than the source was.
     /// </summary>
     public bool Relieves(int from, int to, long load) => Fits(to, load)
         || (UInt128)Math.Max(loads[to] + load + (ShareOf(to) * tolerance / 200), 0) * capacities[from]

@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
-/// <summary>Relieves workers of queries if they cannot hand over leadership.</summary>
+/// <summary>Moves query load off workers that cannot transfer leadership.</summary>
 internal sealed partial class LoadPlanner
 {
     private bool RelieveOfQueries(int donor)

@@ -14,17 +14,14 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// </summary>
 /// <remarks>
 /// <para>A worker gives load away only while it exceeds its share by
-/// <see cref="Settings.ClusterSettings.LoadTolerancePercent"/>, and no worker receives so much that it exceeds its
-/// share by more than half of that. So a worker that received something gives nothing away until the loads themselves
-/// change by the other half. Nothing swings back, and smaller fluctuations in the reports move nothing. A replica that
-/// is too heavy to fit anywhere moves only if the more loaded of the two workers ends up lighter by the same
-/// margin.</para>
-/// <para>The number of replicas per worker has priority. Between two workers with the same number, a heavy replica
-/// moves one way and a light one the other. So neither this planner nor <see cref="RebalancePlanner"/> undoes the work
-/// of the other.</para>
-/// <para>Queries go to the leader of a shard. <see cref="LeaderPlanner"/> takes care of workers that can hand over
-/// leadership. On other workers, the replica has to leave before leadership moves, and the next leader is unknown. So
-/// every worker that might become leader must have room for the queries.</para>
+/// <see cref="Settings.ClusterSettings.LoadTolerancePercent"/>, and receives load only up to half of that. The gap
+/// prevents oscillation, and small fluctuations in the reports move nothing. A replica that is too heavy to fit
+/// anywhere moves only if that lowers the higher of the two loads by the same margin.</para> <para>Balanced replica
+/// counts have priority. Two workers with the same count swap a heavy replica for a light one, so this planner and
+/// <see cref="RebalancePlanner"/> never undo each other's work.</para> <para>Queries go to a shard's leader.
+/// <see cref="LeaderPlanner"/> handles workers that can transfer leadership. On other workers, leadership moves only
+/// when the replica leaves, and the next leader is unknown. So every worker that might become the leader must have room
+/// for the queries.</para>
 /// </remarks>
 internal sealed partial class LoadPlanner
 {
@@ -34,7 +31,7 @@ internal sealed partial class LoadPlanner
     // Less than a twentieth of a share is not worth a move.
     private const int WorthMoving = 20;
 
-    // Nothing moves off a worker that is nearly idle or nearly empty, whatever the loads of the others are.
+    // No load is moved off a worker that is nearly idle or nearly empty, regardless of the other workers' loads.
     private const long IdleMilliQueriesPerSecond = 100_000;
     private const long FewBytes = 64 << 20;
 
@@ -151,7 +148,7 @@ internal sealed partial class LoadPlanner
     private bool HasRoomForBoth(Shard heavy, Shard light, int donor, int target) =>
         planning.HasRoomForBoth(heavy, light, planning.Pool.All[donor].Worker, planning.Pool.All[target].Worker);
 
-    // One move then only swaps their numbers of replicas.
+    // The donor has exactly one replica more, so a single move only swaps their replica counts.
     private bool GivesOneMore(int donor, int target)
     {
         var (one, other) = (planning.Pool.All[donor], planning.Pool.All[target]);

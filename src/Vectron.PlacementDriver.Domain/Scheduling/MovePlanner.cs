@@ -65,8 +65,8 @@ public static class MovePlanner
         return [.. planning.Moves];
     }
 
-    // The number of replicas per worker has priority over their load. Loads are balanced only when the numbers need no
-    // move, so that the two do not interfere.
+    // Balance replica counts first. Loads are balanced only when the counts need no move, so that the two do not
+    // interfere.
     private static void Balance(MovePlanning planning, LoadMap? loads)
     {
         var before = planning.Moves.Count;

@@ -91,9 +91,9 @@ internal sealed class MovePlanning
 
     /// <summary>Plans a replica for a shard on the best worker that every decider allows.</summary>
     /// <param name="shard">A free shard.</param>
-    /// <param name="kind">Why.</param>
+    /// <param name="kind">The kind of move.</param>
     /// <param name="sourceId">The worker whose replica it replaces; 0 for none.</param>
-    /// <param name="why">The first half of the reason.</param>
+    /// <param name="why">The first part of the reason; the choice of the target is appended.</param>
     /// <param name="neighbourLimit">The target must have fewer other replicas in its zone and rack than this; null for any number.</param>
     /// <returns>Why no move was planned; null if one was.</returns>
     public Wait? TryAdd(Shard shard, MoveKind kind, ulong sourceId, CodedMessage why, (int InZone, int InRack)? neighbourLimit = null)
@@ -184,7 +184,7 @@ internal sealed class MovePlanning
                 && (one.LeaderId != other.LeaderId || moves.OfLeader(one.LeaderId) + 2 <= settings.MaxMovesPerLeader));
     }
 
-    /// <summary>Returns the places of the other replicas.</summary>
+    /// <summary>Returns candidates that stand for the locations of the shard's other replicas.</summary>
     public List<Candidate> OthersOf(Shard shard, ulong sourceId)
     {
         var others = new List<Candidate>(shard.Replicas.Length);

@@ -7,13 +7,13 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
-/// Plans to move replicas from the workers with the most load for their capacity to those with the least, until no move
-/// makes the two more even.
+/// Plans moves from the most loaded workers to the least loaded ones, relative to their capacity, until no move
+/// improves the balance.
 /// </summary>
 /// <remarks>
-/// After each move, the source is still at least as loaded as the target. So the sum of the squared loads falls with
-/// every move: nothing swings back, no intermediate state is worse than the one before, and each replica moves only as
-/// often as needed, because only the surplus of the most loaded workers ever moves.
+/// After each move, the source is still at least as loaded as the target. So every move lowers the sum of the squared
+/// loads, and balancing never oscillates or makes things worse. Only the surplus of the most loaded workers moves,
+/// which keeps the number of moves low.
 /// </remarks>
 internal static class RebalancePlanner
 {
@@ -49,13 +49,15 @@ internal static class RebalancePlanner
             }
             else if (isThrottled)
             {
-                // A less loaded worker must not give away now what this one will give away later: that would be one move too many.
+                // Stop at this load. Moving a replica off a less loaded worker now could cause an unnecessary move
+                // later.
                 waiting ??= donor;
             }
         }
     }
 
-    // A worker that takes nothing stays the least loaded. Without skipping it, every other worker would try all its shards in every plan.
+    // Skip workers that cannot take replicas. They would stay the least loaded, and every plan would try all shards of
+    // all other workers in vain.
     private static Candidate? FindEmptiestTaker(MovePlanning planning, SortedSet<Candidate> candidates)
     {
         return MayTake(planning.Pool.LeastLoaded) ? planning.Pool.LeastLoaded : candidates.FirstOrDefault(MayTake);

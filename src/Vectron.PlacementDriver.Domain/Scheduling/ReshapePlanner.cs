@@ -10,12 +10,12 @@ using Vectron.PlacementDriver.Domain.SplitMerge;
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
-/// Plans to split shards that hold or answer more than the settings allow, and to merge neighbours that no longer need
-/// to be separate. A pure function of one state.
+/// Plans splits of shards that exceed the size or query limits, and merges of small neighbouring shards. A pure
+/// function of one state.
 /// </summary>
 /// <remarks>
-/// Two shards are merged only if together they stay below half of the split limits, so that nothing swings back. A
-/// merge never leaves a collection with fewer shards than a new one gets.
+/// Two shards are merged only if together they stay below half of the split limits, so that they are not split again. A
+/// merge never takes a collection below its initial number of shards.
 /// </remarks>
 public static class ReshapePlanner
 {

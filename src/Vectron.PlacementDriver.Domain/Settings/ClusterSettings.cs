@@ -21,8 +21,8 @@ public sealed record ClusterSettings
     public long UnhealthyAfterMs { get; init; } = 30_000;
 
     /// <summary>
-    /// Silence after which a worker counts as down and its replicas are replaced, in milliseconds; 1,000 to 86,400,000.
-    /// A worker is never down before it is unhealthy: see <see cref="SilenceUntilDownMs"/>.
+    /// How long a worker must be silent before it counts as down and its replicas are replaced, in milliseconds; 1,000
+    /// to 86,400,000. A worker is never down before it is unhealthy: see <see cref="SilenceUntilDownMs"/>.
     /// </summary>
     public long DownAfterMs { get; init; } = 600_000;
 
@@ -44,7 +44,10 @@ public sealed record ClusterSettings
     /// </summary>
     public int MaxWorkers { get; init; } = 30_000;
 
-    /// <summary>Maximum number of collections, 1 to 1,000,000; the default has the same reason.</summary>
+    /// <summary>
+    /// Maximum number of collections, 1 to 1,000,000. Above the default, their list may exceed the clients' message
+    /// limit.
+    /// </summary>
     public int MaxCollections { get; init; } = 20_000;
 
     /// <summary>
@@ -87,9 +90,8 @@ public sealed record ClusterSettings
     public long CatchUpWaitMs { get; init; } = 30_000;
 
     /// <summary>
-    /// The same if other members report their progress, the new replica reports nothing and nothing is written, in
-    /// milliseconds, 1,000 to 86,400,000. A replica that received everything by snapshot reports nothing until the next
-    /// write.
+    /// Like <see cref="CatchUpWaitMs"/>, for an idle shard where only the new replica reports no progress; 1,000 to
+    /// 86,400,000. A replica that received everything by snapshot reports no index until the next write.
     /// </summary>
     public long CatchUpIdleMs { get; init; } = 300_000;
 
@@ -97,9 +99,8 @@ public sealed record ClusterSettings
     public int DiskHighWaterMilliPercent { get; init; } = 85_000;
 
     /// <summary>
-    /// How far above its share of the reported load a worker may be before replicas or leaders move away from it, in
-    /// percent, 5 to 10,000. Moves bring no worker further above its share than half of this, so that nothing swings
-    /// back.
+    /// How far a worker may exceed its share of the reported load before replicas or leaders move away from it, in
+    /// percent, 5 to 10,000. A move's target may exceed its share by only half of this, which prevents oscillation.
     /// </summary>
     public int LoadTolerancePercent { get; init; } = 25;
 
@@ -116,7 +117,7 @@ public sealed record ClusterSettings
     public long SplitQueriesPerSecond { get; init; }
 
     /// <summary>
-    /// Number of vectors up to which two neighbouring shards are merged, counted together, 0 to 10,000,000,000; 0
+    /// Two neighbouring shards are merged if together they hold at most this many vectors, 0 to 10,000,000,000; 0
     /// disables merges. Shards are never merged above half of the split limits.
     /// </summary>
     public long MergeVectors { get; init; }
@@ -130,16 +131,16 @@ public sealed record ClusterSettings
     public long ReshapePatienceMs { get; init; } = 3_600_000;
 
     /// <summary>
-    /// 1 when an operator vouches that every replica holds all vectors of its shard, and that new ones will; null for 0.
+    /// 1 if an operator has declared that all current and future replicas are complete; null means 0.
     /// </summary>
     [SinceLevel(FeatureLevels.CompleteCopies)]
     public long? TrustReplicas { get; init; }
 
-    /// <summary>1 when balancing must leave each shard a worker that was never its member; null for 0.</summary>
+    /// <summary>1 if balancing must leave each shard a spare worker for repairs; null means 0.</summary>
     [SinceLevel(FeatureLevels.LastSpareWorker)]
     public long? ReserveSpareWorker { get; init; }
 
-    /// <summary>Whether an operator vouches for all replicas.</summary>
+    /// <summary>Whether all replicas are assumed to be complete.</summary>
     internal bool TrustsReplicas => TrustReplicas == 1;
 
     /// <summary>Whether any split limit is set.</summary>

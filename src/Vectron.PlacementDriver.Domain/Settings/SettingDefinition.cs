@@ -23,8 +23,8 @@ public sealed record SettingDefinition(
     public bool OddOnly { get; init; }
 
     /// <summary>
-    /// The lowest feature level at which it can be changed. Below, its member of <see cref="ClusterSettings"/> must
-    /// stay null.
+    /// The lowest feature level at which it can be changed. Below that level, its property in
+    /// <see cref="ClusterSettings"/> must stay null.
     /// </summary>
     public int SinceFeatureLevel { get; init; } = FeatureLevels.First;
 }

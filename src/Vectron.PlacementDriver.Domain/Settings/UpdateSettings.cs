@@ -5,9 +5,9 @@ using Vectron.PlacementDriver.Domain.Validation;
 namespace Vectron.PlacementDriver.Domain.Settings;
 
 /// <summary>
-/// Changes some settings; the others stay as they are. If any value is out of bounds, the whole command is rejected
-/// with a message that names all such values. Accepted with the revision that it created, or 0 when nothing changed.
-/// The newest <see cref="MaxRemembered"/> changes are kept with their time and author.
+/// Changes some settings. If any value is out of bounds, the whole command is rejected with a message that names all
+/// such values. The outcome is the new revision, or 0 if nothing changed. The newest <see cref="MaxRemembered"/>
+/// changes are kept with their time and author.
 /// </summary>
 /// <param name="Values">The settings to change, each once.</param>
 /// <param name="By">Who makes the change, at most <see cref="TextRule.MaxBytes"/> bytes; may be empty.</param>

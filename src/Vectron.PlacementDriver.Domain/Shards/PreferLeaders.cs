@@ -5,9 +5,9 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>
-/// Requests that shards get other leaders. They appear in the assignments of shards whose leaders announce
-/// <see cref="WorkerCapability.LeaderTransfer"/>. A request that the state no longer allows is skipped; all are refused
-/// as <see cref="RejectionReason.FailedPrecondition"/> while the cluster is frozen.
+/// Requests leader transfers. The requests appear in the assignments of shards whose leaders announce
+/// <see cref="WorkerCapability.LeaderTransfer"/>. Requests that are no longer allowed are skipped. Rejected with
+/// <see cref="RejectionReason.FailedPrecondition"/> while the cluster is frozen.
 /// </summary>
 /// <param name="Preferences">The requests.</param>
 public sealed record PreferLeaders(ImmutableArray<LeaderPreference> Preferences) : Command

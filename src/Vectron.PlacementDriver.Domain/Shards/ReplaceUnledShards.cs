@@ -11,9 +11,9 @@ using Vectron.PlacementDriver.Routing;
 namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>
-/// Replaces shards that the leader found to hold nothing and to be unable to ever get a leader. Each one for which this
-/// is still true is replaced by a shard with a new id on other workers, for the same keys. Refused as
-/// <see cref="RejectionReason.FailedPrecondition"/> without an eligible worker, and while the cluster is frozen.
+/// Replaces shards that hold no data and can never elect a leader. Each is checked again, and replaced by a new shard
+/// for the same keys on other workers. Rejected with <see cref="RejectionReason.FailedPrecondition"/> if no worker is
+/// eligible or the cluster is frozen.
 /// </summary>
 /// <param name="ShardIds">The shards.</param>
 public sealed record ReplaceUnledShards(ImmutableArray<ulong> ShardIds) : Command
@@ -56,7 +56,8 @@ public sealed record ReplaceUnledShards(ImmutableArray<ulong> ShardIds) : Comman
             ? allowed
             : eligible.Workers;
 
-        // A worker that never started the lost shard holds few others, so it would be chosen first, and might not start this one either.
+        // Avoid workers that failed to start the old shard. They hold few shards and would be chosen first, but might
+        // fail again.
         var starters = suitable.RemoveAll(worker => ShardFounding.IsIdle(draft, lost.Id, worker));
         var workers = starters.Length >= lost.ReplicationFactor ? starters : suitable;
         workers = SteadyDecider.Prefer(draft, workers, lost.ReplicationFactor);

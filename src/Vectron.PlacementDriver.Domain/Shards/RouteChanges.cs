@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>
-/// Finds what a log entry changed for gateways. The route of a shard also depends on its workers: it changes when the leader falls
-/// silent or hangs, although the shard itself stays the same.
+/// Finds the routes that a log entry changed. A route can change even if its shard does not, for example when the
+/// shard's leader goes silent or hangs.
 /// </summary>
 public static class RouteChanges
 {
@@ -37,7 +37,7 @@ public static class RouteChanges
 
     private static IEnumerable<ulong> FindAffected(PlacementSnapshot before, PlacementSnapshot after, StateChanges changes)
     {
-        // Both decide which replicas count as complete.
+        // The feature level and trust_replicas both affect which replicas count as complete, so any route may change.
         if (before.FeatureLevel != after.FeatureLevel || before.Settings.TrustsReplicas != after.Settings.TrustsReplicas)
         {
             return before.Shards.Keys.Union(after.Shards.Keys);
@@ -59,7 +59,8 @@ public static class RouteChanges
             }
         }
 
-        // A member learns the newest epoch from the answer to a heartbeat, which is no change of the member or the shard.
+        // A member learns the newest epoch from a heartbeat response. That changes the route, but neither the worker
+        // nor the shard.
         foreach (var id in after.MovingShards)
         {
             if (after.Shards[id].Move is { Phase: MovePhase.Adding or MovePhase.Removing })

@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>
-/// How well a replica can answer gateways, best first. A failed call is better than a search of an empty replica, so all replicas that
-/// may be complete come before those that may not.
+/// How suitable a replica is for routes, best first. A failed call is better than a search of an empty replica, so
+/// every replica that may be complete ranks above those that are not.
 /// </summary>
 internal enum RouteGroup
 {

@@ -11,13 +11,13 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 /// <summary>One part of a collection's key space, held by a group of workers.</summary>
 public sealed record Shard
 {
-    /// <summary>From 1, counted across all collections and never reused.</summary>
+    /// <summary>Its id, starting at 1. Ids are unique across collections and never reused.</summary>
     public required ulong Id { get; init; }
 
     /// <summary>The collection's name. It stays after the collection is deleted, until the shard is gone.</summary>
     public required string Collection { get; init; }
 
-    /// <summary>Components of each vector.</summary>
+    /// <summary>The number of components in each vector.</summary>
     public required int Dimension { get; init; }
 
     /// <summary>The distance metric.</summary>
@@ -26,19 +26,20 @@ public sealed record Shard
     /// <summary>The key hashes that belong to this shard.</summary>
     public required KeyRange Range { get; init; }
 
-    /// <summary>Grows with every change of membership; from 1.</summary>
+    /// <summary>Starts at 1, and grows with every membership change.</summary>
     public required ulong Epoch { get; init; }
 
-    /// <summary>Replicas that the collection wants it to have, at least 1.</summary>
+    /// <summary>The number of replicas that it should have, at least 1.</summary>
     public required int ReplicationFactor { get; init; }
 
     /// <summary>
-    /// The workers that should be the members of its group, in the order of placement. Changed only together with the epoch, and only
-    /// while a heartbeat of the shard's leader is recorded, because the answer tells it to the leader.
+    /// The workers that should be members of its group, in the order of placement. The list changes only together with
+    /// the epoch, and only while a heartbeat from the shard's leader is applied, because the response delivers the
+    /// change.
     /// </summary>
     public required ImmutableArray<ulong> Replicas { get; init; }
 
-    /// <summary>The founding members of the group, fixed at creation.</summary>
+    /// <summary>The initial members of the group, fixed at creation.</summary>
     public required ImmutableArray<ulong> BootstrapMembers { get; init; }
 
     /// <summary>Whether a leader was ever reported. From then on no worker bootstraps the group again.</summary>
@@ -50,21 +51,22 @@ public sealed record Shard
     /// </summary>
     public ImmutableArray<ulong> StartedBy { get; init; } = [];
 
-    /// <summary>Worker id of the last leader that was believed; 0 before the first.</summary>
+    /// <summary>The worker that was last accepted as its leader; 0 before the first.</summary>
     public ulong LeaderId { get; init; }
 
     /// <summary>The replica to which the leader is asked to transfer leadership; 0 for none.</summary>
     public ulong PreferredLeaderId { get; init; }
 
     /// <summary>
-    /// The leader that each member named in its last heartbeat, 0 for none, in the order of <see cref="Replicas"/> with the leaving
-    /// member last; empty before the first report. <see cref="ShardLeadership"/> explains when a named leader is believed.
+    /// The leader that each member reported in its last heartbeat, or 0. In the order of <see cref="Replicas"/>, with
+    /// the leaving member last; empty before the first report. <see cref="ShardLeadership"/> explains when a reported
+    /// leader is accepted.
     /// </summary>
     public ImmutableArray<ulong> LeaderViews { get; init; } = [];
 
     /// <summary>
-    /// The shards whose keys it will take over, in order of their key ranges. Until then it is in no routes. Empty for a shard that
-    /// serves.
+    /// The shards whose keys it will take over, in order of their key ranges. It gets no requests until then. Empty
+    /// once it serves.
     /// </summary>
     public ImmutableArray<ulong> Origins { get; init; } = [];
 
@@ -74,15 +76,16 @@ public sealed record Shard
     /// <summary>Whether it accepts no more writes, because other shards are about to take over its keys.</summary>
     public bool Sealed { get; init; }
 
-    /// <summary>When a split or merge of it was last given up, cluster clock; 0 for never.</summary>
+    /// <summary>When its last split or merge was given up, by the cluster clock; 0 for never.</summary>
     public long ReshapeFailedUnixMs { get; init; }
 
     /// <summary>
-    /// Whether its collection was deleted or other shards took over its keys. It stays in the workers' lists until they know that.
+    /// Whether it is being deleted, because its collection was deleted or other shards took over its keys. It stays in
+    /// the workers' lists until they have learned that.
     /// </summary>
     public bool Retiring { get; init; }
 
-    /// <summary>Since when it is <see cref="Retiring"/>, cluster clock; 0 while it lives.</summary>
+    /// <summary>When it began <see cref="Retiring"/>, by the cluster clock; otherwise 0.</summary>
     public long RetiringSinceUnixMs { get; init; }
 
     /// <summary>The replicas that know of the deletion and may drop the shard, in the order of their reports.</summary>
@@ -95,17 +98,22 @@ public sealed record Shard
     public ShardMove? Move { get; init; }
 
     /// <summary>
-    /// The membership that gateways are told while the leader has not shown that it knows the newest; null when they are told the newest.
+    /// The older membership that gateways get until the leader has reported the newest epoch; null if they get the
+    /// newest.
     /// </summary>
     public Membership? Published { get; init; }
 
-    /// <summary>Workers that used to have it in their lists, in the order in which it left them.</summary>
+    /// <summary>The workers that used to host it, in the order in which they left.</summary>
     public ImmutableArray<FormerHost> FormerHosts { get; init; } = [];
 
-    /// <summary>The highest configuration change of its group that was accepted as evidence. Older reports prove nothing.</summary>
+    /// <summary>
+    /// The highest configuration change id that was accepted from its group. Reports with a lower id are ignored.
+    /// </summary>
     public ulong ConfigChangeId { get; init; }
 
-    /// <summary>The replicas that are proven to hold all vectors, ascending; null when these are the founding members.</summary>
+    /// <summary>
+    /// The replicas that are proven to hold all vectors, ascending; null if these are the initial members.
+    /// </summary>
     [SinceLevel(FeatureLevels.CompleteCopies)]
     public ImmutableArray<ulong>? CompleteCopies { get; init; }
 
@@ -120,7 +128,9 @@ public sealed record Shard
     [SinceLevel(FeatureLevels.MarkedCopies)]
     public ImmutableArray<Copies.MissingVector>? MissingVectors { get; init; }
 
-    /// <summary>When a new replica last turned out to hold fewer vectors than the others, cluster clock; null for never.</summary>
+    /// <summary>
+    /// When a new replica last turned out to hold fewer vectors than the others, by the cluster clock; null for never.
+    /// </summary>
     [SinceLevel(FeatureLevels.CompleteCopies)]
     public long? CopyFailedUnixMs { get; init; }
 
@@ -130,18 +140,18 @@ public sealed record Shard
     public ReportedGroup? Reported { get; init; }
 
     /// <summary>
-    /// While the cluster is frozen, a worker that a replica names as leader but that is no replica itself; null for none.
+    /// During a freeze: a worker that a replica reports as leader although it is not a replica itself; null for none.
     /// </summary>
     [SinceLevel(FeatureLevels.ConfirmedFreezes)]
     public ulong? NamedLeaderId { get; init; }
 
     /// <summary>
-    /// While the cluster is frozen, a worker that claims to lead the shard but that no replica names as leader; null for none.
+    /// During a freeze: a worker that claims to lead the shard without confirmation from a replica; null for none.
     /// </summary>
     [SinceLevel(FeatureLevels.ConfirmedFreezes)]
     public ulong? ClaimedById { get; init; }
 
-    /// <summary>The epoch that gateways are told: the newest one that the leader is believed to know.</summary>
+    /// <summary>The epoch that gateways get: the newest one that the leader is believed to know.</summary>
     [JsonIgnore]
     public ulong RouteEpoch => Published?.Epoch ?? Epoch;
 
@@ -149,7 +159,7 @@ public sealed record Shard
     [JsonIgnore]
     public ImmutableArray<ulong> RouteReplicas => Published?.Replicas ?? Replicas;
 
-    /// <summary>Whether a move is in progress. One that was overtaken by the deletion of the collection does not count.</summary>
+    /// <summary>Whether a move is in progress. The move of a retiring shard does not count.</summary>
     [JsonIgnore]
     public bool IsMoving => Move is not null && !Retiring;
 

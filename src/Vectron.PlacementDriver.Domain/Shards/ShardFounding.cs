@@ -5,21 +5,22 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Shards;
 
-/// <summary>Shards that have never had a leader.</summary>
+/// <summary>Finds new shards that can never elect their first leader.</summary>
 /// <remarks>
-/// Until a leader is reported, the founding members are fixed: two different sets of them could found two groups, and a worker that
-/// started with one set refuses another for good. When most of them are dead or never start it, the shard can never get a leader. If
-/// fewer than a majority ever ran it, no leader can have been elected and nothing can have been written, so a shard with a new id takes
-/// its place. If a majority ran it, data may exist, and an operator has to decide.
+/// A shard's initial members are fixed until a leader is reported, because two different sets of members could form two
+/// groups, and a worker that started with one set never accepts another. If most initial members are dead or never
+/// start the shard, it cannot elect a leader. If it never ran on a majority, it holds no data and is replaced by a
+/// shard with a new id. If it did run on a majority, it may hold data, and an operator must decide.
 /// </remarks>
 public static class ShardFounding
 {
-    // A shard is given up after this many times the silence that makes a worker down. A worker may take
-    // many minutes to start thousands of new shards, and reports none until it has started all.
+    // A worker gets this multiple of the down timeout to start a shard. Starting thousands of shards can take many
+    // minutes, and a worker reports none until it has started all.
     private const int IdlePeriods = 6;
 
     /// <summary>
-    /// The shards that can never get a leader and hold nothing, ascending. The cost depends on the number of shards without a leader.
+    /// Finds the shards that hold no data and can never elect a leader, in order of id. Scans only shards without a
+    /// leader.
     /// </summary>
     public static ImmutableArray<ulong> FindLost(PlacementSnapshot snapshot)
     {
@@ -36,7 +37,7 @@ public static class ShardFounding
     }
 
     /// <summary>Explains why a new shard may not replace this one.</summary>
-    /// <returns>A sentence; null when it may.</returns>
+    /// <returns>The reason; null if it may be replaced.</returns>
     public static string? FindObstacle(IPlacementState state, Shard shard)
     {
         if (shard.Bootstrapped || shard.Retiring)
@@ -63,7 +64,7 @@ public static class ShardFounding
                 : null;
     }
 
-    /// <summary>Whether a worker has not started a shard for so long that it is not waited for.</summary>
+    /// <summary>Whether a worker has run out of time to start a shard.</summary>
     internal static bool IsIdle(IPlacementState state, ulong shardId, Worker worker) =>
         state.FeatureLevel >= FeatureLevels.IdleFirstMembers
         && worker.StoppedSince(shardId) is var since and not 0

@@ -3,21 +3,21 @@ using Vectron.PlacementDriver.Domain.Copies;
 
 namespace Vectron.PlacementDriver.Domain.Shards;
 
-/// <summary>Decides which replica is believed to lead a shard.</summary>
+/// <summary>Decides which replica counts as a shard's leader.</summary>
 /// <remarks>
-/// <para>A replica's view comes from its last heartbeat: the leader that it named, or itself if it sent the shard's
-/// membership, which only leaders do. A replica that said nothing about the shard has no view. A view counts only when
-/// both the replica and the one it names are members; a leaving replica is a member until another leader reports
-/// otherwise. Reports carry no term, and a deposed leader may keep naming itself until it notices, so the latest report
-/// alone proves nothing. The rules follow from Raft's election safety (Ongaro and Ousterhout, section 5.2): a leader
-/// has a majority of its group.</para>
+/// <para>A replica's view is the leader that it reported in its last heartbeat, or the replica itself if it sent the
+/// shard's membership, which only leaders do. A view counts only if both the reporter and the reported leader are
+/// members; a leaving replica is a member until its removal is reported. Reports carry no term, and a deposed leader
+/// may keep reporting itself for a while, so the latest report alone proves nothing. These rules follow from Raft's
+/// election safety (Ongaro and Ousterhout, section 5.2):</para>
 /// <list type="number">
-/// <item>The very first view is believed: there is a leader, so the group was founded.</item>
-/// <item>After that, another leader is believed when a majority of the replicas name it,</item>
-/// <item>or when it names itself and the one believed so far does not, or is unhealthy, so that nobody contests
-/// it.</item>
+/// <item>The first reported leader is accepted.</item>
+/// <item>Another leader is accepted if a majority of the replicas report it.</item>
+/// <item>It is also accepted if it reports itself, and the current leader is unhealthy or no longer reports
+/// itself.</item>
 /// </list>
-/// <para>A leader stays believed until another one is: a shard without news has not lost its leader.</para>
+/// <para>A leader is kept until another one is accepted: missing reports do not mean that the shard lost its
+/// leader.</para>
 /// </remarks>
 internal static class ShardLeadership
 {
@@ -56,7 +56,7 @@ internal static class ShardLeadership
                 LeaderId = view,
                 Bootstrapped = true,
                 PreferredLeaderId = 0,
-                // The new member itself leads only with all entries, which earlier leaders sent.
+                // If the target itself becomes the leader, it already has all entries from the earlier leaders.
                 Move = shard.Move is { SentVectors: true } move && move.TargetId != view
                     ? move with { SentVectors = CopyProof.SendsVectors(draft, shard, view) }
                     : shard.Move,

@@ -5,14 +5,14 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>Removes the shards of a deleted collection from the workers.</summary>
 /// <remarks>
-/// <para>A worker stops a shard and deletes its data when a non-empty list lacks it. Until then it serves requests at the epoch that it
-/// knows, and gateways keep sending them for as long as they cache routes. So a deletion first raises the shard's epoch and keeps the
-/// shard in the lists. Each replica releases it, either by reporting the new epoch, or by not running it long after the deletion and
-/// after its own last start. (A process runs nothing at its first heartbeat, so that one proves nothing.) Once every healthy replica has
-/// released the shard, it leaves all lists at once and is gone.</para>
-/// <para>Its id remains as a tombstone that needs no memory: an id that is below the next one and names no shard was given before and is
-/// never given again. A worker ignores an empty list, so one that loses its last shards at once would keep them all. Its list therefore
-/// still shows the last of them, at an epoch that nobody asks for, until it holds another shard (<see cref="Worker.LastShard"/>).</para>
+/// <para>A worker stops a shard and deletes its data when a non-empty list lacks it. Until then it serves requests at
+/// the epoch that it knows, and gateways with cached routes keep sending them. So a deletion first raises the shard's
+/// epoch and keeps the shard in the lists. A replica releases the shard by reporting the new epoch, or by not running
+/// it long after both the deletion and its own last start. (A worker's first heartbeat never lists running shards.)
+/// Once every healthy replica has released the shard, it is removed from all lists at once.</para> <para>Its id remains
+/// as an implicit tombstone: any unused id below the next id was assigned before and is never reused. A worker ignores
+/// an empty list, so if it lost its last shards at once, it would keep them all. Its list therefore keeps the last of
+/// them, at an epoch that no gateway uses, until it gets another shard (see <see cref="Worker.LastShard"/>).</para>
 /// </remarks>
 internal static class ShardRetirement
 {
@@ -46,7 +46,8 @@ internal static class ShardRetirement
             }
         }
 
-        // A basic worker reports no epochs. It has been told for as long as gateways cache routes, and that has to do.
+        // A basic worker reports no epochs, so it releases a shard after a timeout that outlasts the gateways' route
+        // caches.
         var running = new SortedSet<ulong>(worker.IsBasic ? [] : heartbeat.RunningShards);
         foreach (var id in worker.RetiringShards)
         {

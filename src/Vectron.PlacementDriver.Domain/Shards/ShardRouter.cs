@@ -36,10 +36,12 @@ public static class ShardRouter
     }
 
     /// <summary>
-    /// The route of a shard. If its leader is not among the best replicas, one of them is named instead, with the epoch that it knows. Any
-    /// member accepts reads and writes.
+    /// Builds the route of a shard. If its leader is not among the best replicas, the route names one of those instead,
+    /// with the epoch that it knows. This works because any member accepts reads and writes.
     /// </summary>
-    /// <remarks>Gateways cache routes for half a minute. They ask again early only when a worker calls a route stale.</remarks>
+    /// <remarks>
+    /// Gateways cache routes for half a minute. They refresh earlier only when a worker rejects a route as stale.
+    /// </remarks>
     public static ShardStatus RouteOf(PlacementSnapshot snapshot, Shard shard)
     {
         var replicas = FindBestReplicas(snapshot, shard);
@@ -48,7 +50,8 @@ public static class ShardRouter
         var searchOnly = WorkerCopies.FindSearchOnly(snapshot, shard.Id)
             .Where(worker => worker is { IsServing: true, MayBeStopped: false } && !shard.IsMarkedOn(worker.Id));
 
-        // A route has one epoch, and a worker refuses any but its own.
+        // A route has a single epoch, and a worker rejects any epoch but its own. So all targets must know the same
+        // one.
         var targets = replicas.Concat(searchOnly).Where(worker => leader is null || FindKnown(shard, worker) == FindKnown(shard, leader));
         return new ShardStatus(routed, leader, [.. targets], snapshot.FindWorker(shard.LeaderId) is { IsServing: true });
     }
@@ -114,11 +117,13 @@ public static class ShardRouter
         };
     }
 
-    // All first members are about to start a new shard, whether they have heard of it or not. A leader runs its shard.
+    // Assume that all initial members run a new shard, because they are about to start it. A leader always runs its
+    // shard.
     private static bool Runs(Shard shard, Worker worker) =>
         !shard.Bootstrapped || worker.StoppedSince(shard.Id) == 0 || shard.LeaderViewOf(worker.Id) == worker.Id;
 
-    // The membership before a change that the worker does not know yet. It learns of the change from the answer to its next heartbeat.
+    // Returns the previous membership if the worker has not learned of the latest change yet. It will with its next
+    // heartbeat.
     private static Membership? FindKnown(Shard shard, Worker worker) =>
         shard.Move is { Phase: MovePhase.Adding or MovePhase.Removing, Earlier: [.., var before] } move
         && worker.LastHeartbeatUnixMs < move.PhaseSinceUnixMs

@@ -3,8 +3,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Shards;
 
-/// <summary>What gateways are told about a shard, see <see cref="ShardRouter.RouteOf"/>.</summary>
-/// <param name="Shard">The shard, with the leader and the epoch that gateways are told.</param>
+/// <summary>A shard as gateways see it; see <see cref="ShardRouter.RouteOf"/>.</summary>
+/// <param name="Shard">The shard, with the leader and the epoch that gateways get.</param>
 /// <param name="Leader">The replica to send writes to, usually its leader; null before the first one.</param>
 /// <param name="Targets">The workers to send searches to: replicas in the order of placement, then search-only workers.</param>
 /// <param name="IsReady">Whether it can take writes: it has a leader that serves.</param>

@@ -7,8 +7,9 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
-/// Rules for workers that use the <see cref="WorkerProtocol.Basic"/> protocol. They report no running shards, members, epochs or log
-/// indexes. A shard that they name a leader for is running, and no change of its members can be verified.
+/// Rules for workers that use the <see cref="WorkerProtocol.Basic"/> protocol. They report no running shards, members,
+/// epochs or log indexes. A shard counts as running if they report a leader for it. Membership changes cannot be
+/// verified.
 /// </summary>
 internal static class BasicWorkers
 {
@@ -24,13 +25,16 @@ internal static class BasicWorkers
         [.. heartbeat.Leaders.Select(report => report.ShardId).Distinct()];
 
     /// <summary>
-    /// Explains why the members of a shard must not change: a basic worker may lead it, and only a leader can report the change.
+    /// Explains why a shard's members must not change. Only the leader reports a change, and the leader may be a basic
+    /// worker.
     /// </summary>
     /// <returns>Null when no basic worker can lead it.</returns>
     public static CodedMessage? FindObstacle(IPlacementState state, Shard shard) =>
         FindHost(state, shard) is var id and not 0 ? MessageCode.BasicWorkerInShard.With(id, shard.Id) : null;
 
-    /// <summary>A basic worker among the replicas of a shard, or about to join them, unless its replica is dead; 0 for none.</summary>
+    /// <summary>
+    /// Finds a basic worker that holds a replica that is not dead, or is about to join the shard; 0 for none.
+    /// </summary>
     public static ulong FindHost(IPlacementState state, Shard shard)
     {
         foreach (var id in shard.Replicas)

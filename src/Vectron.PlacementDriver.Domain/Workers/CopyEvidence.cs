@@ -8,7 +8,9 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Workers;
 
-/// <summary>What a worker's heartbeat proves about the completeness of its replicas, see <see cref="CopyRule"/>.</summary>
+/// <summary>
+/// Uses heartbeats to decide whether a worker's replicas still count as complete. See <see cref="CopyRule"/>.
+/// </summary>
 internal static class CopyEvidence
 {
     // Long enough for every other member to report after the restart: heartbeats come every 5 s.
@@ -56,7 +58,8 @@ internal static class CopyEvidence
             draft.Put(draft.FindWorker(workerId)! with { EarlierIndexes = null, Indexes = Continue(draft, worker, earlier) });
         }
 
-        // A worker with many shards takes a while to start them all, and the others go on meanwhile.
+        // A worker with many shards takes a while to start them all, and the other replicas keep writing in the
+        // meantime.
         foreach (var stopped in before.StoppedShards)
         {
             if (ReplicaIndexes.Find(before.Indexes, stopped.ShardId) is var applied and > 0)
@@ -89,8 +92,9 @@ internal static class CopyEvidence
     }
 
     /// <summary>
-    /// Evaluates that a worker has restarted with full snapshots. Its former process may have sent, or taken, snapshots without vectors, so
-    /// what has restarted lately is judged before the worker's new capabilities count.
+    /// Handles a worker that has restarted with support for full snapshots. Its previous process may have sent or
+    /// received snapshots without vectors, so recently restarted replicas are checked before the new capability takes
+    /// effect.
     /// </summary>
     public static void TakeUpgrade(PlacementDraft draft, Worker before)
     {
@@ -103,7 +107,7 @@ internal static class CopyEvidence
         }
     }
 
-    /// <summary>Evaluates that some replicas of a worker make no progress although it sends heartbeats.</summary>
+    /// <summary>Handles replicas that make no progress although their worker sends heartbeats.</summary>
     public static void TakeStandstill(PlacementDraft draft, Worker worker, IEnumerable<ulong> shardIds)
     {
         foreach (var id in shardIds)
@@ -116,8 +120,8 @@ internal static class CopyEvidence
     }
 
     /// <summary>
-    /// Whether a complete replica may be cut off from its group, and get a snapshot without vectors when it is back: its worker sends
-    /// heartbeats, but the last one named no leader.
+    /// Whether a complete replica may be cut off from its group: its worker sends heartbeats, but the last one reported
+    /// no leader. Such a replica could get a snapshot without vectors when it reconnects.
     /// </summary>
     public static bool MayBeCutOff(IPlacementState state, Shard shard, Worker worker) =>
         shard.Bootstrapped
@@ -127,7 +131,8 @@ internal static class CopyEvidence
         && FindApplied(state, worker, shard) is not null
         && !GetsVectors(state, shard, worker.Id);
 
-    // A replica may hang before the others go on, so it is judged for as long as it stands still.
+    // A hung replica may fall behind only later, when the others write. So it is checked for as long as it makes no
+    // progress.
     private static void JudgeStandstill(PlacementDraft draft, Worker before, Worker worker)
     {
         if (before.HungShards is { } hung)
@@ -135,7 +140,8 @@ internal static class CopyEvidence
             TakeStandstill(draft, worker, hung.Where(StandsStill));
         }
 
-        // A worker that was cut off only from this driver has followed the others. One that was away, or cut off from them, has not.
+        // A worker that was cut off only from the driver has kept up with its groups. One that was offline or cut off
+        // from them has not.
         foreach (var id in worker.Shards)
         {
             if (draft.FindShard(id) is not { } shard)
@@ -156,7 +162,8 @@ internal static class CopyEvidence
         bool StandsStill(ulong id) => ReplicaIndexes.Find(before.Indexes, id) == ReplicaIndexes.Find(worker.Indexes, id);
     }
 
-    // While no other replica is complete, this one has the most, and requests should fail rather than go to an empty one.
+    // Keep the last complete replica marked as complete: it has the most data, and a failed request is better than an
+    // empty result.
     private static void JudgeUnlessLast(PlacementDraft draft, Worker worker, Shard shard)
     {
         if (FindApplied(draft, worker, shard) is { } applied
@@ -166,14 +173,15 @@ internal static class CopyEvidence
         }
     }
 
-    // A process reports no index until something is written. That means 0 if it has had the shard from the beginning, and nothing otherwise.
-    // A basic worker never reports one.
+    // A worker reports no index until something is written. If it has run the shard since its creation, that means
+    // index 0; otherwise the index is unknown. A basic worker never reports one.
     private static ulong? FindApplied(IPlacementState state, Worker worker, Shard shard) =>
         ReplicaIndexes.Find(worker.Indexes, shard.Id) is var applied and > 0 ? applied
         : !worker.IsBasic && shard.BootstrapMembers.Contains(worker.Id) && IsOlderThan(state, worker, shard) ? 0
         : null;
 
-    // A process reports no index of a shard until something is written to it. Until then, the one from before the restart counts.
+    // A restarted worker reports no index for a shard until the next write. Until then, keep the index from before the
+    // restart.
     private static ImmutableArray<ReplicaIndex> Continue(PlacementDraft draft, Worker worker, ImmutableArray<ReplicaIndex> earlier) =>
     [
         .. earlier.Where(index => index.Applied > 0
@@ -183,7 +191,8 @@ internal static class CopyEvidence
             .Concat(worker.Indexes ?? []).OrderBy(index => index.ShardId),
     ];
 
-    // A new replica is judged when it has caught up (MoveSteps). Until then it may be empty, and another leader may take over sending.
+    // Skip a joining replica: MoveSteps checks it once it has caught up. Until then it may be empty, and its source may
+    // change.
     private static void JudgeCopy(PlacementDraft draft, Shard shard, ulong workerId)
     {
         var isJoining = shard.Move is { Phase: MovePhase.Adding or MovePhase.CatchingUp, TargetId: var target } && target == workerId;
@@ -197,7 +206,7 @@ internal static class CopyEvidence
         }
     }
 
-    // A first member that starts after its shard has begun to serve may get a snapshot in place of the first entries.
+    // An initial member that starts after its shard has begun to serve may get a snapshot instead of the first entries.
     private static void JudgeLateStart(PlacementDraft draft, Worker worker, ulong shardId)
     {
         if (draft.FindShard(shardId) is { Bootstrapped: true, Retiring: false } shard
@@ -212,19 +221,20 @@ internal static class CopyEvidence
         }
     }
 
-    // A snapshot has what its sender has. If the worker leads by now, any other replica may have sent it one before.
+    // A snapshot is only as complete as its sender. If this worker is the leader now, any other replica may have been
+    // the sender.
     private static bool GetsVectors(IPlacementState state, Shard shard, ulong workerId) =>
         shard.Replicas.All(id => state.FindWorker(id) is { HasFullSnapshots: true }
             && (id == workerId || (id != shard.LeaderId && workerId != shard.LeaderId) || (shard.IsCompleteOn(id) && !shard.IsMarkedOn(id))));
 
-    // Whether the worker's process has been running since before the shard existed. Raised epochs mean that the state came from
-    // elsewhere, so nothing is known.
+    // Whether the worker has been running since before the shard existed. After a restore or import, which raise the
+    // epochs, this is unknown.
     private static bool IsOlderThan(IPlacementState state, Worker worker, Shard shard) =>
         shard.Epoch < RaisedState.Step
         && state.FindCollection(shard.Collection) is { } collection
         && worker.RegisteredUnixMs < collection.CreatedUnixMs;
 
-    // A member that missed more entries than the log still had got a snapshot instead, which may contain no vectors.
+    // A member that missed more entries than the log retains gets a snapshot instead, which may contain no vectors.
     private static void JudgeMissed(PlacementDraft draft, ulong workerId, ulong shardId, ulong applied)
     {
         if (draft.FindShard(shardId) is { Retiring: false } shard

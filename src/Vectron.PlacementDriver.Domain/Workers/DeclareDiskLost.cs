@@ -3,12 +3,12 @@ using Vectron.PlacementDriver.Domain.Messages;
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
-/// An operator declares that a worker's data disk is lost for good. Its id is retired: its heartbeats are refused, its
-/// replicas are replaced, and a worker that registers with its raft address gets a new id. Only this command or a
-/// different <c>data_incarnation</c> distinguishes a wiped disk from a restart.
+/// Declares a worker's data disk permanently lost. Its id is retired: its heartbeats are rejected, its replicas are
+/// replaced, and a worker that registers with its raft address gets a new id. Without this command or a changed
+/// <c>data_incarnation</c>, a wiped disk looks like a restart.
 /// </summary>
 /// <remarks>
-/// Refused as <see cref="RejectionReason.NotFound"/> for an unknown worker; has no effect if the disk was already
+/// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker. Has no effect if the disk is already
 /// declared lost.
 /// </remarks>
 public sealed record DeclareDiskLost(ulong WorkerId) : Command
@@ -30,7 +30,7 @@ public sealed record DeclareDiskLost(ulong WorkerId) : Command
         {
             WorkerIdentity.Retire(
                 draft,
-                // Without its incarnation, a disk that was declared lost is never recognized again.
+                // Clear the incarnation, so that the lost disk can never reclaim this id.
                 worker with { DataIncarnation = "" },
                 MessageCode.DiskDeclaredLost.With(WorkerId));
         }

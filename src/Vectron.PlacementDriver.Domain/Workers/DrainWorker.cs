@@ -10,8 +10,8 @@ namespace Vectron.PlacementDriver.Domain.Workers;
 /// restarts until <see cref="UndrainWorker"/>.
 /// </summary>
 /// <remarks>
-/// Refused as <see cref="RejectionReason.NotFound"/> for an unknown worker, and as
-/// <see cref="RejectionReason.FailedPrecondition"/> when some replica has nowhere to go.
+/// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker, and with
+/// <see cref="RejectionReason.FailedPrecondition"/> if a replica has nowhere to go.
 /// </remarks>
 public sealed record DrainWorker(ulong WorkerId) : Command
 {

@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.Domain.Messages;
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
-/// Stops listing workers that the leader found down and without replicas: after the limit of silence in the settings,
-/// or at once if their id is retired. A forgotten worker returns with its former state at its next sign of life.
+/// Unlists workers that are down and hold no replicas. This happens after the configured silence, or at once if the id
+/// is retired. A forgotten worker gets its previous state back when it sends a heartbeat or registers.
 /// </summary>
 public sealed record ForgetWorkers(ImmutableArray<SilentWorker> Workers) : Command
 {

@@ -1,12 +1,14 @@
 namespace Vectron.PlacementDriver.Domain.Workers;
 
-/// <summary>Something that the state knows about one of a worker's replicas. Lists of these are ascending by shard.</summary>
+/// <summary>A record about one of a worker's replicas. Lists of such records are sorted by shard id.</summary>
 internal interface IOfShard
 {
     /// <summary>The replica's shard.</summary>
     ulong ShardId { get; }
 
-    /// <summary>Finds the element for a shard by binary search: a heartbeat may do so for each of thousands of replicas.</summary>
+    /// <summary>
+    /// Finds the element for a shard. Uses binary search, because one heartbeat may look up thousands of replicas.
+    /// </summary>
     static T? Find<T>(ReadOnlySpan<T> ascending, ulong shardId)
         where T : struct, IOfShard
     {

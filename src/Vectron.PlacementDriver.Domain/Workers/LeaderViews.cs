@@ -4,9 +4,9 @@ namespace Vectron.PlacementDriver.Domain.Workers;
 internal static class LeaderViews
 {
     /// <summary>
-    /// Collects the views, ascending by shard. A worker that sends a shard's membership claims to lead it. But
-    /// memberships are collected before the leaders of the same heartbeat, so the leaders take precedence. Of two
-    /// contradicting views, the one with the higher leader id counts.
+    /// Collects the views, in order of shard id. Sending a shard's membership counts as a claim to lead it, but an
+    /// explicitly reported leader takes precedence, because the worker collects it later. If two reports conflict, the
+    /// higher leader id wins.
     /// </summary>
     public static List<ShardLeaderReport> Of(RecordHeartbeat heartbeat)
     {

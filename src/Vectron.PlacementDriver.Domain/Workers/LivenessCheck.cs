@@ -4,16 +4,16 @@ using Vectron.PlacementDriver.Domain.Settings;
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
-/// Finds workers that have fallen silent. Only for the leader, because only it knows how long it has been listening.
+/// Finds workers that have gone silent. Runs on the leader, which knows how long it has been able to receive
+/// heartbeats.
 /// </summary>
 /// <remarks>
-/// Silence before the leader began to listen proves nothing: an outage of the driver does not mean that all workers
-/// died, and workers may take minutes to find the driver again. So the leader judges a worker only after it has
-/// listened for the full limit in question.
+/// Silence from before that time proves nothing: the driver itself may have been down, and workers may take minutes to
+/// find it again. So the leader reports a worker only after it has been listening for the whole timeout.
 /// </remarks>
 public static class LivenessCheck
 {
-    /// <summary>The workers that count as healthy but were not heard from within the limit in the settings.</summary>
+    /// <summary>Finds the healthy workers whose last heartbeat is older than the unhealthy timeout.</summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="nowUnixMs">The leader's wall clock, Unix milliseconds.</param>
     /// <param name="listeningSinceUnixMs">
@@ -25,8 +25,8 @@ public static class LivenessCheck
         Find(snapshot, nowUnixMs, listeningSinceUnixMs, snapshot.Settings.UnhealthyAfterMs, worker => worker.Healthy);
 
     /// <summary>
-    /// The workers that do not count as down yet, are not in maintenance and were not heard from within the limit in
-    /// the settings.
+    /// Finds the workers whose last heartbeat is older than the down timeout, unless they are already down or in
+    /// maintenance.
     /// </summary>
     /// <inheritdoc cref="FindSilent"/>
     public static ImmutableArray<SilentWorker> FindDown(
@@ -39,8 +39,8 @@ public static class LivenessCheck
             worker => !worker.IsDown && nowUnixMs >= worker.MaintenanceUntilUnixMs);
 
     /// <summary>
-    /// The workers that no longer need to be listed. They were already judged to be down, and forgetting one does no
-    /// harm, so the leader only has to have listened long enough to hear from every live worker.
+    /// Finds the workers that can be unlisted. They are already down, and forgetting one is harmless, so the leader
+    /// only needs to have listened long enough to hear from every live worker.
     /// </summary>
     /// <inheritdoc cref="FindSilent"/>
     public static ImmutableArray<SilentWorker> FindForgettable(

@@ -6,12 +6,13 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
-/// Records the replicas that the leader found not serving although their workers send heartbeats. The named shards replace those recorded
-/// for the worker before; a worker without any serves all of them again.
+/// Records the replicas that do not serve although their workers send heartbeats. Each list replaces the worker's
+/// previous one, so an empty list means that the worker has recovered.
 /// </summary>
 /// <remarks>
-/// Gateways are sent to other replicas of these shards, and the worker gets no new replicas. Nothing is moved, because a restart of the
-/// worker helps. A replica that missed more than the log keeps no longer counts as complete, even once it goes on.
+/// Routes use other replicas of these shards, and the worker gets no new replicas. Nothing is moved, because restarting
+/// the worker fixes it. A replica that missed more entries than the log retains no longer counts as complete, even
+/// after it recovers.
 /// </remarks>
 public sealed record MarkHungReplicas(ImmutableArray<HungReplicas> Workers) : Command
 {

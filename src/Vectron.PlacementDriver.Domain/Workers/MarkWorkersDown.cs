@@ -6,9 +6,8 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
-/// Marks workers as down that the leader found silent for so long that their replicas must be replaced. A worker stays
-/// as it is if it was heard from since then, is in maintenance, or has been silent for less than the limit in the
-/// settings.
+/// Marks silent workers as down, so that their replicas are replaced. Skips a worker that has sent a heartbeat in the
+/// meantime, is in maintenance, or has not been silent for the down timeout.
 /// </summary>
 public sealed record MarkWorkersDown(ImmutableArray<SilentWorker> Workers) : Command
 {

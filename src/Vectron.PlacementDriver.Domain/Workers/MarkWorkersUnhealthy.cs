@@ -6,8 +6,8 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
-/// Marks workers as unhealthy that the leader found silent for too long. A worker stays as it is if it was heard from
-/// since then, or has been silent for less than the limit in the settings.
+/// Marks silent workers as unhealthy. Skips a worker that has sent a heartbeat in the meantime, or has not been silent
+/// for the unhealthy timeout.
 /// </summary>
 public sealed record MarkWorkersUnhealthy(ImmutableArray<SilentWorker> Workers) : Command
 {

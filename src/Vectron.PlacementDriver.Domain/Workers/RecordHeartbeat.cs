@@ -10,9 +10,9 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
-/// A worker reports that it is alive and what it sees, all in one command. Refused as <see cref="RejectionReason.NotFound"/> for an id
-/// that was never given, was removed by an operator, or is retired. A heartbeat that shows a later state than this one can freeze the
-/// cluster, even if its sender is refused.
+/// Records a worker's heartbeat with all its reports. Rejected with <see cref="RejectionReason.NotFound"/> if the id is
+/// unknown, removed or retired. A heartbeat that shows a newer state than this one can freeze the cluster, even if it
+/// is rejected.
 /// </summary>
 public sealed record RecordHeartbeat(
     ulong WorkerId,
@@ -25,7 +25,7 @@ public sealed record RecordHeartbeat(
     /// <summary>The load of its replicas; empty when not reported.</summary>
     public ImmutableArray<ShardLoad> ShardLoads { get; init; } = [];
 
-    /// <summary>How far its new shards have got in taking over data from others.</summary>
+    /// <summary>The progress of its new shards in copying from their origins.</summary>
     public ImmutableArray<OriginReport> Origins { get; init; } = [];
 
     /// <inheritdoc/>
@@ -103,7 +103,8 @@ public sealed record RecordHeartbeat(
         ShardFounding.TakeHeartbeat(draft, worker, this);
         if (draft.Freeze is null)
         {
-            // The answer to a heartbeat announces the move steps that it triggers. During a freeze that answer is an empty list.
+            // A move step is delivered in the response to the heartbeat that triggered it. During a freeze that
+            // response is empty, so no step may start.
             MoveEvidence.TakeHeartbeat(draft, worker, this);
             ReshapeEvidence.TakeHeartbeat(draft, worker, this);
         }
@@ -146,8 +147,9 @@ public sealed record RecordHeartbeat(
         return worker.Copies.SetEquals(running) ? worker.Copies : running;
     }
 
-    // An id that was given but names no shard any more is a tombstone: the worker has yet to drop that shard, like one that moved away.
-    // An id that a restore skipped is strange, because it may hold data of a lost state. A search-only worker copies every shard.
+    // Finds a running shard that was never assigned to this worker. Deleted shards and shards that moved away are
+    // expected, because the worker has yet to drop them. An id that a restore skipped is not: it may hold data of a
+    // lost state. A search-only worker may run any existing shard.
     private ulong FindStrangeShard(PlacementDraft draft, Worker worker)
     {
         ulong strange = 0;

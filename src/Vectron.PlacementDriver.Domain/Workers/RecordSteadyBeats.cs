@@ -4,12 +4,13 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
-/// Records for many workers at once when they were last heard from and which of their loads changed. Their heartbeats needed no log entry
-/// of their own (<see cref="SteadyHeartbeat"/>). A worker that was heard from later than that, or does not serve, stays as it is.
+/// Records the heartbeat times and changed loads of many workers in one command, for heartbeats that needed no log
+/// entry of their own (see <see cref="SteadyHeartbeat"/>). Skips workers that have a newer heartbeat or are not
+/// serving.
 /// </summary>
-/// <param name="UnixMs">The time from which <paramref name="AgesMs"/> count back, cluster clock.</param>
+/// <param name="UnixMs">The reference time for <paramref name="AgesMs"/>, by the cluster clock.</param>
 /// <param name="WorkerIds">The workers, ascending.</param>
-/// <param name="AgesMs">How long before that time each worker was last heard from.</param>
+/// <param name="AgesMs">The age of each worker's last heartbeat at that time.</param>
 /// <param name="Loads">The changed loads of some of these workers, ascending by worker.</param>
 public sealed record RecordSteadyBeats(
     long UnixMs, ImmutableArray<ulong> WorkerIds, ImmutableArray<long> AgesMs, ImmutableArray<RenewedLoad> Loads) : Command

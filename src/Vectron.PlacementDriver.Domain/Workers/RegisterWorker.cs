@@ -7,15 +7,14 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
-/// Registers a worker. The same raft address gets the same id again, and its gRPC address, capabilities, resources and
-/// location are updated. The worker is joining until its next heartbeat. Accepted with the worker's id.
+/// Registers a worker, or updates the gRPC address, capabilities, resources and location of a known one. The outcome is
+/// its id, which is always the same for the same raft address. The worker is joining until its next heartbeat.
 /// </summary>
 /// <remarks>
-/// A worker whose <c>data_incarnation</c> differs from the one that its id was given to is another worker, and the id
-/// is retired: see <see cref="WorkerIdentity"/>. Refused as <see cref="RejectionReason.LimitReached"/> beyond the
-/// maximum number of workers, and as <see cref="RejectionReason.FailedPrecondition"/> when a worker that holds replicas
-/// returns as search-only, because its replicas would be lost without anybody having asked for it. While the cluster is
-/// frozen, no new ids are given either.
+/// A changed <c>data_incarnation</c> means a different worker, and the old id is retired: see
+/// <see cref="WorkerIdentity"/>. Rejected with <see cref="RejectionReason.LimitReached"/> beyond the maximum number of
+/// workers. Rejected with <see cref="RejectionReason.FailedPrecondition"/> if a worker with replicas returns as
+/// search-only, which would drop them, or if a new id is needed while the cluster is frozen.
 /// </remarks>
 public sealed record RegisterWorker(
     string GrpcAddress,
@@ -61,7 +60,8 @@ public sealed record RegisterWorker(
     {
         WorkerIdentity.RetireFormer(draft, this, before);
 
-        // A worker that ends after every registration serves as little as a silent one.
+        // A worker that crashes after every registration counts as silent: registering again does not reset its
+        // timeout.
         var isSilent = draft.FeatureLevel >= FeatureLevels.FailingWorkers && before is { State: WorkerState.Joining, Shards.IsEmpty: false };
         var worker = before with
         {
@@ -74,7 +74,8 @@ public sealed record RegisterWorker(
             RegisteredUnixMs = draft.ClockUnixMs,
             LastHeartbeatUnixMs = isSilent ? before.LastHeartbeatUnixMs : draft.ClockUnixMs,
             DownSinceUnixMs = isSilent ? before.DownSinceUnixMs : 0,
-            // A worker that fails at every start would otherwise never count as one that does not run its replicas.
+            // Keep the stopped shards across restarts, so that the replicas of a crash-looping worker are eventually
+            // replaced.
             StoppedShards = draft.FeatureLevel >= FeatureLevels.FailingWorkers && !before.IsDown
                 ? RunningReplicas.ResetAfterSilence(draft, before).StoppedShards
                 : [],

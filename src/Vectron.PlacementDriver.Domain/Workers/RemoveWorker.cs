@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Domain.Workers;
 /// then gets the same id, because its disk is bound to that id.
 /// </summary>
 /// <remarks>
-/// Refused as <see cref="RejectionReason.NotFound"/> for an unknown worker, and as
+/// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker, and with
 /// <see cref="RejectionReason.FailedPrecondition"/> while it holds replicas.
 /// </remarks>
 public sealed record RemoveWorker(ulong WorkerId) : Command
@@ -53,7 +53,8 @@ public sealed record RemoveWorker(ulong WorkerId) : Command
         return refusal.With(worker.Id, worker.Shards.Count, worker.Shards.Min);
     }
 
-    // Whether a replica of a dead worker stays because its disk may hold a complete copy, so that waiting does not help.
+    // Whether a dead worker keeps a replica because its disk may hold a complete copy. Waiting does not help in that
+    // case.
     private static bool HoldsCopies(PlacementDraft draft, Worker worker) => worker.Shards.Any(id =>
         draft.FindShard(id) is { Retiring: false } shard
         && shard.Replicas.Contains(worker.Id)

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Domain.Copies;
 
 namespace Vectron.PlacementDriver.Domain.Workers;
 
-/// <summary>What a worker's steady heartbeats have renewed, apart from the time.</summary>
+/// <summary>The loads and indexes that a worker's steady heartbeats have changed.</summary>
 /// <param name="WorkerId">The worker.</param>
 public sealed record RenewedLoad(ulong WorkerId)
 {
@@ -26,7 +26,7 @@ public sealed record RenewedLoad(ulong WorkerId)
 
     /// <summary>Finds the changes that have to be written.</summary>
     /// <param name="written">The worker as it is in the state.</param>
-    /// <param name="heard">The worker as its last heartbeat left it.</param>
+    /// <param name="heard">The worker after its last heartbeat.</param>
     /// <param name="all">Whether to write every change, not just those that decisions could depend on.</param>
     /// <returns>Null when nothing has to be written.</returns>
     public static RenewedLoad? Find(Worker written, Worker heard, bool all)
@@ -55,7 +55,7 @@ public sealed record RenewedLoad(ulong WorkerId)
         return Own + (Number * ((3 * (ShardLoads?.Length ?? 0)) + (2 * (Indexes?.Length ?? 0))));
     }
 
-    /// <summary>The worker with these loads. Shards that have left it since then are skipped.</summary>
+    /// <summary>Returns the worker with these loads, without the shards that it no longer hosts.</summary>
     internal Worker PutInto(Worker worker) => worker with
     {
         Load = Load ?? worker.Load,
@@ -91,7 +91,8 @@ public sealed record RenewedLoad(ulong WorkerId)
         return false;
     }
 
-    // What a restarted worker missed is counted from the index that was written last.
+    // Indexes must be written often enough, because the last written index is used to estimate what a restarted worker
+    // missed.
     private static bool IsNoticeable(ImmutableArray<ReplicaIndex> before, ImmutableArray<ReplicaIndex> now)
     {
         if (before.Length != now.Length)

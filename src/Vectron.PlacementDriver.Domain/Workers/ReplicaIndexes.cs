@@ -3,7 +3,8 @@ using System.Collections.Immutable;
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
-/// Tracks which log index a worker's replicas have applied. A process reports 0 until its first write, which says nothing.
+/// Tracks the log indexes that a worker's replicas have applied. A reported 0 means unknown: a worker reports it until
+/// its first write.
 /// </summary>
 internal static class ReplicaIndexes
 {

@@ -7,8 +7,8 @@ namespace Vectron.PlacementDriver.Domain.Workers;
 internal static class RunningReplicas
 {
     /// <summary>
-    /// Returns the worker without its stopped shards if it has been silent for the down time, so that it gets the whole time to start them
-    /// again. It may not have been marked down: it was in maintenance, or no leader has listened for that long.
+    /// Clears a worker's stopped shards if it was silent for the down timeout, so that it gets the full time to start
+    /// them again. It may not have been marked down, if it was in maintenance or the driver's leader was too new.
     /// </summary>
     public static Worker ResetAfterSilence(PlacementDraft draft, Worker worker) =>
         draft.FeatureLevel >= FeatureLevels.FailingWorkers && draft.ClockUnixMs - worker.LastHeartbeatUnixMs >= draft.Settings.DownAfterMs
@@ -18,7 +18,7 @@ internal static class RunningReplicas
     /// <summary>Finds the shards that the worker should host but does not run.</summary>
     /// <param name="worker">The worker before the heartbeat.</param>
     /// <param name="running">The shards that it reports as running.</param>
-    /// <param name="unixMs">The time of the heartbeat, cluster clock.</param>
+    /// <param name="unixMs">The time of the heartbeat, by the cluster clock.</param>
     /// <returns>Ascending by shard; the same instance when nothing changed.</returns>
     public static ImmutableArray<StoppedShard> FindStopped(Worker worker, ImmutableArray<ulong> running, long unixMs)
     {

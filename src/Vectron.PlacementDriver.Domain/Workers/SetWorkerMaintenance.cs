@@ -5,14 +5,14 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
-/// Announces a planned restart: until the given time the worker may be silent without its replicas being replaced,
-/// gets no new ones, and leaves the routes where others can serve. 0 ends maintenance early. A worker that already counted as
-/// down gets this time too.
+/// Starts maintenance for a planned restart. Until the given time, the worker keeps its replicas even if it is silent,
+/// gets no new ones, and is left out of routes where others can serve. This also applies to a worker that is already
+/// down. A time of 0 ends maintenance early.
 /// </summary>
 /// <remarks>
-/// Refused as <see cref="RejectionReason.NotFound"/> for an unknown worker, as
-/// <see cref="RejectionReason.InvalidArgument"/> when the time is not in the future or too far ahead, and as
-/// <see cref="RejectionReason.FailedPrecondition"/> when the worker's disk is lost.
+/// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker, with
+/// <see cref="RejectionReason.InvalidArgument"/> if the time is not in the future or too far ahead, and with
+/// <see cref="RejectionReason.FailedPrecondition"/> if the worker's disk is lost.
 /// </remarks>
 /// <param name="WorkerId">The worker.</param>
 /// <param name="UntilUnixMs">0, or a time at most <see cref="LongestMs"/> ahead of the cluster clock.</param>

@@ -11,10 +11,10 @@ namespace Vectron.PlacementDriver.Domain.Workers;
 [method: JsonConstructor]
 public readonly record struct ShardLoad(ulong ShardId, long Vectors, long MilliQueriesPerSecond) : IOfShard
 {
-    /// <summary>Higher reports are cut to this value: no replica holds more, whatever a worker says.</summary>
+    /// <summary>The highest plausible number of vectors. Higher reports are capped.</summary>
     public const long MaxVectors = 10_000_000_000;
 
-    /// <summary>Higher reports are cut to this value: no replica answers more, whatever a worker says.</summary>
+    /// <summary>The highest plausible query rate. Higher reports are capped.</summary>
     public const long MaxMilliQueriesPerSecond = 1_000_000_000;
 
     /// <summary>The same load with out-of-range values set to the nearest bound.</summary>

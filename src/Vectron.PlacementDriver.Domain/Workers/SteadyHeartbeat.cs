@@ -4,23 +4,24 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
-/// Decides which heartbeats need no log entry: those that would now change only what every heartbeat renews
-/// (<see cref="Worker.IsSameButForBeat"/>). The leader answers them like reads, and one log entry records for many workers when they were
-/// heard from (<see cref="RecordSteadyBeats"/>).
+/// Decides whether a heartbeat is steady, which means that it changes only routine data (see
+/// <see cref="Worker.IsSameButForBeat"/>) and needs no log entry. The leader answers steady heartbeats like reads, and
+/// records many of them in one entry (<see cref="RecordSteadyBeats"/>).
 /// </summary>
 /// <remarks>
-/// <para>The heartbeat is applied to a draft, so the rules of <see cref="RecordHeartbeat"/> are not repeated here.</para>
-/// <para>Data that decisions about other workers depend on must be in the log at once. So no heartbeat is steady while the cluster is
-/// frozen. Nor is that of a worker that is starting, silent, held back or in maintenance, or whose shards are moving, splitting,
-/// retiring, not led yet, or have a replica that is not proven complete or may be cut off from its group.</para>
+/// <para>The heartbeat is applied to a draft, so the rules of <see cref="RecordHeartbeat"/> are not repeated
+/// here.</para> <para>Data that affects decisions about other workers must reach the log at once. So a heartbeat is
+/// never steady if the cluster is frozen, or if the worker is starting, silent, held back or in maintenance. The same
+/// holds if one of its shards is moving, splitting, retiring or without a leader, or has a replica that is unproven or
+/// may be cut off.</para>
 /// </remarks>
 public static class SteadyHeartbeat
 {
-    /// <summary>Judges a heartbeat. Costs about as much as applying it.</summary>
+    /// <summary>Checks whether a heartbeat is steady. Costs about as much as applying it.</summary>
     /// <param name="state">The state that the answer will show.</param>
     /// <param name="heartbeat">What the worker reports.</param>
-    /// <param name="heard">The worker as its last steady heartbeat left it; null for none.</param>
-    /// <param name="unixMs">The time now, cluster clock.</param>
+    /// <param name="heard">The worker after its last steady heartbeat; null if there was none.</param>
+    /// <param name="unixMs">The current time, by the cluster clock.</param>
     /// <returns>The worker after the heartbeat; null when the heartbeat has to go through the log.</returns>
     public static Worker? Evaluate(PlacementSnapshot state, RecordHeartbeat heartbeat, Worker? heard, long unixMs)
     {

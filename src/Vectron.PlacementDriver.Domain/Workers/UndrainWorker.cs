@@ -4,8 +4,8 @@ using Vectron.PlacementDriver.Domain.Messages;
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
-/// Lets a draining worker keep the replicas that it still has and get new ones. Refused as
-/// <see cref="RejectionReason.NotFound"/> for an unknown worker; changes nothing when it is not draining.
+/// Stops a drain: the worker keeps its remaining replicas and may get new ones. Rejected with
+/// <see cref="RejectionReason.NotFound"/> for an unknown worker. Changes nothing if it is not draining.
 /// </summary>
 public sealed record UndrainWorker(ulong WorkerId) : Command
 {

@@ -8,7 +8,10 @@ namespace Vectron.PlacementDriver.Domain.Workers;
 /// <summary>A worker node of the database.</summary>
 public sealed record Worker
 {
-    /// <summary>From 1; also its node id in every shard group. Bound to the raft address for ever.</summary>
+    /// <summary>
+    /// Its id, starting at 1. It is also its node id in every shard's group, and is permanently bound to its raft
+    /// address.
+    /// </summary>
     public required ulong Id { get; init; }
 
     /// <summary>host:port that gateways dial; may change when the worker registers again.</summary>
@@ -17,7 +20,7 @@ public sealed record Worker
     /// <summary>host:port of its shard groups. Identifies the worker.</summary>
     public required string RaftAddress { get; init; }
 
-    /// <summary>As announced, in ordinal order without duplicates.</summary>
+    /// <summary>The capabilities that it announced, sorted ordinally without duplicates.</summary>
     public ImmutableArray<string> Capabilities { get; init; } = [];
 
     /// <summary>The resources of its machine.</summary>
@@ -29,39 +32,39 @@ public sealed record Worker
     /// <summary>The random id of its data disk; empty when it announced none.</summary>
     public string DataIncarnation { get; init; } = "";
 
-    /// <summary>Whether it was heard from since it last started.</summary>
+    /// <summary>Whether it has sent a heartbeat since it last started.</summary>
     public WorkerState State { get; init; }
 
-    /// <summary>Whether it was heard from within the limit in the settings, as the leader last judged.</summary>
+    /// <summary>Whether it has sent a heartbeat within the unhealthy timeout, as of the leader's last check.</summary>
     public bool Healthy { get; init; }
 
     /// <summary>
-    /// Since when it counts as down, cluster clock: it was silent for so long that its replicas must be replaced, or its disk is lost. 0
-    /// while it is not down.
+    /// When it was marked down, by the cluster clock; otherwise 0. A worker is down if it was silent for too long or
+    /// lost its disk.
     /// </summary>
     public long DownSinceUnixMs { get; init; }
 
-    /// <summary>Since when its replicas are being moved off it, cluster clock; 0 when they may stay.</summary>
+    /// <summary>When its drain began, by the cluster clock; 0 if it is not draining.</summary>
     public long DrainingSinceUnixMs { get; init; }
 
     /// <summary>
-    /// Until when an operator keeps its replicas in place even if it is silent, cluster clock; 0 for none. Reset to 0 when it is heard
-    /// from after that time, or marked as down.
+    /// When its maintenance ends, by the cluster clock; 0 for none. Reset to 0 when it sends a heartbeat or is marked
+    /// down after that time.
     /// </summary>
     public long MaintenanceUntilUnixMs { get; init; }
 
     /// <summary>
-    /// Since when its id is retired, cluster clock: the disk that the id is bound to is lost or was replaced. Its raft address is free or
-    /// belongs to its successor. 0 while the id is not retired.
+    /// When its id was retired because its disk was lost or replaced, by the cluster clock; otherwise 0. A retired
+    /// worker no longer owns its raft address.
     /// </summary>
     public long RetiredSinceUnixMs { get; init; }
 
-    /// <summary>When it last registered, cluster clock.</summary>
+    /// <summary>When it last registered, by the cluster clock.</summary>
     public long RegisteredUnixMs { get; init; }
 
     /// <summary>
-    /// When it last sent a heartbeat, or first registered since then, cluster clock. A worker without replicas counts as heard from
-    /// whenever it registers.
+    /// The time of its last heartbeat, or of its first registration after that, by the cluster clock. For a worker
+    /// without replicas, every registration counts.
     /// </summary>
     public long LastHeartbeatUnixMs { get; init; }
 
@@ -85,8 +88,8 @@ public sealed record Worker
     public ImmutableArray<ReplicaIndex>? EarlierIndexes { get; init; }
 
     /// <summary>
-    /// The shard of a deleted collection that its list still shows because it holds no other. A worker ignores an empty list and would
-    /// keep everything from the previous one. Null for none.
+    /// A deleted shard that stays in its list because it has no other shard; null for none. A worker ignores an empty
+    /// list, and would keep all the shards of the previous one.
     /// </summary>
     [SinceLevel(FeatureLevels.NoEmptiedLists)]
     public Shard? LastShard { get; init; }
@@ -104,7 +107,7 @@ public sealed record Worker
     public ImmutableArray<StoppedShard> StoppedShards { get; init; } = [];
 
     /// <summary>
-    /// When a move to it was last given up because it did not run the shard, cluster clock; reset to 0 when one succeeds.
+    /// When it last failed to start the shard of a move, by the cluster clock. Reset to 0 when a move succeeds.
     /// </summary>
     public long StartFailedUnixMs { get; init; }
 
@@ -112,14 +115,15 @@ public sealed record Worker
     public ImmutableSortedSet<ulong> MovingShards { get; init; } = [];
 
     /// <summary>
-    /// A shard that the worker runs although it was never assigned to it; 0 for none. Its disk then belongs to another cluster or another
-    /// history. The worker gets no new replicas, and an empty list, which it ignores, so that it deletes nothing.
+    /// A shard that the worker runs although it was never assigned to it; 0 for none. Its disk then holds data of
+    /// another cluster or of a lost state. The worker gets no new replicas, and gets an empty list so that it deletes
+    /// nothing.
     /// </summary>
     public ulong StrangeShardId { get; init; }
 
     /// <summary>
-    /// Whether its last heartbeat showed a later state than this one. It then gets an empty list, and a second such worker freezes the
-    /// cluster. Null when not.
+    /// True if its last heartbeat showed a newer state than this one; otherwise null. It then gets an empty list, and a
+    /// second such worker freezes the cluster.
     /// </summary>
     [SinceLevel(FeatureLevels.ConfirmedFreezes)]
     public bool? ShowsLaterState { get; init; }
@@ -168,17 +172,18 @@ public sealed record Worker
     [JsonIgnore]
     public bool IsDraining => DrainingSinceUnixMs != 0;
 
-    /// <summary>Whether an operator keeps its replicas in place; it gets no new ones meanwhile.</summary>
+    /// <summary>Whether it is in maintenance: it keeps its replicas even while silent, and gets no new ones.</summary>
     [JsonIgnore]
     public bool IsInMaintenance => MaintenanceUntilUnixMs != 0;
 
     /// <summary>
-    /// Whether it gets only empty lists, so that it deletes nothing, because it knows of something that this state does not.
+    /// Whether it gets only empty lists, because it knows shards or epochs that this state does not. This keeps it from
+    /// deleting data.
     /// </summary>
     [JsonIgnore]
     public bool IsHeldBack => StrangeShardId != 0 || ShowsLaterState == true;
 
-    /// <summary>Whether its id is never used again.</summary>
+    /// <summary>Whether its id is retired because its disk was lost or replaced.</summary>
     [JsonIgnore]
     public bool IsRetired => RetiredSinceUnixMs != 0;
 
@@ -186,11 +191,11 @@ public sealed record Worker
     [JsonIgnore]
     public bool IsSearchOnly => Capabilities.Contains(WorkerCapability.SearchOnly);
 
-    /// <summary>Whether the snapshots that its shard groups send and take carry all vectors.</summary>
+    /// <summary>Whether it sends and accepts snapshots that contain all vectors.</summary>
     [JsonIgnore]
     public bool HasFullSnapshots => Capabilities.Contains(WorkerCapability.FullSnapshots);
 
-    /// <summary>Whether it has restarted so often that no replicas move to it at the given time.</summary>
+    /// <summary>Whether it has restarted too often to get replicas at the given time.</summary>
     public bool IsUnsteadyAt(long unixMs) => LastReturn?.UnsteadyUntilUnixMs > unixMs;
 
     /// <summary>How many vectors its replica of a shard holds; null when not reported.</summary>
@@ -203,13 +208,13 @@ public sealed record Worker
     public long StoppedSince(ulong shardId) => IOfShard.Find(StoppedShards.AsSpan(), shardId)?.SinceUnixMs ?? 0;
 
     /// <summary>
-    /// Whether another version of this worker differs only in what every heartbeat renews: when it was heard from, its load, and the
-    /// loads and applied indexes of its replicas.
+    /// Whether another version of this worker differs only in routine heartbeat data: the heartbeat time, the worker's
+    /// load, and the loads and applied indexes of its replicas.
     /// </summary>
     public bool IsSameButForBeat(Worker other) => RenewedBy(other) == other;
 
     /// <summary>
-    /// The worker with everything that heartbeats renew taken from another version of it; unchanged when that version is older or from an
+    /// Copies the routine heartbeat data from another version of this worker, unless that version is older or from an
     /// earlier registration.
     /// </summary>
     public Worker WithBeatOf(Worker? heard) =>

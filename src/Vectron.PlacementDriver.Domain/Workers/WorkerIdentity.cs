@@ -6,15 +6,15 @@ namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>Decides which worker an id belongs to.</summary>
 /// <remarks>
-/// An id is bound to the disk of the worker that got it: a worker that starts with one id on the disk of another fails, and one that
-/// starts with its own id on an empty disk would vote twice. The raft address is the key. It stands for the disk unless an operator or a
-/// different <c>data_incarnation</c> says otherwise.
+/// An id is bound to the disk of the worker that got it. A worker fails if it starts on another worker's disk, and
+/// could vote twice if it kept its id on an empty disk. The raft address identifies the disk, unless an operator
+/// declares the disk lost or the <c>data_incarnation</c> changes.
 /// </remarks>
 internal static class WorkerIdentity
 {
     /// <summary>Retires an id: its address becomes free, its heartbeats are refused, and its replicas must be replaced.</summary>
     /// <param name="draft">The state.</param>
-    /// <param name="worker">The worker as it should be kept.</param>
+    /// <param name="worker">The worker, in the form in which it should be stored.</param>
     /// <param name="reason">For the history.</param>
     public static void Retire(PlacementDraft draft, Worker worker, CodedMessage reason)
     {
@@ -45,8 +45,8 @@ internal static class WorkerIdentity
     }
 
     /// <summary>
-    /// Finds the identity that a registering worker continues: the one that its address belongs to, unless it comes with another disk;
-    /// then the one of that disk, if it is known.
+    /// Finds the known worker that a registration belongs to. That is the owner of its raft address, unless the disk
+    /// has changed. In that case it is the retired worker that had this disk, if any.
     /// </summary>
     /// <returns>Null when it needs a new id.</returns>
     public static Worker? FindKnown(PlacementDraft draft, RegisterWorker registration)

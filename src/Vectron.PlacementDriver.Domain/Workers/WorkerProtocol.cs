@@ -1,6 +1,9 @@
 namespace Vectron.PlacementDriver.Domain.Workers;
 
-/// <summary>Which fields of the protocol a worker uses. What it cannot report is unknown, not failed.</summary>
+/// <summary>
+/// Which fields of the protocol a worker uses. If a worker cannot report something, it counts as unknown, not as
+/// failed.
+/// </summary>
 public enum WorkerProtocol
 {
     /// <summary>It names shard leaders, and has never sent a field beyond the original specification.</summary>

@@ -4,9 +4,16 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>What the driver remembers about a worker's last restarts and silences. All times are by the cluster's clock.</summary>
-/// <param name="Restarts">Restarts in a row, each within ten minutes of the previous start. Those during maintenance do not count.</param>
-/// <param name="UnsteadyUntilUnixMs">Until when no replicas move to it because it keeps restarting; 0 for never.</param>
-/// <param name="GraceUntilUnixMs">Until when it is not relied on for a repair after a silence, see <see cref="GracePeriod"/>.</param>
+/// <param name="Restarts">
+/// The number of consecutive restarts, each within ten minutes of the previous start. Restarts during maintenance do
+/// not count.
+/// </param>
+/// <param name="UnsteadyUntilUnixMs">
+/// It gets no replicas until this time, because it keeps restarting; 0 for none.
+/// </param>
+/// <param name="GraceUntilUnixMs">
+/// After a silence, repairs do not rely on it until this time. See <see cref="GracePeriod"/>.
+/// </param>
 public sealed record WorkerReturn(int Restarts, long UnsteadyUntilUnixMs, long GraceUntilUnixMs)
 {
     private const int UnsteadyRestarts = 3;
@@ -34,7 +41,7 @@ public sealed record WorkerReturn(int Restarts, long UnsteadyUntilUnixMs, long G
         var uptimeMs = state.ClockUnixMs - before.RegisteredUnixMs;
         var restarts = uptimeMs < RestartWindowMs ? Math.Min(last?.Restarts ?? 0, int.MaxValue - 1) + 1 : 1;
 
-        // It must outlast its previous run clearly, or it would count as steady just before each crash.
+        // It must run clearly longer than last time. Otherwise it would count as stable just before each crash.
         var settleMs = Math.Max(2 * uptimeMs, Math.Min(state.Settings.SilenceUntilDownMs, RestartWindowMs));
         return (last ?? None) with { Restarts = restarts, UnsteadyUntilUnixMs = restarts >= UnsteadyRestarts ? state.ClockUnixMs + settleMs : 0 };
     }

@@ -11,16 +11,16 @@ public static class WorkerRule
     /// <summary>The maximum number of capabilities of one worker.</summary>
     public const int MaxCapabilities = 64;
 
-    /// <summary>Finds what is wrong with a registration.</summary>
-    /// <returns>A sentence that names the field, the value and the bound, or null.</returns>
+    /// <summary>Validates a registration.</summary>
+    /// <returns>An error message with the field, the value and the bound; null when valid.</returns>
     public static string? Validate(RegisterWorker worker) =>
         AddressRule.Validate("worker grpc_address", worker.GrpcAddress)
         ?? AddressRule.Validate("worker raft_address", worker.RaftAddress)
         ?? Validate("worker", worker.Capabilities, worker.Resources, worker.Location)
         ?? TextRule.Validate("worker data_incarnation", worker.DataIncarnation);
 
-    /// <summary>Finds what is wrong with the fields that workers and rerankers have in common.</summary>
-    /// <returns>A sentence that names the field, the value and the bound, or null.</returns>
+    /// <summary>Validates the fields that workers and rerankers have in common.</summary>
+    /// <returns>An error message with the field, the value and the bound; null when valid.</returns>
     internal static string? Validate(
         string who, ImmutableArray<string> capabilities, WorkerResources resources, WorkerLocation location) =>
         FindCapabilitiesFault(who, capabilities)
@@ -32,7 +32,7 @@ public static class WorkerRule
         ?? TextRule.Validate($"{who} region", location.Region);
 
     /// <summary>Reads a worker's or a reranker's id: a decimal number from 1 without sign, space or leading zero.</summary>
-    /// <returns>A sentence that says what is wrong with it, or null.</returns>
+    /// <returns>An error message; null when valid.</returns>
     public static string? FindIdFault(string text, out ulong id, string field = "worker_id")
     {
         id = 0;

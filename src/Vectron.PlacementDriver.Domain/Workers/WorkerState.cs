@@ -1,12 +1,12 @@
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
-/// Whether a worker was heard from since it last started. Persisted by name. Draining, maintenance, down and retired
-/// are separate properties of <see cref="Worker"/>, because they survive a restart.
+/// Whether a worker has sent a heartbeat since it last started. Persisted by name. Draining, maintenance, down and
+/// retired are separate properties of <see cref="Worker"/>, because they survive a restart.
 /// </summary>
 public enum WorkerState
 {
-    /// <summary>Registered, not yet heard from: gets no replicas.</summary>
+    /// <summary>It has registered but not sent a heartbeat yet, and gets no replicas.</summary>
     Joining,
 
     /// <summary>Has sent a heartbeat since it registered.</summary>

@@ -14,7 +14,7 @@ internal sealed partial class FreezeWatch(IReplica replica, TimeProvider time, I
     /// <inheritdoc/>
     public Command? Next()
     {
-        // A starting node still replays its log: a freeze in there may be long over.
+        // Wait until the node has replayed its log: a freeze in the log may have ended long ago.
         if (replica.Status is not { WaitingFor: "", AppliedIndex: var applied, CommitIndex: var committed } || applied < committed)
         {
             return null;

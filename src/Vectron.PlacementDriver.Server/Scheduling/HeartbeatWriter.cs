@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.Replication.Heartbeats;
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
 /// <summary>
-/// On the leader: writes the last heartbeat times of workers whose heartbeats needed no log entry of their own. One entry covers
-/// many workers, and comes well before anybody could consider them silent.
+/// On the leader: writes the times of heartbeats that needed no log entry of their own. One entry covers many workers,
+/// and is written well before any of them could count as silent.
 /// </summary>
 internal sealed class HeartbeatWriter(IReplica replica, TimeProvider time) : IScheduledDuty
 {

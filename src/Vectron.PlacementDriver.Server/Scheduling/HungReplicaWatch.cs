@@ -7,10 +7,11 @@ using Vectron.PlacementDriver.Replication;
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
 /// <summary>
-/// On the leader: finds replicas that do not serve although their workers send heartbeats. These are shard leaders that stop
-/// reporting their members, which is due every 15 s, and replicas that make no progress while others of their shard do.
+/// On the leader: finds replicas that do not serve although their workers send heartbeats. A shard's leader is hung if
+/// it stops reporting its members, which it should do every 15 s. A follower is hung if it makes no progress while
+/// other replicas do.
 /// </summary>
-/// <remarks>Observations stay in memory; only a finding that changes becomes a command.</remarks>
+/// <remarks>Observations are kept in memory. A command is proposed only when the result changes.</remarks>
 internal sealed class HungReplicaWatch : IScheduledDuty
 {
     // Two missed reports. A new leader, and one that is changing its group's members, may send the first one late.
@@ -110,12 +111,12 @@ internal sealed class HungReplicaWatch : IScheduledDuty
         }
         else
         {
-            // Some worker programs never report members, so judge only those that do.
+            // Some worker programs never report members, so check only those that do.
             var last = Math.Max(reports.Find(shardId), worker.RegisteredUnixMs);
             mark = observed.NowUnixMs - last >= OverdueMs && (isKnown || reports.IsReporter(worker.Id)) ? last : null;
         }
 
-        // A finding of an earlier leader stands until the replica makes progress.
+        // A replica that an earlier leader marked as hung stays marked until it makes progress.
         return StandsStill((worker.Id, shardId), mark, stallMs) || (isKnown && mark is not null);
     }
 

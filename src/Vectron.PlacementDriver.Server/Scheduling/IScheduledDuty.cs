@@ -2,7 +2,7 @@ using Vectron.PlacementDriver.Domain;
 
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
-/// <summary>A recurring task that this node performs by itself.</summary>
+/// <summary>A periodic task of this node that may propose a command.</summary>
 internal interface IScheduledDuty
 {
     /// <summary>The command to propose now; null for none.</summary>

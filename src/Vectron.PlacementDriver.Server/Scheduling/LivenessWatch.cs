@@ -5,10 +5,10 @@ using Vectron.PlacementDriver.Replication;
 
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
-/// <summary>On the leader: finds workers and rerankers that have been silent for too long while it listened.</summary>
+/// <summary>On the leader: finds workers and rerankers that have been silent for too long.</summary>
 internal sealed class LivenessWatch(IReplica replica, TimeProvider time) : IScheduledDuty
 {
-    // Each check walks over all workers, and being one second late in half a minute changes nothing.
+    // Each check scans all workers. A delay of one second does not matter for a timeout of half a minute.
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
     private const int Findings = 4;

@@ -9,8 +9,8 @@ using Vectron.PlacementDriver.Replication;
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
 /// <summary>
-/// On the leader: reviews moves that take too long and plans new ones. It waits until the node has led long enough to notice
-/// silent workers, so that it does not rely on what an earlier leader knew.
+/// On the leader: reviews overdue moves and plans new ones. A new leader first waits long enough to notice silent
+/// workers, so that it does not plan with stale health data.
 /// </summary>
 /// <remarks>
 /// Planning reads one snapshot and runs concurrently with the state machine. Each proposal names the epochs that it is based on,
@@ -20,7 +20,7 @@ internal sealed class MoveScheduler(IReplica replica, TimeProvider time) : ISche
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
-    // Loads change slowly, and weighing them visits every replica.
+    // Loads change slowly, and computing them scans every replica.
     private static readonly TimeSpan WeighingPeriod = TimeSpan.FromSeconds(10);
 
     private long term;
@@ -101,7 +101,8 @@ internal sealed class MoveScheduler(IReplica replica, TimeProvider time) : ISche
         return leaders.IsEmpty ? null : new PreferLeaders(leaders);
     }
 
-    // Null when it is not due. Then leaders are not moved either: balancing them by number alone would undo the balance by load.
+    // Returns null if the loads are not due yet. Leader balancing is then skipped too, because balancing by count alone
+    // would undo the balance by load.
     private LoadMap? Weigh(PlacementSnapshot snapshot)
     {
         if (time.GetElapsedTime(lastWeighed) < WeighingPeriod)

@@ -3,9 +3,9 @@ using Vectron.PlacementDriver.Replication;
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
 /// <summary>
-/// Tracks how long this leader has listened to the workers without a gap, so that it may judge their silence. The time starts
-/// when the node begins to lead in its term, and again after the node was paused or after the cluster's clock, which timestamps
-/// the heartbeats, jumped.
+/// Tracks how long this leader has been able to receive heartbeats without interruption. Only silence within that
+/// period counts against a worker. The period starts when the node becomes the leader, and restarts after a process
+/// pause or a jump of the cluster clock.
 /// </summary>
 internal sealed class ObservationPeriod(IReplica replica, TimeProvider time)
 {
@@ -18,7 +18,7 @@ internal sealed class ObservationPeriod(IReplica replica, TimeProvider time)
     /// <summary>The cluster's time at the last check, Unix milliseconds.</summary>
     public long NowUnixMs { get; private set; }
 
-    /// <summary>When it began to listen without a gap, Unix milliseconds.</summary>
+    /// <summary>When the current period began, in Unix milliseconds.</summary>
     public long SinceUnixMs { get; private set; }
 
     /// <summary>Checks for a gap, at most once per period.</summary>

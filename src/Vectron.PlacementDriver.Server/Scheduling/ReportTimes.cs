@@ -13,7 +13,7 @@ internal sealed class ReportTimes
     private readonly HashSet<ulong> reporters = [];
     private long startUnixMs;
 
-    /// <summary>Forgets everything and starts counting now.</summary>
+    /// <summary>Clears all reports and starts counting from now.</summary>
     public void Restart(long nowUnixMs)
     {
         lock (sync)
@@ -48,7 +48,7 @@ internal sealed class ReportTimes
         }
     }
 
-    /// <summary>When the members of a shard were last reported, or the start when they never were.</summary>
+    /// <summary>When a shard's members were last reported; the start time if they never were.</summary>
     public long Find(ulong shardId)
     {
         lock (sync)

@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.Replication;
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
 /// <summary>
-/// Asks each duty periodically for a command and proposes it. Failures are logged and never fatal: a duty that fails has to pause, and the
-/// others go on.
+/// Periodically asks each task for a command and proposes it. Failures are logged and never fatal: a failing task backs
+/// off, and the others continue.
 /// </summary>
 internal sealed partial class SchedulerLoop(
     IEnumerable<IScheduledDuty> duties, IReplica replica, TimeProvider time, ILogger<SchedulerLoop> logger)
@@ -14,13 +14,13 @@ internal sealed partial class SchedulerLoop(
 {
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(250);
 
-    // A longer one would count as a gap in which nobody could be heard, see ObservationPeriod.
+    // A longer pause would make ObservationPeriod restart, as if the node had missed heartbeats.
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan ProposalTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Turn[] turns = [.. duties.Select(duty => new Turn(duty))];
 
-    /// <summary>Gives each duty its turn, once.</summary>
+    /// <summary>Runs each task once.</summary>
     public async Task RunDutiesAsync(CancellationToken stoppingToken)
     {
         foreach (var turn in turns)
@@ -42,7 +42,7 @@ internal sealed partial class SchedulerLoop(
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
         {
-            // The node stops.
+            // The node is stopping.
         }
     }
 
@@ -89,12 +89,12 @@ internal sealed partial class SchedulerLoop(
         }
         else if (command is not RecordSteadyBeats)
         {
-            // Recorded heartbeats are left out, because they are written all the time.
+            // Batches of heartbeats are too frequent to log.
             Log.CarriedOut(logger, command.GetType().Name);
         }
     }
 
-    /// <summary>A duty, and how long it has to pause after a failure.</summary>
+    /// <summary>A task and its backoff after a failure.</summary>
     private sealed class Turn(IScheduledDuty duty)
     {
         public IScheduledDuty Duty => duty;

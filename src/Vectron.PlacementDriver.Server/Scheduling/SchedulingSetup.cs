@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 /// <summary>Registers the node's recurring tasks.</summary>
 internal static class SchedulingSetup
 {
-    /// <summary>Registers the duties, in the order in which they are asked, and their loop.</summary>
+    /// <summary>Registers the tasks in the order in which they run, and the loop that runs them.</summary>
     public static IServiceCollection AddScheduling(this IServiceCollection services) => services
         .AddSingleton<IScheduledDuty, ClusterInitialization>()
         .AddSingleton<IScheduledDuty, FeatureLevelDuty>()

@@ -3,7 +3,9 @@ using Vectron.PlacementDriver.Replication;
 
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
-/// <summary>Logs that this node cannot serve, and why: first when this lasts longer than an election, then from time to time.</summary>
+/// <summary>
+/// Logs why this node cannot serve. It first logs when that lasts longer than an election, and then periodically.
+/// </summary>
 internal sealed partial class ServingWatch(IReplica replica, TimeProvider time, ILogger<ServingWatch> logger) : IScheduledDuty
 {
     private static readonly TimeSpan ReportAfter = TimeSpan.FromSeconds(10);

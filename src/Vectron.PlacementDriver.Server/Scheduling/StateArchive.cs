@@ -4,14 +4,14 @@ using Vectron.PlacementDriver.Replication;
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
 /// <summary>
-/// Keeps the states of the last minutes, so that an operator can ask why something was where it was. The states share their
-/// common parts. They belong to this node and are lost when its process ends.
+/// Keeps recent states in memory, so that an operator can ask about an earlier placement. The states are immutable and
+/// share their unchanged parts. They are lost when this node restarts.
 /// </summary>
 internal sealed class StateArchive(IReplica replica, TimeProvider time) : IScheduledDuty
 {
     private const int MaxStates = 200;
 
-    // Beyond what it shares with its neighbours, a state keeps at most its workers and shards in memory.
+    // Bounds the memory: in the worst case, each state has its own copy of every worker and shard.
     private const int MaxObjects = 1_000_000;
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 

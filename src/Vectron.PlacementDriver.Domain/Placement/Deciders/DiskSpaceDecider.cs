@@ -7,8 +7,9 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
 /// <summary>Rejects a move that would fill the target's disk, counting the replicas that are already being moved there.</summary>
 /// <remarks>
-/// Balancing stops at a low-water mark, so that a worker is not refilled right after it gave replicas away. A size that is only
-/// estimated never forbids a move. It delays the move until the earlier ones have finished and the disk shows their real size.
+/// Balancing stops at a low-water mark, so that a worker is not refilled right after it gave replicas away. An
+/// estimated size never forbids a move. It only delays the move until earlier moves have finished and their real size
+/// is known.
 /// </remarks>
 internal sealed class DiskSpaceDecider : IDecider
 {

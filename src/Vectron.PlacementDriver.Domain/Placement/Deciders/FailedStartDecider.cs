@@ -49,7 +49,8 @@ internal sealed class FailedStartDecider : IDecider
                 MoveLimits.SparedAfterFailureMs / 60_000,
                 MoveLimits.NotBalancedAfterFailureMs / 60_000);
 
-    // A cancelled move keeps the shard away too, so that it is not planned again at once, but it records no failure.
+    // A cancelled move also blocks the worker for a while, so that it is not planned again at once. But it is not a
+    // failure.
     private static bool IsBlameless(in PlacementQuestion question) =>
         question.Context.State.FeatureLevel >= FeatureLevels.ManualMoves
         && (question.Worker.StartFailedUnixMs == 0

@@ -2,7 +2,7 @@ using Vectron.PlacementDriver.Domain.Messages;
 
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
-/// <summary>Rejects workers whose disk belongs to another cluster or another history.</summary>
+/// <summary>Rejects workers whose disk holds data of another cluster, or of a newer state of this cluster.</summary>
 internal sealed class HistoryDecider : IDecider
 {
     /// <inheritdoc/>

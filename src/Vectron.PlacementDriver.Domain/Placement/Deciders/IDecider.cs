@@ -3,15 +3,15 @@ using Vectron.PlacementDriver.Domain.Messages;
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
 /// <summary>
-/// One criterion for placing a replica on a worker. Pure: the same question always gets the same answer, whether it is
-/// asked to create a collection, to make a plan or to explain one.
+/// One rule for placing a replica on a worker. It has no side effects, so it gives the same answer for creating a
+/// collection, planning a move and explaining a placement.
 /// </summary>
 public interface IDecider
 {
     /// <summary>Its name. It never changes, because people search for it.</summary>
     string Name { get; }
 
-    /// <summary>The description of the workers that it rejects, used after a number: "3 joining".</summary>
+    /// <summary>A short description of the rejected workers. It follows a count, as in "3 joining".</summary>
     CodedMessage Short { get; }
 
     /// <summary>Answers the question. Must not allocate.</summary>

@@ -16,7 +16,7 @@ public sealed class PlacementContext
     /// <summary>Creates the context for a state.</summary>
     /// <param name="state">The state.</param>
     /// <param name="isLimited">
-    /// Whether the limits on concurrent moves apply; false for a plan of everything that has to be done eventually.
+    /// Whether the limits on concurrent moves apply. False when planning all the moves that are eventually needed.
     /// </param>
     public PlacementContext(IPlacementState state, bool isLimited = true)
     {
@@ -50,8 +50,8 @@ public sealed class PlacementContext
     }
 
     /// <summary>
-    /// Whether a worker's assignment list stays short enough for its client with more shards like a given one. A long list is measured
-    /// only once, because that takes a while.
+    /// Whether a worker's assignment list stays within the size limit after adding shards like this one. Sizes are
+    /// cached, because measuring a long list is slow.
     /// </summary>
     internal bool HasRoomInList(Worker worker, Shard shard, int added = 1)
     {

@@ -3,7 +3,9 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
-/// <summary>Rejects moves to or beside a worker that cannot report membership changes. New shards need no such report.</summary>
+/// <summary>
+/// Rejects a move if the target or another replica cannot report membership changes. New shards need no such reports.
+/// </summary>
 internal sealed class ProtocolDecider : IDecider
 {
     /// <inheritdoc/>

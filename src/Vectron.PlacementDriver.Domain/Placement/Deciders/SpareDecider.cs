@@ -6,8 +6,8 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
 /// <summary>
-/// Keeps balancing from using the last spare worker of a shard, if the cluster reserves it. A spare worker is an eligible one that was
-/// never a member. Groups take no former member back, so a repair needs one.
+/// Keeps balancing from using a shard's last spare worker, if the cluster reserves one. A spare worker is an eligible
+/// worker that was never a member. A repair needs one, because former members cannot rejoin.
 /// </summary>
 internal sealed class SpareDecider : IDecider
 {

@@ -14,8 +14,8 @@ internal sealed class SteadyDecider : IDecider
     public CodedMessage Short { get; } = MessageCode.WorkersUnsteady.With();
 
     /// <summary>
-    /// The workers for new shards: the steady ones, or all if too few are steady. A replica on an unsteady worker is better than a
-    /// missing one, which would be empty when it is added later.
+    /// Chooses the workers for new shards: those that do not keep restarting, or all if there are too few. A replica on
+    /// such a worker is better than a missing replica, which might be empty when it is added later.
     /// </summary>
     public static ImmutableArray<Worker> Prefer(IPlacementState state, ImmutableArray<Worker> workers, int factor) =>
         workers.RemoveAll(worker => worker.IsUnsteadyAt(state.ClockUnixMs)) is var steady && steady.Length >= factor ? steady : workers;
