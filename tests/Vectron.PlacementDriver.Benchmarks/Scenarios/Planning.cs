@@ -1,9 +1,9 @@
-using System.Collections.Immutable;
 using System.Diagnostics;
 using Vectron.PlacementDriver.Benchmarks.Results;
 using Vectron.PlacementDriver.Benchmarks.States;
 using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Scheduling;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
@@ -26,11 +26,14 @@ internal sealed class Planning() : Scenario("plan", "P10", "planning for 10,000 
         Measure(run, "ms for all moves after 100 deaths", states.HundredDead, MovePlanner.PlanWhole);
         Measure(run, "ms for all moves of 100 draining", states.HundredDraining, MovePlanner.PlanWhole);
         Measure(run, "ms for all moves to 100 new", states.HundredNew, MovePlanner.PlanWhole);
+        Measure(run, "ms while every shard crowds a zone", states.ZoneAdded, state => MovePlanner.Plan(state));
+        Measure(run, "ms for the answer to plan", states.Balanced, state => MovePlan.Next(state).Describe(state));
+        Measure(run, "ms for the answer to plan after 100 deaths", states.HundredDead, state => MovePlan.Next(state).Describe(state));
+        Measure(run, "ms for the health report", states.HundredDead, HealthReport.Of);
         return Task.CompletedTask;
     }
 
-    private static void Measure(
-        ScenarioRun run, string name, PlacementSnapshot state, Func<PlacementSnapshot, ImmutableArray<MoveStart>> plan)
+    private static void Measure<T>(ScenarioRun run, string name, PlacementSnapshot state, Func<PlacementSnapshot, T> plan)
     {
         run.Say(name);
         for (var i = 0; i < WarmUps; i++)

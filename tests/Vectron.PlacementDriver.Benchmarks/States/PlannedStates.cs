@@ -30,6 +30,13 @@ internal sealed class PlannedStates
                     Shards = [],
                 }))),
         };
+        ZoneAdded = Balanced with
+        {
+            Workers = Balanced.Workers.SetItems(HundredNew.Workers.Values.Select(worker => KeyValuePair.Create(worker.Id, worker with
+            {
+                Location = new WorkerLocation("", worker.Shards.IsEmpty ? "new" : worker.Id % 2 == 0 ? "even" : "odd", ""),
+            }))),
+        };
         Weighed = Weigh(_ => 1_000_000);
         HundredHeavy = Weigh(shard => shard % 100 == 0 ? 10_000_000 : 1_000_000);
     }
@@ -48,6 +55,9 @@ internal sealed class PlannedStates
 
     /// <summary>A hundred workers joined and want 2,970 replicas.</summary>
     public PlacementSnapshot HundredNew { get; }
+
+    /// <summary>A hundred workers joined in a third zone, so every shard has to move a replica.</summary>
+    public PlacementSnapshot ZoneAdded { get; }
 
     /// <summary>Every worker reports what its replicas hold, and it is even.</summary>
     public PlacementSnapshot Weighed { get; }

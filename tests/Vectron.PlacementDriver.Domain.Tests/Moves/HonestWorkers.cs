@@ -42,6 +42,9 @@ internal sealed class HonestWorkers(TestCluster cluster)
     /// </summary>
     public Func<ulong, ulong, ShardLoad>? LoadOf { get; set; }
 
+    /// <summary>A worker's disk usage in thousandths of a percent, given its id and its number of running replicas; null to report none.</summary>
+    public Func<ulong, int, int>? DiskOf { get; set; }
+
     /// <summary>The number of replicas that were added to groups.</summary>
     public int Added { get; private set; }
 
@@ -88,6 +91,7 @@ internal sealed class HonestWorkers(TestCluster cluster)
 
         cluster.Do(TestCluster.Heartbeat(id) with
         {
+            Load = WorkerLoad.None with { DiskMilliPercent = DiskOf?.Invoke(id, running.Length) ?? 0 },
             RunningShards = [.. running.Select(one => one.Shard)],
             Leaders = [.. running.Where(one => one.Group.Leader != 0).Select(one => new ShardLeaderReport(one.Shard, one.Group.LeaderSeenBy(id)))],
             Memberships = [.. running.Where(one => due && one.Group.Leader == id).Select(
@@ -144,7 +148,9 @@ internal sealed class HonestWorkers(TestCluster cluster)
             group.Forget(id);
         }
 
-        cluster.Register((int)id);
+        var known = cluster.Current.FindWorker(id);
+        var registration = TestCluster.Registration((int)id);
+        cluster.Do(known is null ? registration : registration with { Resources = known.Resources, Location = known.Location });
     }
 
     private void RecordSilentWorkers()

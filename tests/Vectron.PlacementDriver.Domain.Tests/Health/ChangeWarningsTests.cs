@@ -1,0 +1,96 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Tests.Moves;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Tests.Health;
+
+/// <summary>The warnings for drains, undrains, rules and creations.</summary>
+public sealed class ChangeWarningsTests
+{
+    [Fact]
+    public void Drain_ThatDoesNoHarm_HasNoWarning() => new Fleet("a b c a b c").Create().Change(new DrainWorker(1)).Should().BeEmpty();
+
+    [Fact]
+    public void Drain_OfTheLastWorkerOfAZone_WarnsOfTheZone()
+    {
+        var fleet = new Fleet("a b c a b").Create();
+
+        fleet.Change(new DrainWorker(3)).Should().Equal(
+            "8 shards (1, 2, 3, 4, 5 and 3 more) will have so many replicas in one zone that its failure stops writes.");
+
+        fleet.Run(20);
+        fleet.Shards.Should().OnlyContain(shard => fleet.CountZones(shard) == 2, "the warning comes true");
+    }
+
+    [Fact]
+    public void DrainAndUndrain_ThatUseTheLastSpare_Warn_AndTheClusterStaysHealthy()
+    {
+        var fleet = new Fleet("a a a a").Create();
+
+        fleet.Change(new DrainWorker(1)).Should().ContainSingle().Which.Should().Match("8 shards * will have no spare worker*");
+        fleet.Run(20);
+        fleet.Change(new UndrainWorker(1)).Should().SatisfyRespectively(
+            first => first.Should().Match("Worker 1 cannot get 6 shards * back: former members cannot rejoin a shard.*"),
+            second => second.Should().Match("6 shards * have no spare worker*"));
+
+        fleet.State.FindingOf("no-spare")!.Count.Should().Be(6);
+        HealthReport.Of(fleet.State).IsDegraded.Should().BeFalse();
+    }
+
+    [Theory]
+    [InlineData("", "east1", "", 3, "No worker is in zone 'east1' (known zones: 'east-1', 'east-2', 'east-3').|No worker satisfies the rules, but each shard needs 3 replicas.")]
+    [InlineData("", "", "East-3", 3, "No worker is in zone 'East-3' (known zones: 'east-1', 'east-2', 'east-3').")]
+    [InlineData("gpus", "", "", 3, "No worker has the capability 'gpus' (workers report no capabilities).|No worker satisfies the rules*")]
+    [InlineData("", "east-1", "", 3, "Only 2 workers satisfy the rules, but each shard needs 3 replicas.")]
+    [InlineData("", "", "east-3", 3, "8 shards * will have so many replicas in one zone that its failure stops writes.")]
+    [InlineData("", "", "", 7, "Only 6 workers satisfy the rules, but each shard needs 7 replicas.")]
+    [InlineData("", "", "", 1, "8 shards * will have only 1 replica.")]
+    public void Rule_ThatLeavesShardsWorseOff_Warns(string require, string use, string avoid, int factor, string expected)
+    {
+        var fleet = new Fleet("east-1 east-2 east-3 east-1 east-2 east-3").Create();
+
+        var warnings = fleet.Change(new SetCollectionPlacement("docs", factor, new CollectionPlacement(Words(require), Words(use), Words(avoid)), Forced: false));
+
+        expected.Split('|').Should().AllSatisfy(pattern => warnings.Should().ContainMatch(pattern));
+
+        static System.Collections.Immutable.ImmutableArray<string> Words(string word) => word.Length == 0 ? [] : [word];
+    }
+
+    [Fact]
+    public void Rule_ThatNoWorkerSatisfies_StaysInTheReport_AndExplainsTheMissingRepair()
+    {
+        var fleet = new Fleet("a b c a b c").Create();
+        fleet.Change(new SetCollectionPlacement("docs", 3, new CollectionPlacement([], ["A"], []), Forced: false));
+
+        fleet.Stop(1);
+        fleet.Run(5);
+
+        fleet.State.FindingOf("rule-too-narrow")!.Severity.Should().Be(Severity.Error);
+        fleet.State.FindingOf("rule-unknown-name")!.Problem.Should().Contain("no worker is in zone 'A'");
+        fleet.State.FindingOf("shards-under-replicated")!.Outlook.Should().EndWith("3 are excluded by the collection's rules.");
+    }
+
+    [Fact]
+    public void MoreReplicas_ThatStillSurviveAZone_HaveNoWarning() => new Fleet("a b c a b c").Create()
+        .Change(new SetCollectionPlacement("docs", 5, CollectionPlacement.Anywhere, Forced: false)).Should().BeEmpty();
+
+    [Theory]
+    [InlineData("a b c a", null)]
+    [InlineData("a a a", "8 shards * will have no spare worker*")]
+    [InlineData("a a", "8 shards * will have only 2 replicas.")]
+    [InlineData("a a b b", "8 shards * will have so many replicas in one zone*")]
+    public void Creation_WarnsOfWhatTheClusterCannotOffer(string places, string? expected)
+    {
+        var warnings = new Fleet(places).Change(new CreateCollection("docs", 4, Distance.Cosine));
+
+        _ = expected is null ? warnings.Should().BeEmpty() : (object)warnings.Should().ContainMatch(expected);
+    }
+}

@@ -1,0 +1,145 @@
+using System.Globalization;
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Tests.Moves;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Tests.Health;
+
+/// <summary>
+/// Clusters with random zones, racks, disks, rules and outages. The test finds violations by brute force, without the checkers.
+/// </summary>
+public sealed class RandomClusterTests
+{
+    private const int HighWater = 85_000;
+    private const int LowWater = 80_000;
+
+    private static readonly string[] Zones = ["a", "b", "c", "d"];
+
+    /// <summary>Twenty seeds, or as many as <c>VECTRON_CLUSTER_SEEDS</c> says.</summary>
+    public static TheoryData<int> Seeds =>
+        [.. Enumerable.Range(1, int.Parse(Environment.GetEnvironmentVariable("VECTRON_CLUSTER_SEEDS") ?? "20", CultureInfo.InvariantCulture))];
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public void OnceQuiet_EachViolationIsMendedOrExplained_AndNothingMovesAgain(int seed)
+    {
+        var fleet = Disturb(new Random(seed));
+        var addedBefore = fleet.Workers.Added;
+
+        for (var (minutes, quiet) = (0, 0); quiet < 3; minutes++)
+        {
+            minutes.Should().BeLessThan(90, "the moves must end");
+            fleet.Run(1);
+            quiet = fleet.State.MovingShards.IsEmpty ? quiet + 1 : 0;
+        }
+
+        var (added, report) = (fleet.Workers.Added, HealthReport.Of(fleet.State));
+        fleet.Workers.Violations.Should().BeEmpty();
+        (added - addedBefore).Should().BeLessThanOrEqualTo(fleet.Shards.Sum(shard => shard.ReplicationFactor), "on average no replica moves twice");
+        foreach (var shard in fleet.Shards)
+        {
+            foreach (var (check, workerId, isMendable) in FindViolations(fleet.State, shard))
+            {
+                isMendable.Should().BeFalse("{0} should have been mended:\n{1}", check, fleet.Explain(shard.Id));
+                report.Findings.Should()
+                    .ContainSingle(finding => finding.Check == check && (finding.ShardIds.Contains(shard.Id) || finding.WorkerIds.Contains(workerId)))
+                    .Which.Outlook.Should().Contain(" waits. ");
+                fleet.Explain(shard.Id).Should().MatchRegex("(No eligible worker|without a live majority|must be replaced first|must have exactly).*$");
+            }
+        }
+
+        fleet.Run(5);
+        fleet.Workers.Added.Should().Be(added);
+    }
+
+    private static Fleet Disturb(Random random)
+    {
+        var (zones, racks) = (random.Next(1, 5), random.Next(0, 3));
+        var fleet = new Fleet(string.Join(' ', Enumerable.Range(0, random.Next(4, 9)).Select(_ => Place(zones))));
+        var otherFiles = new SortedDictionary<ulong, int>();
+        fleet.Workers.DiskOf = (id, replicas) => Math.Min(otherFiles.GetValueOrDefault(id, 5_000) + (replicas * 3_000), 100_000);
+        fleet.Cluster.Do(new UpdateSettings([new SettingValue("shards_per_collection", 4)]));
+        fleet.Create().Create("more");
+        for (var step = 0; step < 6; step++)
+        {
+            var worker = fleet.State.Workers.Values.ElementAt(random.Next(fleet.State.Workers.Count));
+            ulong[] zone = [.. fleet.State.Workers.Values.Where(other => other.Location.Zone == worker.Location.Zone).Select(other => other.Id)];
+            Action[] events =
+            [
+                () => fleet.Stop(worker.Id),
+                () => fleet.Stop(zone),
+                () => fleet.Start([.. fleet.Workers.Dead]),
+                () => fleet.Add($"{Place(Zones.Length)} {Place(Zones.Length)}"),
+                () => otherFiles[worker.Id] = random.Next(60_000, 90_000),
+                () => fleet.Cluster.Do(worker.IsDraining ? new UndrainWorker(worker.Id) : new DrainWorker(worker.Id)),
+                () => fleet.Cluster.Do(new SetCollectionPlacement(
+                    "docs", random.Next(2) == 0 ? 3 : 5, new CollectionPlacement([], [], [Zones[random.Next(Zones.Length)]]), Forced: false)),
+            ];
+            events[random.Next(events.Length)]();
+            fleet.Workers.Run(random.Next(1, 40) * 5_000);
+        }
+
+        fleet.Start([.. fleet.Workers.Dead.Where(_ => random.Next(3) > 0)]);
+        return fleet;
+
+        string Place(int zoneCount) => Zones[random.Next(zoneCount)] + (racks == 0 ? "" : "/" + "123"[random.Next(racks + 1)]);
+    }
+
+    private static IEnumerable<(string Check, ulong WorkerId, bool IsMendable)> FindViolations(PlacementSnapshot state, Shard shard)
+    {
+        var avoided = state.Collections[shard.Collection].Placement.AvoidZones;
+        Worker[] members = [.. shard.Replicas.Select(id => state.Workers[id])];
+        Worker[] allowed = [.. state.Workers.Values.Where(worker => !avoided.Contains(worker.Location.Zone))];
+        Worker[] others = [.. allowed.Where(worker => !shard.IsHost(worker.Id))];
+        Worker[] targets = [.. others.Where(worker => worker is { IsServing: true, IsDraining: false, Load.DiskMilliPercent: < HighWater } && !shard.IsFormerHost(worker.Id) && !worker.IsUnsteadyAt(state.ClockUnixMs))];
+        Worker[] roomy = [.. targets.Where(worker => worker.Load.DiskMilliPercent < LowWater && worker.StartFailedUnixMs == 0)];
+        var live = members.Count(worker => worker.IsServing);
+        var isIntact = live == members.Length && live == shard.ReplicationFactor;
+        var zoneShare = (int)Math.Ceiling(members.Length / (double)Math.Max(allowed.DistinctBy(worker => worker.Location.Zone).Count(), 1));
+        if (live < shard.ReplicationFactor)
+        {
+            yield return ("shards-under-replicated", 0, live > members.Length / 2 && targets.Length > 0);
+        }
+
+        foreach (var member in members)
+        {
+            var now = Neighbours(member, member);
+            if (member is { IsDraining: true, IsServing: true })
+            {
+                yield return ("worker-draining", member.Id, isIntact && targets.Length > 0);
+            }
+            else if (member is { IsServing: true, Load.DiskMilliPercent: >= HighWater })
+            {
+                yield return ("worker-disk-full", member.Id, isIntact && roomy.Any(target => Neighbours(target, member).CompareTo(now) <= 0));
+            }
+
+            if (avoided.Contains(member.Location.Zone))
+            {
+                yield return ("collection-rules", 0, isIntact && targets.Length > 0);
+            }
+
+            if (members.Length <= shard.ReplicationFactor && now.InZone + 1 > zoneShare && others.Any(other => Neighbours(other, member).InZone < now.InZone))
+            {
+                yield return ("zone-spread", 0, isIntact && roomy.Any(target => Neighbours(target, member).InZone < now.InZone));
+            }
+
+            if (members.Length <= shard.ReplicationFactor && member.Location.Rack.Length > 0 && now.InRack > 0
+                && others.Any(other => other.Location.Zone == member.Location.Zone && Neighbours(other, member).InRack < now.InRack))
+            {
+                yield return ("rack-spread", 0, isIntact && roomy.Any(target => Neighbours(target, member).CompareTo(now) < 0));
+            }
+        }
+
+        (int InZone, int InRack) Neighbours(Worker place, Worker leaving) => (
+            members.Count(other => other != leaving && other.Location.Zone == place.Location.Zone),
+            members.Count(other => other != leaving && other.Location == place.Location));
+    }
+}

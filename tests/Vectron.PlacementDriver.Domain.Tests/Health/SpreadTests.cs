@@ -1,0 +1,102 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Tests.Moves;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Tests.Health;
+
+/// <summary>Shards with too many replicas in one zone or rack.</summary>
+public sealed class SpreadTests
+{
+    [Fact]
+    public void ZoneThatReturns_IsReportedWhileOnlyFormerMembersAreThere_AndMendedWithNewWorkers()
+    {
+        var fleet = new Fleet("a b c a b").Create();
+        fleet.Stop(3);
+        fleet.Run(10);
+        fleet.State.FindingOf("zone-spread")!.Outlook.Should().Contain("1 is down");
+
+        fleet.Start(3);
+        fleet.Run(10);
+
+        var finding = fleet.State.FindingOf("zone-spread")!;
+        finding.Problem.Should().Be("8 shards (1, 2, 3, 4, 5 and 3 more) have too many replicas in one zone and would stop if that zone failed");
+        finding.Outlook.Should().Be("Shard 1 waits. No eligible worker: 3 already hold it, 1 is too close to other replicas, 1 is a former member.");
+
+        fleet.Add("c").Run(20);
+
+        fleet.Shards.Should().OnlyContain(shard => fleet.CountZones(shard) == 3);
+        fleet.State.FindingOf("zone-spread").Should().BeNull();
+        fleet.Cluster.ShouldBeHealthy(fleet.Workers);
+    }
+
+    [Fact]
+    public void NewZone_GetsOneReplicaOfEachShard_EvenIfThatIsUnbalanced()
+    {
+        var fleet = new Fleet("a a a b b b").Create();
+        fleet.State.FindingOf("zone-spread").Should().BeNull("two zones allow nothing better");
+
+        fleet.Add("c").Run(20);
+
+        fleet.Cluster.Worker(7).Shards.Should().HaveCount(8);
+    }
+
+    [Fact]
+    public void NewRacks_TakeReplicasThatSharedARack()
+    {
+        var fleet = new Fleet("a/1 a/1 a/1 a/1 a/1 a/1").Create();
+
+        fleet.Add("a/2 a/3");
+        fleet.State.FindingOf("rack-spread")!.Should().BeEquivalentTo(new { Count = 8, Outlook = "Moves start next." });
+        fleet.Run(30);
+
+        fleet.Shards.Should().OnlyContain(shard => shard.Replicas.Contains(7ul) && shard.Replicas.Contains(8ul));
+        fleet.State.FindingOf("rack-spread").Should().BeNull();
+    }
+
+    [Fact]
+    public void ZoneThatTheRulesExclude_IsNoReasonToMove()
+    {
+        var fleet = new Fleet("a a b b").Create();
+        fleet.Change(new SetCollectionPlacement("docs", 3, new CollectionPlacement([], [], ["c"]), Forced: false));
+
+        fleet.Add("c");
+
+        fleet.State.FindingOf("zone-spread").Should().BeNull();
+        MovePlanner.PlanWhole(fleet.State).Should().BeEmpty();
+    }
+
+    [Fact]
+    public void ShardWhoseNewReplicaMightBeEmpty_IsReportedAndStays()
+    {
+        var fleet = new Fleet("a a b b").Create();
+        fleet.Cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
+        fleet.Run(10);
+
+        fleet.Add("c").Run(5);
+
+        fleet.Workers.Added.Should().Be(0);
+        fleet.State.FindingOf("zone-spread")!.Outlook.Should().Contain("a new replica of shard 1 might be empty");
+    }
+
+    [Theory]
+    [InlineData(FeatureLevels.MendedPlacement - 1, "Shard 1 waits. Such moves start once all driver nodes are upgraded.")]
+    [InlineData(FeatureLevels.MendedPlacement, "Moves are due, but an operator has paused rebalance.")]
+    public void MovesThatMayNotStart_AreExplained(int level, string outlook)
+    {
+        var fleet = new Fleet("a a b b", level).Create();
+        fleet.Cluster.Do(new PauseScheduling(SchedulingKind.Rebalance, ""));
+
+        fleet.Add("c").Run(1);
+
+        fleet.Workers.Added.Should().Be(0);
+        fleet.State.FindingOf("zone-spread")!.Outlook.Should().Be(outlook);
+    }
+}
