@@ -104,8 +104,8 @@ internal sealed class FindingBuilder(MovePlanning planning)
             !isPlanned ? null
             : snapshot.Freeze is not null ? "Nothing moves while the cluster is frozen."
             : !snapshot.MaySchedule(kind) ? $"Moves are due, but an operator has paused {SchedulingName.Of(kind)}."
-            : moving == 0 ? "Moves start next."
-            : "More follow.",
+            : snapshot.MovingShards.IsEmpty ? "Moves start next."
+            : "Further moves start as the limits on concurrent moves allow.",
 
             // A wait that ends by itself must not hide one that needs an operator.
             waits.Count == 0 ? null : Explain(waits.OrderBy(wait => wait.Reason is WaitReason.NotDeadYet or WaitReason.GracePeriod).First()),

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Workers;
@@ -30,6 +31,7 @@ internal static class PlacementForecast
         var (shards, workers, misreplicated) = (snapshot.Shards.ToBuilder(), snapshot.Workers.ToBuilder(), snapshot.MisreplicatedShards.ToBuilder());
         foreach (var (id, sourceId, targetId) in moves)
         {
+            var bytes = ReplicaSize.Of(snapshot, shards[id]).ReportedBytes;
             var shard = shards[id] = Finish(shards[id], sourceId, targetId);
             _ = shard.Replicas.Length == shard.ReplicationFactor ? misreplicated.Remove(id) : misreplicated.Add(id);
             foreach (var worker in new[] { sourceId, targetId }.Select(workerId => workers.GetValueOrDefault(workerId)).OfType<Worker>())
@@ -37,6 +39,7 @@ internal static class PlacementForecast
                 workers[worker.Id] = worker with
                 {
                     Shards = worker.Id == targetId ? worker.Shards.Add(id) : worker.Shards.Remove(id),
+                    Load = WithBytes(worker, worker.Id == targetId ? bytes : -bytes),
                     MovingShards = worker.MovingShards.Remove(id),
                     StoppedShards = worker.StoppedShards.RemoveAll(stopped => stopped.ShardId == id),
                 };
@@ -51,6 +54,13 @@ internal static class PlacementForecast
             MovingShards = [],
         };
     }
+
+    private static WorkerLoad WithBytes(Worker worker, long bytes) => worker.Resources.DiskBytes <= 0
+        ? worker.Load
+        : worker.Load with
+        {
+            DiskMilliPercent = (int)Int128.Clamp(worker.Load.DiskMilliPercent + ((Int128)bytes * 100_000 / worker.Resources.DiskBytes), 0, 100_000),
+        };
 
     private static Shard Finish(Shard shard, ulong sourceId, ulong targetId)
     {

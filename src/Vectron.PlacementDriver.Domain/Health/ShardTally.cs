@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Validation;
 
@@ -19,7 +20,7 @@ public readonly record struct ShardTally(Shard Shard, int Live, int Counted, int
         : ShardHealth.Full;
 
     /// <summary>The number of live replicas that the group needs to commit.</summary>
-    public int Majority => (Shard.Replicas.Length / 2) + 1;
+    public int Majority => ((Shard.Replicas.Length - (FindPendingMember(Shard) == 0 ? 0 : 1)) / 2) + 1;
 
     /// <summary>Counts the replicas of a shard.</summary>
     public static ShardTally Of(IPlacementState state, Shard shard)
@@ -27,6 +28,11 @@ public readonly record struct ShardTally(Shard Shard, int Live, int Counted, int
         var (live, counted, complete, unverified) = (0, 0, 0, 0);
         foreach (var id in shard.Replicas)
         {
+            if (id == FindPendingMember(shard))
+            {
+                continue;
+            }
+
             var worker = state.FindWorker(id);
             var (replica, copy) = (HealthOf.Replica(state, shard, worker), HealthOf.Copy(state, shard, worker));
 
@@ -43,4 +49,7 @@ public readonly record struct ShardTally(Shard Shard, int Live, int Counted, int
 
     /// <summary>Describes the redundancy, such as "2 of 3 replicas".</summary>
     public string Describe() => Sentence.Of($"{Counted} of {Shard.ReplicationFactor} replicas");
+
+    // Until the leader reports the new member, the group may still consist of the old ones, which must commit the change.
+    private static ulong FindPendingMember(Shard shard) => shard.Move is { Phase: MovePhase.Adding } move ? move.TargetId : 0;
 }

@@ -14,6 +14,6 @@ internal static partial class EnglishMessages
         (MessageCode.WorkersWithoutSpace, "without enough disk space"),
         (MessageCode.DeciderHasSpace, "worker {0} has enough disk space for shard {1}"),
         (MessageCode.DeciderSpacePromised, "the replicas that are being moved to worker {0} may fill its disk"),
-        (MessageCode.DeciderNoSpace, "the disk of worker {0} is {1} % full, and with shard {2} it would reach the limit of {3} %"),
+        (MessageCode.DeciderNoSpace, "the disk of worker {0} is {1} % full, and with shard {2} it might reach the limit of {3} %"),
     ];
 }

@@ -63,7 +63,7 @@ internal static class RebalancePlanner
         return MayTake(planning.Pool.LeastLoaded) ? planning.Pool.LeastLoaded : candidates.FirstOrDefault(MayTake);
 
         bool MayTake(Candidate candidate) =>
-            !candidate.Worker.IsUnsteadyAt(planning.Snapshot.ClockUnixMs) && !DiskSpaceDecider.IsAboveLowWater(planning.Snapshot, candidate.Worker);
+            !candidate.Worker.IsUnsteadyAt(planning.Snapshot.ClockUnixMs) && !DiskSpaceDecider.IsTooFullToBalance(planning.Context, candidate.Worker);
     }
 
     // Prefers shards that keep a spare worker, even if they have to wait. Among these, it prefers shards that the donor does not lead, so

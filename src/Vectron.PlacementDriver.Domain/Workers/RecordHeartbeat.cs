@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.SplitMerge;
 using Vectron.PlacementDriver.Domain.Upgrades;
@@ -88,6 +89,7 @@ public sealed record RecordHeartbeat(
             LastReturn = WorkerReturn.AfterHeartbeat(draft, worker),
             LastHeartbeatUnixMs = draft.ClockUnixMs,
             Load = Load.Clamped(),
+            DiskWasFull = DiskSpaceDecider.WasFull(draft, worker, Load.DiskMilliPercent) ? true : null,
             ShardLoads = ReplicaLoads.Take(worker, ShardLoads),
             Indexes = draft.FeatureLevel >= FeatureLevels.CompleteCopies ? ReplicaIndexes.Take(worker, Progress) : null,
             StrangeShardId = strange,

@@ -152,6 +152,10 @@ public sealed record Worker
     [SinceLevel(FeatureLevels.ReturningWorkers)]
     public WorkerReturn? LastReturn { get; init; }
 
+    /// <summary>True from when its disk reaches the high-water mark until its usage is below half of that; otherwise null.</summary>
+    [SinceLevel(FeatureLevels.MendedPlacement)]
+    public bool? DiskWasFull { get; init; }
+
     /// <summary>Whether it reports only what the original specification has, see <see cref="BasicWorkers"/>.</summary>
     [JsonIgnore]
     public bool IsBasic => Protocol == WorkerProtocol.Basic;

@@ -1,13 +1,5 @@
-using Vectron.PlacementDriver.Domain.Answers;
-using Vectron.PlacementDriver.Domain.Collections;
-using Vectron.PlacementDriver.Domain.Copies;
-using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Scheduling;
-using Vectron.PlacementDriver.Domain.Settings;
-using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Tests.Moves;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
@@ -21,7 +13,7 @@ public sealed class DiskTests
         var fleet = new Fleet("a a a a a a").Create().Create("more");
         fleet.Cluster.Worker(1).Shards.Should().HaveCount(8);
 
-        // Each replica takes 12 %, so six are below the high-water mark and seven are above the low-water mark.
+        // Each replica takes 12 %, so six are below the low-water mark and seven reach the high-water mark.
         fleet.Workers.DiskOf = (id, replicas) => id == 1 ? 1_000 + (replicas * 12_000) : 10_000;
         fleet.Run(60);
 

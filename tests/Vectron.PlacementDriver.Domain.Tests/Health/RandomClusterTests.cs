@@ -1,14 +1,8 @@
 using System.Globalization;
-using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Collections;
-using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Moves;
-using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Tests.Moves;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
@@ -34,11 +28,13 @@ public sealed class RandomClusterTests
         var fleet = Disturb(new Random(seed));
         var addedBefore = fleet.Workers.Added;
 
-        for (var (minutes, quiet) = (0, 0); quiet < 3; minutes++)
+        // The longest wait that ends by itself is ten minutes.
+        for (var (minutes, quiet) = (0, 0); quiet < 11; minutes++)
         {
-            minutes.Should().BeLessThan(90, "the moves must end");
+            minutes.Should().BeLessThan(120, "the moves must end:\n{0}", minutes < 120 ? "" : RecentHistory(fleet));
+            var entries = fleet.State.History.Count;
             fleet.Run(1);
-            quiet = fleet.State.MovingShards.IsEmpty ? quiet + 1 : 0;
+            quiet = fleet.State.History.Count == entries ? quiet + 1 : 0;
         }
 
         var (added, report) = (fleet.Workers.Added, HealthReport.Of(fleet.State));
@@ -46,6 +42,19 @@ public sealed class RandomClusterTests
         (added - addedBefore).Should().BeLessThanOrEqualTo(fleet.Shards.Sum(shard => shard.ReplicationFactor), "on average no replica moves twice");
         foreach (var shard in fleet.Shards)
         {
+            if (shard.IsMoving)
+            {
+                ShardTally.Of(fleet.State, shard).Health.Should().BeOneOf(
+                    [ShardHealth.NoMajority, ShardHealth.None], "only a lost majority may hold up a move:\n{0}", fleet.Explain(shard.Id));
+                fleet.Workers[shard.Id].HasQuorum(id => !fleet.Workers.Dead.Contains(id)).Should().BeFalse();
+            }
+
+            // Such moves keep their share of the limits, so they can hold up others.
+            if (shard.IsMoving || (!fleet.State.MovingShards.IsEmpty && fleet.Explain(shard.Id).EndsWith("It waits until fewer moves are in progress.", StringComparison.Ordinal)))
+            {
+                continue;
+            }
+
             foreach (var (check, workerId, isMendable) in FindViolations(fleet.State, shard))
             {
                 isMendable.Should().BeFalse("{0} should have been mended:\n{1}", check, fleet.Explain(shard.Id));
@@ -57,8 +66,10 @@ public sealed class RandomClusterTests
         }
 
         fleet.Run(5);
-        fleet.Workers.Added.Should().Be(added);
+        fleet.Workers.Added.Should().Be(added, "nothing may move again:\n{0}", RecentHistory(fleet));
     }
+
+    private static string RecentHistory(Fleet fleet) => string.Join('\n', fleet.State.History.Entries.TakeLast(10).Select(entry => entry.Text));
 
     private static Fleet Disturb(Random random)
     {
@@ -100,7 +111,7 @@ public sealed class RandomClusterTests
         Worker[] allowed = [.. state.Workers.Values.Where(worker => !avoided.Contains(worker.Location.Zone))];
         Worker[] others = [.. allowed.Where(worker => !shard.IsHost(worker.Id))];
         Worker[] targets = [.. others.Where(worker => worker is { IsServing: true, IsDraining: false, Load.DiskMilliPercent: < HighWater } && !shard.IsFormerHost(worker.Id) && !worker.IsUnsteadyAt(state.ClockUnixMs))];
-        Worker[] roomy = [.. targets.Where(worker => worker.Load.DiskMilliPercent < LowWater && worker.StartFailedUnixMs == 0)];
+        Worker[] roomy = [.. targets.Where(worker => worker.Load.DiskMilliPercent < LowWater && worker.DiskWasFull is null && worker.StartFailedUnixMs == 0)];
         var live = members.Count(worker => worker.IsServing);
         var isIntact = live == members.Length && live == shard.ReplicationFactor;
         var zoneShare = (int)Math.Ceiling(members.Length / (double)Math.Max(allowed.DistinctBy(worker => worker.Location.Zone).Count(), 1));

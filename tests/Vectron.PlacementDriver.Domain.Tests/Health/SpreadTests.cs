@@ -1,14 +1,8 @@
-using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Collections;
-using Vectron.PlacementDriver.Domain.Copies;
-using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Settings;
-using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Tests.Moves;
 using Vectron.PlacementDriver.Domain.Upgrades;
-using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
 
@@ -28,7 +22,7 @@ public sealed class SpreadTests
 
         var finding = fleet.State.FindingOf("zone-spread")!;
         finding.Problem.Should().Be("8 shards (1, 2, 3, 4, 5 and 3 more) have too many replicas in one zone and would stop if that zone failed");
-        finding.Outlook.Should().Be("Shard 1 waits. No eligible worker: 3 already hold it, 1 is too close to other replicas, 1 is a former member.");
+        finding.Outlook.Should().Be("Shard 1 waits. No eligible worker: 3 already hold it, 1 is a former member, 1 is too close to other replicas.");
 
         fleet.Add("c").Run(20);
 

@@ -21,6 +21,8 @@ internal sealed class Group(IEnumerable<ulong> initialMembers)
     /// <summary>Replaces a leader that is gone with the live member that has the lowest id.</summary>
     public void Elect(Func<ulong, bool> isLive)
     {
+        // Followers that time out become candidates, and name no leader until one is elected.
+        Leader = isLive(Leader) ? Leader : 0;
         if (HasQuorum(isLive) && !(Members.Contains(Leader) && Running.Contains(Leader) && isLive(Leader)))
         {
             Leader = Members.First(one => Running.Contains(one) && isLive(one));

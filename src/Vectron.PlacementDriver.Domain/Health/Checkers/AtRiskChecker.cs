@@ -7,7 +7,7 @@ internal sealed class AtRiskChecker : ShardChecker
 {
     public override string Name => "shards-at-risk";
 
-    public override bool IsViolated(HealthContext context, in ShardTally tally) => tally.Shard.Replicas.Length > 1 && tally.Live == tally.Majority;
+    public override bool IsViolated(HealthContext context, in ShardTally tally) => tally.Majority > 1 && tally.Live == tally.Majority;
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) => null;
 

@@ -7,9 +7,9 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
 /// <summary>Rejects a move that would fill the target's disk, counting the replicas that are already being moved there.</summary>
 /// <remarks>
-/// Balancing stops at a low-water mark, so that a worker is not refilled right after it gave replicas away. An
-/// estimated size never forbids a move. It only delays the move until earlier moves have finished and their real size
-/// is known.
+/// Balancing must not refill a worker that gave replicas away. It stops at a low-water mark, and earlier if the disk was full before and
+/// one more of its average replicas would fill it again. Otherwise an estimated size never forbids a move. It delays the move until the
+/// earlier ones have finished and the disk shows their real size.
 /// </remarks>
 internal sealed class DiskSpaceDecider : IDecider
 {
@@ -21,9 +21,21 @@ internal sealed class DiskSpaceDecider : IDecider
     /// <inheritdoc/>
     public CodedMessage Short { get; } = MessageCode.WorkersWithoutSpace.With();
 
-    /// <summary>Whether a worker's disk is too full for any balancing move.</summary>
-    public static bool IsAboveLowWater(IPlacementState state, Worker worker) =>
-        state.FeatureLevel >= FeatureLevels.MendedPlacement && worker.Load.DiskMilliPercent >= LimitFor(state, MoveKind.Rebalance);
+    /// <summary>The value of <see cref="Worker.DiskWasFull"/> after a worker has reported its disk usage.</summary>
+    public static bool WasFull(IPlacementState state, Worker worker, int milliPercent) => state.FeatureLevel >= FeatureLevels.MendedPlacement
+        && milliPercent >= state.Settings.DiskHighWaterMilliPercent / (worker.DiskWasFull == true ? 2 : 1);
+
+    /// <summary>Whether a worker's disk is too full for any further balancing move.</summary>
+    public static bool IsTooFullToBalance(PlacementContext context, Worker worker)
+    {
+        var (state, used) = (context.State, (long)worker.Load.DiskMilliPercent);
+        return state.FeatureLevel >= FeatureLevels.MendedPlacement
+            && (used >= LimitFor(state, MoveKind.Rebalance) || (worker.DiskWasFull == true && WouldRefill()));
+
+        // It takes one replica at a time, because its disk usage does not show the effect of a move in progress.
+        bool WouldRefill() => context.InFlight.OfWorker(worker.Id) > 0
+            || (!worker.Shards.IsEmpty && used + (used / worker.Shards.Count) >= state.Settings.DiskHighWaterMilliPercent);
+    }
 
     /// <inheritdoc/>
     public Verdict Judge(in PlacementQuestion question)
@@ -32,6 +44,11 @@ internal sealed class DiskSpaceDecider : IDecider
         if (context.State.FeatureLevel < FeatureLevels.MendedPlacement || question.Kind is not { } kind)
         {
             return Verdict.Yes;
+        }
+
+        if (kind == MoveKind.Rebalance && IsTooFullToBalance(context, worker))
+        {
+            return Verdict.No;
         }
 
         var limit = LimitFor(context.State, kind);
