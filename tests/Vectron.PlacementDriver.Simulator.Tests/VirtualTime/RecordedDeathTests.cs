@@ -30,17 +30,17 @@ public sealed class RecordedDeathTests
     };
 
     [Fact]
-    public void Replay_WorkerDeclaredDown_StartsRepairsInAllShardsAndWaitsForRemoval()
+    public void Replay_WorkerDeclaredDown_StartsTheRepairsThatFitAndWaitsForRemoval()
     {
         var most = 0;
         var (state, victim) = Play(after => most = Math.Max(most, after.Shards.Values.Max(shard => (int?)shard.Replicas.Length) ?? 0));
 
         state.Shards.Should().HaveCount(16);
         state.Workers[victim].IsDown.Should().BeTrue();
-        foreach (var shard in state.Shards.Values)
+        state.MovingShards.Should().HaveCount(11, "the workers report half-full disks, so 12 of the 16 replicas might take worker 4 above 85 %");
+        foreach (var shard in state.MovingShards.Select(id => state.Shards[id]))
         {
             var move = shard.Move;
-            move.Should().NotBeNull();
             (move!.Kind, move.SourceId, move.TargetId, move.RemovesFirst).Should().Be((MoveKind.Repair, victim, 4UL, true));
             move.Phase.Should().Be(MovePhase.Removing, "the recorded leaders never report that the dead worker was removed");
             shard.Replicas.Should().HaveCount(2).And.NotContain(victim);
