@@ -47,7 +47,7 @@ public static class ShardFounding
 
         if (shard.IsForming)
         {
-            return Sentence.Of($"shard {shard.Id} is to take over the keys of others, which serve until it can");
+            return Sentence.Of($"shard {shard.Id} belongs to a split or merge, and the old shards keep serving until it is ready");
         }
 
         var alive = 0;
@@ -58,9 +58,9 @@ public static class ShardFounding
 
         var majority = (shard.BootstrapMembers.Length / 2) + 1;
         return alive >= majority
-            ? Sentence.Of($"shard {shard.Id} has never had a leader, and {alive} of its {shard.BootstrapMembers.Length} first members live: they are waited for")
+            ? Sentence.Of($"shard {shard.Id} has never had a leader, but {alive} of its {shard.BootstrapMembers.Length} initial members are alive and may still elect one")
             : shard.StartedBy.Length >= majority
-                ? Sentence.Of($"shard {shard.Id} has never been seen with a leader, but {shard.StartedBy.Length} of its {shard.BootstrapMembers.Length} first members ran it: data may exist, bring them back or delete the collection")
+                ? Sentence.Of($"shard {shard.Id} has never reported a leader, but {shard.StartedBy.Length} of its {shard.BootstrapMembers.Length} initial members ran it, so data may exist: bring them back or delete the collection")
                 : null;
     }
 

@@ -120,17 +120,17 @@ internal sealed class HungReplicaWatch : IScheduledDuty
         return StandsStill((worker.Id, shardId), mark, stallMs) || (isKnown && mark is not null);
     }
 
-    private bool StandsStill((ulong Worker, ulong Shard) replica, long? mark, long stallMs)
+    private bool StandsStill((ulong Worker, ulong Shard) key, long? mark, long stallMs)
     {
         if (mark is not { } last)
         {
-            suspects.Remove(replica);
+            suspects.Remove(key);
             return false;
         }
 
-        if (!suspects.TryGetValue(replica, out var known) || known.Mark != last)
+        if (!suspects.TryGetValue(key, out var known) || known.Mark != last)
         {
-            suspects[replica] = (last, observed.NowUnixMs);
+            suspects[key] = (last, observed.NowUnixMs);
             return false;
         }
 
