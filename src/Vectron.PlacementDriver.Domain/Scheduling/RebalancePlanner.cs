@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
@@ -70,6 +71,11 @@ internal static class RebalancePlanner
     // that leadership stays where it is.
     private static (Shard Shard, Candidate Target)? FindMove(MovePlanning planning, Candidate donor, ref bool isThrottled)
     {
+        if (!HasSafeShard(planning.Snapshot, donor.Worker))
+        {
+            return null;
+        }
+
         foreach (var keepsSpare in (ReadOnlySpan<bool>)[true, false])
         {
             var move = FindMove(planning, donor, keepsSpare, leads: false, ref isThrottled)
@@ -109,6 +115,20 @@ internal static class RebalancePlanner
         }
 
         return null;
+    }
+
+    // With workers whose snapshots may be empty, no shard can move. One pass finds that faster than the four above.
+    private static bool HasSafeShard(PlacementSnapshot snapshot, Worker donor)
+    {
+        foreach (var id in donor.Shards)
+        {
+            if (!CopyRule.NewReplicaMayBeEmpty(snapshot, snapshot.Shards[id]))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     private static Candidate? FindTarget(MovePlanning planning, Shard shard, Candidate donor, ref bool isThrottled)

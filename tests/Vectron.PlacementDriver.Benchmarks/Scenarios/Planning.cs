@@ -26,9 +26,11 @@ internal sealed class Planning() : Scenario("plan", "P10", "planning for 10,000 
         Measure(run, "ms for all moves after 100 deaths", states.HundredDead, MovePlanner.PlanWhole);
         Measure(run, "ms for all moves of 100 draining", states.HundredDraining, MovePlanner.PlanWhole);
         Measure(run, "ms for all moves to 100 new", states.HundredNew, MovePlanner.PlanWhole);
-        Measure(run, "ms while every shard crowds a zone", states.ZoneAdded, state => MovePlanner.Plan(state));
+        Measure(run, "ms to spread over a new zone", states.ZoneAdded, state => MovePlanner.Plan(state));
+        Measure(run, "ms while new replicas might be empty", states.ZoneAddedWithoutProof, state => MovePlanner.Plan(state));
         Measure(run, "ms for the answer to plan", states.Balanced, state => MovePlan.Next(state).Describe(state));
         Measure(run, "ms for the answer to plan after 100 deaths", states.HundredDead, state => MovePlan.Next(state).Describe(state));
+        Measure(run, "ms for the answer to plan with a new zone", states.ZoneAdded, state => MovePlan.Next(state).Describe(state));
         Measure(run, "ms for the health report", states.HundredDead, HealthReport.Of);
         return Task.CompletedTask;
     }

@@ -16,6 +16,9 @@ internal sealed class PlannedStates
     {
         this.workers = workers;
         Balanced = GrownState.Of(workers, progress).Machine.Current;
+
+        // Otherwise no replica could be proven complete, and nothing would move.
+        Balanced = Balanced with { Settings = Balanced.Settings with { TrustReplicas = 1 } };
         OneDead = With(1, worker => worker with { Healthy = false, DownSinceUnixMs = 1 });
         HundredDead = With(100, worker => worker with { Healthy = false, DownSinceUnixMs = 1 });
         HundredDraining = With(100, worker => worker with { DrainingSinceUnixMs = 1 });
@@ -37,6 +40,7 @@ internal sealed class PlannedStates
                 Location = new WorkerLocation("", worker.Shards.IsEmpty ? "new" : worker.Id % 2 == 0 ? "even" : "odd", ""),
             }))),
         };
+        ZoneAddedWithoutProof = ZoneAdded with { Settings = ZoneAdded.Settings with { TrustReplicas = null } };
         Weighed = Weigh(_ => 1_000_000);
         HundredHeavy = Weigh(shard => shard % 100 == 0 ? 10_000_000 : 1_000_000);
     }
@@ -58,6 +62,9 @@ internal sealed class PlannedStates
 
     /// <summary>A hundred workers joined in a third zone, so every shard has to move a replica.</summary>
     public PlacementSnapshot ZoneAdded { get; }
+
+    /// <summary>The same, but no shard may move, because new replicas might be empty.</summary>
+    public PlacementSnapshot ZoneAddedWithoutProof { get; }
 
     /// <summary>Every worker reports what its replicas hold, and it is even.</summary>
     public PlacementSnapshot Weighed { get; }

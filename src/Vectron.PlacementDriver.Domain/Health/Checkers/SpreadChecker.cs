@@ -19,7 +19,7 @@ internal abstract class SpreadChecker : ShardChecker
 {
     public override SchedulingKind? MendedBy => SchedulingKind.Rebalance;
 
-    public override bool IsViolated(HealthContext context, in ShardTally tally) => IsViolated(context, tally.Shard);
+    public override bool IsViolated(HealthContext context, in ShardTally tally) => IsCrowded(context, tally.Shard) && FindCrowded(context, tally.Shard).Any();
 
     public override Wait? Mend(MovePlanning planning, Shard shard)
     {
@@ -41,7 +41,9 @@ internal abstract class SpreadChecker : ShardChecker
 
     protected override IEnumerable<Shard> FindShardsToMend(MovePlanning planning) =>
         planning.Snapshot.FeatureLevel >= FeatureLevels.MendedPlacement && HasChoice(planning.Health.WorkersFor(CollectionPlacement.Anywhere).Eligible)
-            ? planning.Health.Shards.TakeWhile(_ => !planning.IsFullForBalance).Where(shard => IsViolated(planning.Health, shard))
+            ? planning.Health.Shards.TakeWhile(_ => !planning.IsFullForBalance)
+                .Where(shard => IsCrowded(planning.Health, shard) && !CopyRule.NewReplicaMayBeEmpty(planning.Snapshot, shard))
+                .Where(shard => FindCrowded(planning.Health, shard).Any())
             : [];
 
     /// <summary>Whether the workers are in enough different places for this checker to find anything.</summary>
@@ -60,12 +62,11 @@ internal abstract class SpreadChecker : ShardChecker
     protected abstract CodedMessage Explain(Shard shard, WorkerLocation place, (int InZone, int InRack) neighbours);
 
     // A moving shard has an extra replica for a while, which is no violation.
-    private bool IsViolated(HealthContext context, Shard shard) =>
+    private bool IsCrowded(HealthContext context, Shard shard) =>
         context.WorkersFor(shard).Known is var workers
         && HasChoice(workers)
         && shard.Replicas.Length <= shard.ReplicationFactor
-        && IsCrowded(shard, workers, Topology.CountMostTogether(context.Snapshot, shard))
-        && FindCrowded(context, shard).Any();
+        && IsCrowded(shard, workers, Topology.CountMostTogether(context.Snapshot, shard));
 
     private IEnumerable<Worker> FindCrowded(HealthContext context, Shard shard)
     {
