@@ -2,8 +2,8 @@ namespace Vectron.PlacementDriver.Replication;
 
 /// <summary>
 /// The clock that a leader uses for the timestamps of log entries. It is normally the wall clock. If the replicated
-/// state has a later time, this clock continues from that time instead. So it never goes back, and it keeps running
-/// when the wall clock is set back.
+/// state has a later time, this clock continues from that time instead. The clock therefore never goes backwards, and
+/// keeps running when the wall clock is set back.
 /// </summary>
 /// <remarks>
 /// While this clock is ahead of the wall clock, it runs 10% slower until the wall clock catches up. Timeouts then take

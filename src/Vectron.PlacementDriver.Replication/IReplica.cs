@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Replication;
 
 /// <summary>
 /// Proposes commands and serves reads on this node's copy of the replicated state. The real implementation is a Raft
-/// member. Tests of the higher layers use an in-memory one.
+/// member. Tests of the higher layers use an in-memory implementation.
 /// </summary>
 public interface IReplica
 {
@@ -68,8 +68,8 @@ public interface IReplica
 
     /// <summary>
     /// Calls the observer with the current state, and then with each new state and its changes, in order. If the
-    /// changes are null, the state replaces all earlier ones. The observer gets each state before <see cref="Current"/>
-    /// and reads return it.
+    /// changes are null, the observer must discard what it derived from earlier states. The observer gets each state
+    /// before <see cref="Current"/> and reads return it.
     /// </summary>
     /// <param name="observer">Called synchronously while an entry is applied: must be quick and must not throw.</param>
     void Observe(Action<PlacementSnapshot, StateChanges?> observer);

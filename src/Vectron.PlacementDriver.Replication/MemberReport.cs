@@ -14,22 +14,24 @@ public sealed record MemberReport(ulong NodeId, string RaftAddress, string Incar
     /// <summary>The category of <see cref="Problem"/>.</summary>
     public MemberProblem ProblemKind { get; init; }
 
-    /// <summary>The version of its program.</summary>
+    /// <summary>The member's program version.</summary>
     public string Version { get; init; } = "";
 
-    /// <summary>The highest feature level that it supports; 0 when it did not answer.</summary>
+    /// <summary>The highest feature level that the member supports; 0 if it did not answer.</summary>
     public int MaxFeatureLevel { get; init; }
 
-    /// <summary>Its role and progress; null when it did not answer.</summary>
+    /// <summary>The member's role and progress; null if it did not answer.</summary>
     public ReplicaStatus? Status { get; init; }
 
-    /// <summary>The index of its newest snapshot; 0 without one.</summary>
+    /// <summary>The index of the member's newest snapshot; 0 if it has none.</summary>
     public long SnapshotIndex { get; init; }
 
-    /// <summary>Its wall clock minus this node's, accurate to half of <see cref="RoundTrip"/>.</summary>
+    /// <summary>
+    /// The member's wall clock minus this node's wall clock, accurate to half of <see cref="RoundTrip"/>.
+    /// </summary>
     public TimeSpan ClockOffset { get; init; }
 
-    /// <summary>How long its answer took.</summary>
+    /// <summary>How long the member took to answer.</summary>
     public TimeSpan RoundTrip { get; init; }
 
     /// <summary>Free bytes on the disk that holds its data directory.</summary>

@@ -4,8 +4,8 @@ namespace Vectron.PlacementDriver.Replication;
 
 /// <summary>
 /// Prevents other users from reading the files that this process writes. The log and the snapshots contain the
-/// cluster's whole state. Libraries create some of these files, so this sets the process's umask instead of each file's
-/// mode.
+/// cluster's whole state. Libraries create some of these files, so this class sets the process's umask instead of each
+/// file's mode.
 /// </summary>
 public static partial class PrivateFiles
 {

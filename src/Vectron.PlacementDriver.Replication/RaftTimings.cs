@@ -8,7 +8,9 @@ public sealed record RaftTimings
     /// <summary>The minimum time that a follower waits for the leader before it starts an election.</summary>
     public TimeSpan ElectionTimeoutMin { get; init; } = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The maximum election timeout. Each node picks a random value between the minimum and this.</summary>
+    /// <summary>
+    /// The maximum election timeout. Each node picks a random value between the minimum and this maximum.
+    /// </summary>
     public TimeSpan ElectionTimeoutMax { get; init; } = TimeSpan.FromMilliseconds(1000);
 
     /// <summary>Time between two heartbeats of the leader; below half of the shortest election timeout.</summary>
@@ -19,7 +21,7 @@ public sealed record RaftTimings
     /// </summary>
     public TimeSpan Snapshot { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>The deadline of a Resign call. A Hello call gets this plus <see cref="Connect"/>.</summary>
+    /// <summary>The deadline of a Resign call. A Hello call gets this time plus <see cref="Connect"/>.</summary>
     public TimeSpan Hello { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>Deadline of a request for the hashes of a peer's state: a large state takes seconds to hash.</summary>
@@ -39,7 +41,7 @@ public sealed record RaftTimings
     /// <summary>Pause between two HTTP/2 pings on a peer connection, and the time a ping may take.</summary>
     public TimeSpan KeepAlivePing { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Deadline of a pre-vote in the first election. The answer needs no disk.</summary>
+    /// <summary>Deadline of a pre-vote in the first election. The answer needs no disk write.</summary>
     public TimeSpan PreVote => ElectionTimeoutMin / 4;
 
     /// <summary>Deadline of a vote in the first election. The voter writes to its disk once.</summary>

@@ -4,7 +4,7 @@ namespace Vectron.PlacementDriver.Replication;
 /// <param name="NodeId">This node.</param>
 /// <param name="Role">Its role in the cluster.</param>
 /// <param name="Term">Its current Raft term.</param>
-/// <param name="LeaderNodeId">The leader it knows; 0 when none.</param>
+/// <param name="LeaderNodeId">The leader's node id; 0 if no leader is known.</param>
 /// <param name="LastIndex">The last entry in its log.</param>
 /// <param name="CommitIndex">The last entry that it knows to be committed.</param>
 /// <param name="AppliedIndex">The last entry that its state reflects, configuration and empty entries included.</param>

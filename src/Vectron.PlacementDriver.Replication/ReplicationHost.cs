@@ -14,8 +14,9 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication;
 
 /// <summary>
-/// Assembles this node's Raft member and its write and read paths for the server. Open it before the listeners start,
-/// and start it once they are up. Stop it before they shut down, so that it can transfer leadership.
+/// Assembles this node's Raft member and its write and read paths for the server. Open the host before the listeners
+/// start, and start it once they are up. Stop the host before the listeners shut down, so that it can transfer
+/// leadership.
 /// </summary>
 public sealed class ReplicationHost : IReplica, IAsyncDisposable
 {
@@ -187,7 +188,7 @@ public sealed class ReplicationHost : IReplica, IAsyncDisposable
     /// <inheritdoc/>
     public void ObserveProposals(Action<Command> observer) => heartbeats.Observer += observer;
 
-    /// <summary>Transfers leadership from this node to another and waits until that one leads.</summary>
+    /// <summary>Transfers leadership from this node to another and waits until that node is the leader.</summary>
     /// <returns>False when this node is not the leader, or no other node has every entry.</returns>
     public Task<bool> TransferLeadershipAsync(CancellationToken cancellationToken) => node.LeadershipTransfer.TransferAsync(cancellationToken);
 

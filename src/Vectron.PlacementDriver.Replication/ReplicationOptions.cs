@@ -39,8 +39,8 @@ public sealed record ReplicationOptions
     public RaftTimings Timings { get; init; } = new();
 
     /// <summary>
-    /// The number of log entries between snapshots, at least 1. It must be well above the number that arrives during a
-    /// snapshot transfer.
+    /// The number of log entries between snapshots, at least 1. It must be well above the number of entries that arrive
+    /// during a snapshot transfer.
     /// </summary>
     public long SnapshotInterval { get; init; } = 20_000;
 

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Replication;
 /// A batch belongs to the trace of its first traced write and links to the other writes' traces (OpenTelemetry
 /// specification, "Links between spans"). For calls between nodes, the HTTP client adds the W3C <c>traceparent</c>
 /// header. Appends run in Raft's own loops, so they get their context from <see cref="Diagnostics.TracedEntries"/>.
-/// They share one streaming call, so each request carries the context in a field.
+/// All appends to a peer share one streaming call, so each request carries the context in a field.
 /// </remarks>
 public static class ReplicationTracing
 {

@@ -4,7 +4,8 @@ using Vectron.PlacementDriver.Replication.Proposals;
 namespace Vectron.PlacementDriver.Replication.Diagnostics;
 
 /// <summary>
-/// Creates the tracing span of a batch. It is a child of the first traced proposal and links to the others.
+/// Creates the tracing span of a batch. The span is a child of the first traced proposal's span, and links to the spans
+/// of the other proposals.
 /// </summary>
 internal static class BatchTrace
 {

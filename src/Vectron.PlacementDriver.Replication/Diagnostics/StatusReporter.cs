@@ -22,7 +22,7 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, ulong
             ? $"no leader is known: an election is under way, or a majority of the nodes cannot be reached{AddressMismatchHint}"
             : node.StateMachine.SnapshotProblem;
 
-    /// <summary>Why this node cannot serve until an operator intervenes; empty when it may.</summary>
+    /// <summary>Why this node cannot serve until an operator intervenes; empty if no intervention is needed.</summary>
     public string WhyBlocked =>
         node.History.Reason is { Length: > 0 } conflict ? conflict
         : quarantine.Reason is { Length: > 0 } difference ? difference

@@ -3,8 +3,8 @@ using System.Diagnostics;
 namespace Vectron.PlacementDriver.Replication.Diagnostics;
 
 /// <summary>
-/// Remembers which recent log entries belong to a trace, so that their replication spans can join that trace. It is
-/// almost always empty, and a lookup then costs one memory read.
+/// Remembers which recent log entries belong to a trace, so that their replication spans can join that trace. The list
+/// is almost always empty, and a lookup then costs one memory read.
 /// </summary>
 internal sealed class TracedEntries
 {

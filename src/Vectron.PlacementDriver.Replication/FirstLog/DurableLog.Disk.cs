@@ -3,7 +3,7 @@ namespace Vectron.PlacementDriver.Replication.FirstLog;
 /// <summary>Flushes the log, and keeps the replacement of entries safe against power failures.</summary>
 internal sealed partial class DurableLog
 {
-    // The wait fails as soon as a flush or the state machine has failed.
+    // Detects failures: WaitForApplyAsync throws as soon as a flush or the state machine has failed.
     private async Task WatchAsync()
     {
         try

@@ -17,11 +17,11 @@ namespace Vectron.PlacementDriver.Replication.FirstLog;
 /// <summary>
 /// The log format of the first release. Clusters below <see cref="FeatureLevels.SegmentLog"/> keep using it, so that a
 /// node can be rolled back. It is DotNext's log with six extra guarantees. (1) A follower's append returns only after
-/// the whole log is on disk, so acknowledged entries are durable. (2) Terms never decrease within the log, so a former
-/// leader's entry cannot follow a later leader's. (3) No entry is applied until all entries have been verified against
-/// their hashes. (4) The <see cref="LogSeal"/> records what was acknowledged. (5) Replaced entries do not reappear
-/// after a power failure. (6) Any number of callers may wait for a flush. In DotNext's log, a second waiter crashes the
-/// process.
+/// the whole log is on disk, so acknowledged entries are durable. (2) Terms never decrease within the log, so an old
+/// leader's entry cannot follow a newer leader's entry. (3) No entry is applied until all entries have been verified
+/// against their hashes. (4) The <see cref="LogSeal"/> records what was acknowledged. (5) Replaced entries do not
+/// reappear after a power failure. (6) Any number of callers may wait for a flush. In DotNext's log, a second waiter
+/// crashes the process.
 /// </summary>
 internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEntry>, INodeLog
 {
@@ -134,7 +134,7 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         }
     }
 
-    /// <summary>Checks every entry against its hash, and only then lets the committed ones be applied.</summary>
+    /// <summary>Checks every entry against its hash, and then starts applying the committed entries.</summary>
     /// <exception cref="DataDirectoryException">An entry is damaged or missing.</exception>
     public override async Task InitializeAsync(CancellationToken cancellationToken)
     {

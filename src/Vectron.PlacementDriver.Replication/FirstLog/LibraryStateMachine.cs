@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.Replication.Storage;
 namespace Vectron.PlacementDriver.Replication.FirstLog;
 
 /// <summary>
-/// Passes committed entries from DotNext's log to the state machine. That log starts applying entries in its
-/// constructor, so this class holds them back until all entries have been verified.
+/// Passes committed entries from DotNext's log to the state machine. DotNext's log starts applying entries in its
+/// constructor, so this class delays them until the whole log has been verified.
 /// </summary>
 /// <param name="machine">The state machine, already restored.</param>
 /// <param name="seal">Records the commit index.</param>

@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Replication.Storage;
 
 namespace Vectron.PlacementDriver.Replication.FirstLog;
 
-/// <summary>Checks the log's checkpoint and state file against the seal before the log reads them.</summary>
+/// <summary>Checks the log's checkpoint and state file against the seal before DotNext reads these files.</summary>
 internal static class LogCheck
 {
     /// <summary>

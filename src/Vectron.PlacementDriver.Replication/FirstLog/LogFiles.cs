@@ -30,13 +30,13 @@ internal static class LogFiles
     }
 
     /// <summary>
-    /// Creates the checkpoint of an empty log. The log itself writes one only with its first flush, and until then an empty
-    /// file would look truncated.
+    /// Creates the checkpoint of an empty log. DotNext writes the checkpoint only at the first flush, and until then an
+    /// empty file would look truncated.
     /// </summary>
     /// <param name="logPath">The log's folder.</param>
     /// <param name="isMarked">
-    /// Whether the directory's marker shows that these files were written completely. Without it, a crash may have
-    /// truncated them, but they hold no data yet.
+    /// Whether the directory's marker shows that these files were written completely. Without the marker, a crash may
+    /// have truncated the files, but they hold no data yet.
     /// </param>
     public static void Prepare(string logPath, bool isMarked)
     {

@@ -6,19 +6,19 @@ namespace Vectron.PlacementDriver.Replication.FirstLog;
 
 /// <summary>
 /// A checksummed second record of the log's last index, commit index and vote. DotNext's checkpoint and state file have
-/// neither a checksum nor a copy. A flipped bit in them could make a healthy-looking node forget acknowledged entries,
-/// apply uncommitted ones or vote twice.
+/// neither a checksum nor a copy. A flipped bit in those files could make a healthy-looking node forget acknowledged
+/// entries, apply uncommitted ones or vote twice.
 /// </summary>
 /// <remarks>
 /// Records alternate between two slots, so at least one is always intact. Normal updates are not flushed, so the seal
-/// may be behind the log after a power failure. It is a lower bound: if the log's files are behind the seal, they are
-/// damaged. The exception is a replacement of entries by a new leader. Before it starts, the exact end of the log is
-/// flushed to both slots, and it stays there until the new entries are on disk. After a power failure in between, the
+/// may be behind the log after a power failure. The seal is a lower bound: log files that are behind it are damaged.
+/// The exception is a replacement of entries by a new leader. Before a replacement starts, the exact end of the log is
+/// flushed to both slots, and is not updated until the new entries are on disk. After a power failure in between, the
 /// log is cut off at that index, so that old entries cannot reappear after the new ones.
 /// </remarks>
 internal sealed class LogSeal : IDisposable
 {
-    // In different sectors, so that no torn write can damage both records.
+    // The slots are in different sectors, so that no torn write can damage both records.
     private const int PlaceSize = 4096;
     private const int Places = 2;
 

@@ -12,7 +12,9 @@ namespace Vectron.PlacementDriver.Replication.Heartbeats;
 /// </summary>
 public sealed class BeatLedger
 {
-    /// <summary>The maximum number of workers in one command. It limits how long the command delays others.</summary>
+    /// <summary>
+    /// The maximum number of workers in one command. It limits how long that command delays other commands.
+    /// </summary>
     private const int MaxAtOnce = 4_096;
 
     /// <summary>
@@ -31,8 +33,8 @@ public sealed class BeatLedger
     private readonly ConcurrentDictionary<ulong, long> loadsWritten = new();
 
     /// <summary>
-    /// How far a worker's stored heartbeat time may lag behind its real one: a third of the unhealthy timeout, but at
-    /// most 10 s.
+    /// How far a worker's stored heartbeat time may lag behind its latest heartbeat: a third of the unhealthy timeout,
+    /// but at most 10 s.
     /// </summary>
     public static long IntervalMs(PlacementSnapshot state) =>
         Math.Min(state.Settings.UnhealthyAfterMs / IntervalsUntilUnhealthy, LongestIntervalMs);

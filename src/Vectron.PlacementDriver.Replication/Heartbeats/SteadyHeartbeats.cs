@@ -19,8 +19,8 @@ internal delegate Task<(SendResult Result, PendingBatch.Stamp? Applied)> AppendP
 /// <remarks>
 /// A heartbeat must be evaluated against a state that contains every write acknowledged before it arrived. So the
 /// leader first proves its leadership and applies the log up to that commit index. The answer is based on that state
-/// or, on a follower, a later one. Heartbeats share these proofs. They are not urgent, so under light load the leader
-/// waits a few milliseconds between proofs to collect more of them.
+/// or, on a follower, on a newer state. Concurrent heartbeats share one proof. Heartbeats are not urgent, so under
+/// light load the leader waits a few milliseconds between proofs to collect a larger batch.
 /// </remarks>
 internal sealed class SteadyHeartbeats
 {
@@ -134,8 +134,9 @@ internal sealed class SteadyHeartbeats
         return (result, applied is null ? null : applied with { Outcomes = applied.Outcomes.RemoveAt(0) });
     }
 
-    // Records a steady heartbeat. Returns false if the worker was silent for too long before it, because a pending
-    // entry may already mark the worker as unhealthy. The heartbeat must then go through the log, which orders the two.
+    // Records a steady heartbeat. Returns false if the worker was silent for too long before this heartbeat, because a
+    // pending entry may already mark the worker as unhealthy. The heartbeat must then go through the log, which puts
+    // the heartbeat and that entry in a definite order.
     private bool TryTake(Worker worker, PlacementSnapshot proven)
     {
         var before = Math.Max(ledger.Take(worker) ?? 0, proven.FindWorker(worker.Id)!.LastHeartbeatUnixMs);

@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Replication.Integrity;
 
 /// <summary>
 /// Reads and writes the hashes in <c>CompareState</c> messages. Nodes of the first release assume that every hash in
-/// the original fields has version 1. Later versions therefore use separate fields, which those nodes ignore.
+/// the original fields has version 1. Newer hash versions therefore use separate fields, which those nodes ignore.
 /// </summary>
 internal static class DigestFields
 {

@@ -53,7 +53,7 @@ internal sealed class HistoryKeeper
         }
     }
 
-    /// <summary>After a conflict, reports it and keeps this node out of elections. Otherwise does nothing.</summary>
+    /// <summary>If a conflict was found, reports the conflict and keeps this node out of elections.</summary>
     public async Task StandAsideIfDueAsync()
     {
         if (gate.Conflict is null)

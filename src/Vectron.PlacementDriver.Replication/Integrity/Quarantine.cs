@@ -44,7 +44,8 @@ internal sealed class Quarantine(
     }
 
     /// <summary>
-    /// Checks this node's hash against a majority's. Does nothing when they are equal or this node has none for that index.
+    /// Quarantines this node if its hash differs from the majority's hash. Does nothing if this node has no hash for
+    /// that index.
     /// </summary>
     public async Task CheckAsync(long index, StateHash expected)
     {

@@ -42,8 +42,8 @@ internal sealed class StateDigests
     }
 
     /// <summary>
-    /// Hashes a state in the background. If another state is being hashed, this one is skipped, and the running task is
-    /// returned instead.
+    /// Hashes a state in the background. If another state is being hashed, skips this state and returns the running
+    /// task instead.
     /// </summary>
     public Task HashAsync(PlacementSnapshot snapshot)
     {

@@ -7,10 +7,10 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Members;
 
 /// <summary>
-/// Builds the member list on a node that has none. Every initial member must either be empty too, or already know this
-/// node by its current incarnation. Otherwise this node may have lost its data directory, and its vote could undo
-/// writes that it acknowledged earlier. The node stays out of Raft until it has built the list or received it from the
-/// leader.
+/// Builds the member list on a node that has no list yet. Every initial member must either be empty too, or already
+/// know this node by its current incarnation. Otherwise this node may have lost its data directory, and its vote could
+/// undo writes that it acknowledged earlier. The node stays out of Raft until it has built the list or received it from
+/// the leader.
 /// </summary>
 internal sealed class FirstStart(
     ReplicationOptions options, LocalPeer local, MemberList members, PeerHello hello, TimeProvider time, ILogger logger)

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Replication.Members;
 
 /// <summary>
 /// Finds committed member lists that are in the log but not applied yet, for example after the node was killed. Every
-/// list except the last is committed, because a leader writes a new list only after applying the previous one.
+/// list except the last is committed, because a leader writes a new list only after applying the previous list.
 /// </summary>
 /// <remarks>
 /// Consecutive lists differ by one member, so their majorities overlap. Lists that are further apart give no such

@@ -117,9 +117,8 @@ public sealed class MemberAdministration
     }
 
     /// <summary>
-    /// Readmits a node that lost its data directory by removing the old incarnation and adding the new one. No other
-    /// node may fail until that is done. It is safe to retry, even after <paramref name="cancellationToken"/>
-    /// interrupted it.
+    /// Readmits a node that lost its data directory by removing the old incarnation and adding the new incarnation. No
+    /// other node may fail until that is done. It is safe to retry, even after a cancellation.
     /// </summary>
     /// <param name="nodeId">The node.</param>
     /// <param name="incarnation">The incarnation of its new directory; the node must be running with it.</param>

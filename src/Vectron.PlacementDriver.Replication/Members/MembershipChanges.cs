@@ -18,7 +18,8 @@ internal sealed class MembershipChanges(
     /// <summary>The maximum number of members: five, plus one while a node is being replaced.</summary>
     public const int LargestSize = 6;
 
-    // Each round waits briefly while a snapshot is being transferred; an unreachable member fails fast.
+    // A snapshot transfer needs many rounds, because each round waits only briefly. For an unreachable member, the
+    // rounds fail fast.
     private const int CatchUpRounds = 1000;
 
     private readonly SemaphoreSlim changing = new(1);
@@ -27,8 +28,8 @@ internal sealed class MembershipChanges(
     public bool IsListDue => members.Current.Version == 0 || local.FormerAddress is not null;
 
     /// <summary>
-    /// Writes the member list to the log if no entry contains it yet. That is the case for the initial list, which some
-    /// members may not have, and after this leader's address has changed.
+    /// Writes the member list to the log if no entry contains the current list yet. This happens with the initial list,
+    /// which some members may not have, and after this leader's address has changed.
     /// </summary>
     public async Task PublishListAsync(CancellationToken cancellationToken)
     {
@@ -69,7 +70,7 @@ internal sealed class MembershipChanges(
 
     /// <summary>
     /// Readmits a node that lost its data directory. The old incarnation is removed first, so that every committed entry is
-    /// on all remaining members; then the new one is added.
+    /// on all remaining members; then the new incarnation is added.
     /// </summary>
     public Task<MemberChangeOutcome> ReadmitAsync(PeerIdentity member, CancellationToken cancellationToken) => ChangeAsync(
         async () =>
@@ -116,8 +117,8 @@ internal sealed class MembershipChanges(
         }
     }
 
-    // If this node still answers at its former address, it has not moved. Its configured address is then a mistake that must
-    // not reach the other nodes.
+    // If this node still answers at its former address, it has not moved. The configured address is then wrong, and
+    // must not be sent to the other nodes.
     private async Task<bool> IsReachedAtFormerAddressAsync(CancellationToken cancellationToken)
     {
         if (local.FormerAddress is not { } former)

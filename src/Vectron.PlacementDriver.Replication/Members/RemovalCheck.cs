@@ -8,8 +8,8 @@ namespace Vectron.PlacementDriver.Replication.Members;
 
 /// <summary>
 /// Checks whether a node that has no leader was removed from the cluster. DotNext does not notify a removed member, and
-/// the removal may never reach the member's log. So the node asks the other members whether they have a newer list
-/// without it.
+/// the removal may never reach the member's log. So the node asks the other members whether they have a newer member
+/// list that excludes it.
 /// </summary>
 internal sealed class RemovalCheck(RaftEngine cluster, LocalPeer local, PeerHello hello, RaftTimings timings, TimeProvider time)
 {

@@ -6,8 +6,8 @@ namespace Vectron.PlacementDriver.Replication.Members;
 
 /// <summary>
 /// Runs on the leader and automatically readmits a member that came back with an empty data directory. All other
-/// members must be serving, so that a majority still has every acknowledged write. It also waits for a while first, in
-/// case the old disk is only mounted late.
+/// members must be serving, so that a majority still has every acknowledged write. The leader also waits for a while
+/// first, in case the old disk is only mounted late.
 /// </summary>
 internal sealed class WipedMemberWatch(
     RaftNode node, MemberSurvey survey, MemberAdministration administration, TimeProvider time, ILogger logger)

@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.Replication.Storage;
 namespace Vectron.PlacementDriver.Replication.Offline;
 
 /// <summary>
-/// Reads the data directory of a node that is not running. It works on a copy, because opening a log writes to it, and the
-/// directory itself must stay unchanged.
+/// Reads the data directory of a node that is not running. It works on a copy, because opening a log modifies its
+/// files, and the original directory must stay unchanged.
 /// </summary>
 public static class OfflineDirectory
 {
@@ -28,7 +28,8 @@ public static class OfflineDirectory
         var identity = DataDirectory.ReadIdentity(directory);
         var scratch = CreateScratch();
 
-        // The source directory may have any name, but DataDirectory expects one that is named after the node id.
+        // The source directory may have any name, but DataDirectory expects a directory that is named after the node
+        // id.
         var copy = DataDirectory.PathIn(scratch, identity.NodeId);
         try
         {

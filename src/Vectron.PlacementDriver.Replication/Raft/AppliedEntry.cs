@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// <param name="Term">The term it was written in.</param>
 /// <param name="Payload">Its bytes, valid during the call only.</param>
 /// <param name="Context">
-/// The object that a local proposer attached, or null. It may belong to a different proposal than the payload, so
-/// complete a proposal only if its id and term match the entry.
+/// The object that a local proposer attached, or null. After a leader change, the object and the payload may belong to
+/// different proposals, so complete a proposal only if its id and term match the entry.
 /// </param>
 internal readonly record struct AppliedEntry(long Index, long Term, ReadOnlySequence<byte> Payload, object? Context);

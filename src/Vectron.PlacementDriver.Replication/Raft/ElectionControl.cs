@@ -8,8 +8,8 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
 /// Lets this node start an election early, or keeps it out of elections. DotNext starts an election only when its timer
-/// expires and has no API to shorten it, so this class briefly changes the private timeout field. It also resets the
-/// time of the last leader contact. It touches no other DotNext internals, and DotNext's version is pinned.
+/// expires and has no API to shorten the timer, so this class briefly changes the private timeout field. It also resets
+/// the time of the last leader contact. It touches no other DotNext internals, and DotNext's version is pinned.
 /// </summary>
 internal sealed class ElectionControl(RaftEngine cluster) : IDisposable
 {
@@ -104,7 +104,7 @@ internal sealed class ElectionControl(RaftEngine cluster) : IDisposable
 
     /// <summary>
     /// Makes this node vote for any up-to-date candidate, even if it recently heard from a leader, until the result is
-    /// disposed. A leader uses this after resigning. Call it only while the node is excluded from elections.
+    /// disposed. A leader uses this after resigning. Call this method only while the node is excluded from elections.
     /// </summary>
     public IDisposable VoteAtOnce() => Shorten(NoWaitMs);
 

@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
-/// Counts the entries in flight. When the gate is closed, those entries finish, but no new ones start. A leadership
-/// transfer uses it to hold back new entries, which can then safely be sent to the next leader.
+/// Counts the entries in flight. When the gate is closed, those entries finish, but no new entries start. A leadership
+/// transfer closes the gate to hold back new entries, which can then safely be sent to the next leader.
 /// </summary>
 internal sealed class EntryGate
 {
@@ -35,7 +35,9 @@ internal sealed class EntryGate
         }
     }
 
-    /// <summary>Admits no more entries until <see cref="Open"/>. The task completes when none is in flight any more.</summary>
+    /// <summary>
+    /// Admits no more entries until <see cref="Open"/>. The task completes when no entry is in flight.
+    /// </summary>
     public Task CloseAsync()
     {
         lock (sync)

@@ -5,12 +5,13 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
 /// Sends the leader's new entries to one member as they are appended. If the member answers quickly, only one request
-/// with entries is in flight, and new entries are batched into the next one. If it answers slowly, a request is sent
-/// every <see cref="Pace"/>. The commit index is sent with the next entries, or alone if there are none.
+/// with entries is in flight, and new entries are batched into the next request. If the member answers slowly, a
+/// request is sent every <see cref="Pace"/>. The commit index is sent with the next entries, or on its own if there are
+/// no new entries.
 /// </summary>
 internal sealed class FollowerReplicator : IDisposable
 {
-    /// <summary>How long an entry waits for the answer to earlier ones before it is sent anyway.</summary>
+    /// <summary>How long an entry waits for the answer to earlier requests before it is sent anyway.</summary>
     public static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(1);
 
     // Limit the requests in flight to a slow or silent member. DotNext's heartbeats queue behind them and must be
@@ -131,7 +132,7 @@ internal sealed class FollowerReplicator : IDisposable
         var early = sent < engine.LastIndex ? UntilEntries() : UntilCommit();
         if (early > TimeSpan.Zero && early < TimeSpan.MaxValue && !Interlocked.Exchange(ref isTimerSet, true))
         {
-            // Timers have a resolution of one millisecond. With a shorter delay, this one would fire immediately and
+            // Timers have a resolution of one millisecond. With a shorter delay, this timer would fire immediately and
             // spin.
             _ = pace.Change(Pace, Timeout.InfiniteTimeSpan);
         }

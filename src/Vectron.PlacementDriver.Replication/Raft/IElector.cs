@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Replication.Raft;
 
-/// <summary>A voting member, as used by our leadership proof and replication pipeline.</summary>
+/// <summary>A voting member, as seen by the leadership proof and the replication pipeline.</summary>
 internal interface IElector
 {
     /// <summary>The member's node id.</summary>

@@ -10,13 +10,16 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// </summary>
 internal interface IRaftEngine
 {
-    /// <summary>Cancelled unless this node is the leader and has committed an entry of its own term.</summary>
+    /// <summary>
+    /// A token that stays active while this node is the leader and has committed an entry of its own term. Otherwise it
+    /// is cancelled.
+    /// </summary>
     CancellationToken LeadershipToken { get; }
 
     /// <summary>The term of this node's latest leadership; 0 when it never led.</summary>
     long LeadershipTerm { get; }
 
-    /// <summary>The log's term, which may already be that of another leader.</summary>
+    /// <summary>The log's term, which may already be a newer leader's term.</summary>
     long Term { get; }
 
     /// <summary>The last entry in the log.</summary>
@@ -46,8 +49,8 @@ internal interface IRaftEngine
     ValueTask<bool> ReadEntriesAsync(long first, long last, AppendEntriesRequest request, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Commits the entries up to an index. A majority must have them on disk, except that this node counts before its
-    /// own flush. They are applied only after that flush. The commit index never goes back.
+    /// Commits the entries up to an index. A majority must have the entries on disk, but this node may count itself
+    /// before its own flush. The entries are applied only after that flush. The commit index never goes back.
     /// </summary>
     ValueTask CommitAsync(long index, CancellationToken cancellationToken);
 

@@ -16,11 +16,12 @@ internal interface IReplicatedState
     void Apply(in AppliedEntry entry);
 
     /// <summary>
-    /// Captures the current state at once, typically as one reference. It is written later, while further entries are applied.
+    /// Captures the current state quickly, typically by taking a reference. The captured state is written later, while
+    /// further entries are applied.
     /// </summary>
     ICapturedState Capture();
 
-    /// <summary>Replaces the state with a captured one.</summary>
+    /// <summary>Replaces the state with the content of a snapshot.</summary>
     /// <param name="snapshot">What <see cref="ICapturedState.WriteTo"/> wrote.</param>
     /// <param name="index">The last entry that the snapshot contains.</param>
     /// <param name="term">That entry's term.</param>

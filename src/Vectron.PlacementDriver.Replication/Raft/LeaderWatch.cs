@@ -1,7 +1,7 @@
 namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
-/// Signals leader changes, so that callers can stop waiting for the old leader and retry with the new one. It also
+/// Signals leader changes, so that callers can stop waiting for the old leader and retry with the new leader. It also
 /// tracks how long there has been no leader, so that callers can fail fast.
 /// </summary>
 internal sealed class LeaderWatch(TimeProvider? time = null) : IDisposable
@@ -9,7 +9,7 @@ internal sealed class LeaderWatch(TimeProvider? time = null) : IDisposable
     private readonly TimeProvider time = time ?? TimeProvider.System;
     private CancellationTokenSource untilChange = new();
 
-    // When the leader was lost. A node starts without one.
+    // When the leader was lost. A node starts without a leader.
     private long lostAt = (time ?? TimeProvider.System).GetTimestamp();
     private volatile bool isLed;
 

@@ -4,13 +4,13 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
 /// Proves that this node is still the leader, by checking that a majority, including itself, is still in its term. A
-/// later leader would need a vote from that majority, and a node enters a term before it votes in it (Raft, section
-/// 5.4.3). So this node's commit index covers every write that was acknowledged before the check began. Asking for a
-/// term needs no append, lock or disk access, so reads do not wait for writes.
+/// newer leader would need a vote from that majority, and a node enters a term before it votes in that term (Raft,
+/// section 5.4.3). So this node's commit index covers every write that was acknowledged before the check began. Asking
+/// for a term needs no append, lock or disk access, so reads do not wait for writes.
 /// </summary>
 /// <remarks>
 /// DotNext's read barrier is not safe. On a follower it asks the leader without involving a majority, and forcing a
-/// replication round does not always start one.
+/// replication round does not always start a new round.
 /// </remarks>
 internal sealed class LeadershipProof(IRaftEngine engine, ulong self, TimeProvider time)
 {
@@ -49,7 +49,7 @@ internal sealed class LeadershipProof(IRaftEngine engine, ulong self, TimeProvid
             return null;
         }
 
-        // Check this node's own term last: it may have entered a later one meanwhile.
+        // Check this node's own term last: the node may have entered a newer term meanwhile.
         return leadership.IsCancellationRequested || engine.Term != term ? null : index;
     }
 

@@ -9,7 +9,8 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// <summary>
 /// Transfers leadership to another node (Ongaro, Consensus: Bridging Theory and Practice, section 3.10). When DotNext
 /// resigns, it chooses no successor and may elect the same node again. This class waits for a follower that has every
-/// entry, keeps this node out of elections, asks the follower to start one, and votes for it at once.
+/// entry, keeps this node out of elections, asks the follower to start an election, and votes for that follower at
+/// once.
 /// </summary>
 internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, ElectionControl candidacy, EntryGate entries, ILogger logger)
 {
@@ -20,7 +21,7 @@ internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, El
     private Task<bool>? running;
 
     /// <summary>
-    /// Transfers leadership and waits until another node is the leader. Entries in flight finish first, and new ones
+    /// Transfers leadership and waits until another node is the leader. Entries in flight finish first, and new entries
     /// are held back. Returns false if this node is not the leader or is the only member, if no leader is elected in
     /// time, or on cancellation.
     /// </summary>
@@ -31,8 +32,8 @@ internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, El
     public Task<bool> TransferAsync(CancellationToken cancellationToken) =>
         JoinAsync(() => HandOverAndReturnAsync(cancellationToken), cancellationToken);
 
-    // Run one transfer at a time. Otherwise the first to finish would reopen the entry gate and re-enable elections
-    // during the second.
+    // Run one transfer at a time. Otherwise the first transfer to finish would reopen the entry gate and re-enable
+    // elections while the second is still running.
     private async Task<bool> JoinAsync(Func<Task<bool>> transfer, CancellationToken cancellationToken)
     {
         try
@@ -45,7 +46,7 @@ internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, El
                     return await joined; // Our own transfer already observes the token.
                 }
 
-                // If the other transfer fails, for example because its caller cancelled it, start our own.
+                // If the other transfer fails, for example because its caller cancelled it, start a new transfer.
                 if (await joined.WaitAsync(cancellationToken))
                 {
                     return true;
@@ -146,8 +147,8 @@ internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, El
         {
             await AskToStandAsync(successor, term, cancellationToken);
 
-            // Limit the wait. If the successor has died, this node may be the only one with every entry, so no other
-            // can be elected.
+            // Limit the wait. If the successor has died, this node may be the only node with every entry, so no other
+            // node can be elected.
             _ = await cluster.WaitForLeaderAsync(longest, cancellationToken);
         }
 
@@ -177,7 +178,8 @@ internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, El
         var asked = Stopwatch.GetTimestamp();
         while (cluster.Members.Any(member => member.IsRemote))
         {
-            // Read this before the round: under load there is always a later entry.
+            // Read the last index before the round. Under load, no follower would ever match an index that is read
+            // afterwards.
             var last = cluster.AuditTrail.LastEntryIndex;
             await cluster.ForceReplicationAsync(cancellationToken);
             if (cluster.Members.FirstOrDefault(IsReady) is { } successor)

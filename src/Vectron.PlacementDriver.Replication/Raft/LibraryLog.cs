@@ -4,7 +4,7 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
 /// Wraps DotNext's logger and lowers its messages about elections and failed calls to debug level. Without a majority,
-/// they would fill a hundred lines a minute. We log leader changes and silent members ourselves, once each.
+/// these messages would fill a hundred lines a minute. We log leader changes and silent members ourselves, once each.
 /// </summary>
 internal sealed class LibraryLog(ILogger inner) : ILogger
 {

@@ -1,15 +1,15 @@
 namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
-/// Sends the leader's entries while earlier ones are still in flight, and commits those that a majority has (Ongaro,
-/// sections 3.5 and 10.2.2). DotNext waits for a member's answer before sending it more entries, so between distant
-/// nodes a write would take one and a half round trips. DotNext's replication rounds still run. They serve as
-/// heartbeats, and find where a member's log ends after an outage.
+/// Sends the leader's entries while earlier entries are still in flight, and commits the entries that a majority has
+/// stored (Ongaro, sections 3.5 and 10.2.2). DotNext waits for a member's answer before sending it more entries, so
+/// between distant nodes a write would take one and a half round trips. DotNext's replication rounds still run. They
+/// serve as heartbeats, and find where a member's log ends after an outage.
 /// </summary>
 /// <remarks>
 /// As in DotNext, the leader counts itself as soon as an entry is in its log, before the flush. The entry is applied
 /// and acknowledged only after that flush. The leader counts itself only if the log's term is unchanged after the
-/// append. That is safe because a node enters a later term before it compares logs for a vote, so a later leader either
+/// append. That is safe because a node enters a newer term before it compares logs for a vote, so a newer leader either
 /// has the entry or did not get this node's vote. Such an entry stays committed, so it is harmless if leadership ends
 /// before the commit is recorded.
 /// </remarks>

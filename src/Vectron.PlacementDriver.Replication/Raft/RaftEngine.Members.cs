@@ -60,8 +60,8 @@ internal sealed partial class RaftEngine
         return false;
     }
 
-    // A new list proves that the previous one is committed. A node that acknowledges the new list must already use the
-    // previous one for its majorities, so adopt it now instead of waiting for the state machine.
+    // A new list proves that the previous list is committed. A node that acknowledges the new list must already use the
+    // previous list to count majorities, so adopt the previous list now instead of waiting for the state machine.
     private async ValueTask<Result<ReplicationStatus>> FollowListsAsync(ValueTask<Result<ReplicationStatus>> taking)
     {
         var result = await taking;

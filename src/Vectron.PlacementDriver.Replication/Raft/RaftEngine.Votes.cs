@@ -44,17 +44,19 @@ internal sealed partial class RaftEngine
     /// <summary>Records that this node is a candidate in a term and has voted for itself.</summary>
     public void VotedForItself(long term) => log.Voted(term, local.Identity.MemberId);
 
-    /// <summary>Enters a member's later term without a vote, unless this node has recently heard from a leader.</summary>
+    /// <summary>
+    /// Adopts a member's newer term without voting, unless this node has recently heard from a leader.
+    /// </summary>
     /// <remarks>
-    /// DotNext has no method for this, so we pass it a vote request that it must refuse because of an impossibly old
-    /// log.
+    /// DotNext has no method for this, so we fake a vote request with an impossibly old log. DotNext adopts the term
+    /// and refuses the vote.
     /// </remarks>
     public async ValueTask EnterTermAsync(ClusterMemberId member, long term, CancellationToken cancellationToken) =>
         _ = await VoteAsync(member, term, lastLogIndex: -1, lastLogTerm: -1, stateVersion: 0, cancellationToken);
 
     /// <summary>
-    /// Answers a candidate's pre-vote request. It refuses while this node is writing a vote, because an election is
-    /// already under way. On slow disks, a second candidate would split the vote in nearly every election.
+    /// Answers a candidate's pre-vote request. The request is refused while this node is writing a vote, because an
+    /// election is already under way. On slow disks, a second candidate would split the vote in nearly every election.
     /// </summary>
     public ValueTask<Result<PreVoteResult>> AnswerPreVoteAsync(PeerCaller caller, VoteRequest request, CancellationToken cancellationToken) =>
         log.IsWritingVote

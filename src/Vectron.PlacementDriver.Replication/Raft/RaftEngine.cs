@@ -66,8 +66,9 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
     public bool IsServing { get; private set; }
 
     /// <summary>
-    /// The term in which this node last became leader. Use this for new entries, not the log's term. That may already
-    /// be the next leader's, and two different entries with the same index and term would never be reconciled.
+    /// The term in which this node last became leader. Use this for new entries, not the log's term. The log's term may
+    /// already be the next leader's term, and two different entries with the same index and term would never be
+    /// reconciled.
     /// </summary>
     public long LeadershipTerm => Volatile.Read(ref leadershipTerm);
 

@@ -36,6 +36,6 @@ internal sealed partial class RaftNode
     /// <summary>The index of the newest snapshot; 0 when there is none.</summary>
     public long SnapshotIndex => Snapshots.Current?.Index ?? 0;
 
-    // DotNext ends a leadership only after the later term is on disk, which never happens if the disk hangs.
+    // DotNext ends a leadership only after the newer term is on disk, which never happens if the disk hangs.
     private bool IsDeposed => log.Term != Engine.LeadershipTerm;
 }

@@ -224,7 +224,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     }
 
     /// <summary>
-    /// Records on disk that this node's state differs from the majority's, and gives up leadership permanently.
+    /// Records on disk that this node's state differs from the majority's, and steps down permanently.
     /// </summary>
     public async Task QuarantineAsync(StateMismatch mismatch, CancellationToken cancellationToken)
     {

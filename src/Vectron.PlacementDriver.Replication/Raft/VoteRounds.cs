@@ -56,7 +56,8 @@ internal sealed class VoteRounds(RaftTimings timings, Func<int> countMembers)
         }
     }
 
-    // DotNext does not announce a new round. It asks each member once per round, so a repeated member marks a new one.
+    // DotNext does not announce a new round. It asks each member once per round, so a second request to the same member
+    // marks a new round.
     private Round Join(ClusterMemberId member, long term, bool isPreVote)
     {
         lock (sync)

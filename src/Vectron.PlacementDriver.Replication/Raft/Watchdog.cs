@@ -43,8 +43,8 @@ internal sealed class Watchdog(RaftEngine cluster, INodeLog log, TimeProvider ti
             {
                 _ = cluster.LeadershipToken;
 
-                // Check the free space here too. When an append fails for lack of space, its caller cannot tell that
-                // from a bug or a transient error.
+                // Check the free space here too. When an append fails for lack of space, the caller cannot distinguish
+                // that failure from a bug or a transient error.
                 log.RequireSpace();
             }
         }

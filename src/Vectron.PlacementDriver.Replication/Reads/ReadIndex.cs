@@ -20,8 +20,8 @@ internal sealed class ReadIndex
     }
 
     /// <summary>
-    /// Returns the read index for a follower. With three members, the leader and that follower are already a majority,
-    /// so no other member is asked.
+    /// Returns the read index for a follower. With three members, the leader and the asking follower are already a
+    /// majority, so no other member is asked.
     /// </summary>
     /// <exception cref="RpcException">FAILED_PRECONDITION: this node is not the leader.</exception>
     public async Task<long> ForPeerAsync(TermWitness witness, CancellationToken cancellationToken)

@@ -4,11 +4,11 @@ namespace Vectron.PlacementDriver.Replication.Reads;
 
 /// <summary>
 /// Lets many callers share one round of work. A result is valid only for callers that arrived before the round began,
-/// so a caller always joins the next round, never a running one.
+/// so a caller always joins the next round, never the running round.
 /// </summary>
 /// <remarks>
-/// Callers resume in batches, one batch per thread, because scheduling each caller separately would cost as much as
-/// answering it. An optional pause between rounds keeps a busy machine from spending its time on rounds. A caller that
+/// Callers resume in batches, one batch per thread, because scheduling each caller separately would cost as much as the
+/// answer itself. An optional pause between rounds keeps a busy machine from spending its time on rounds. A caller that
 /// arrives after the pause starts a round at once.
 /// </remarks>
 /// <typeparam name="T">The result of a round.</typeparam>

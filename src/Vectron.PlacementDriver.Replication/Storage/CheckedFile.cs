@@ -6,8 +6,8 @@ using System.Text.Json.Serialization.Metadata;
 namespace Vectron.PlacementDriver.Replication.Storage;
 
 /// <summary>
-/// Reads and writes small JSON files with a checksum. The first line holds the kind, the version and the SHA-256 of everything
-/// after it; the rest is the JSON.
+/// Reads and writes small JSON files with a checksum. The first line holds the kind, the version and the SHA-256 of the
+/// JSON that follows.
 /// </summary>
 internal static class CheckedFile
 {
@@ -17,7 +17,7 @@ internal static class CheckedFile
     public static void Write<T>(string path, string kind, int version, T content, JsonTypeInfo<T> type) =>
         DurableFile.Write(path, Encode(kind, version, content, type));
 
-    /// <summary>Returns the bytes of such a file.</summary>
+    /// <summary>Encodes the content with its header line.</summary>
     public static byte[] Encode<T>(string kind, int version, T content, JsonTypeInfo<T> type)
     {
         var json = JsonSerializer.SerializeToUtf8Bytes(content, type);
@@ -35,7 +35,7 @@ internal static class CheckedFile
             : throw DataDirectoryException.Damaged($"{path} is damaged: it is too large ({length} bytes)");
     }
 
-    /// <summary>Reads the bytes of such a file.</summary>
+    /// <summary>Verifies the header line and decodes the content.</summary>
     /// <param name="bytes">The whole file.</param>
     /// <param name="name">The file's name in error messages.</param>
     /// <param name="kind">The expected kind.</param>

@@ -3,13 +3,15 @@ using Vectron.PlacementDriver.Replication.Wal;
 
 namespace Vectron.PlacementDriver.Replication.Storage;
 
-/// <summary>A node's data directory. An open one is locked, writable and complete, and belongs to this node.</summary>
+/// <summary>
+/// A node's data directory. Once opened, the directory is locked, writable and complete, and belongs to this node.
+/// </summary>
 internal sealed class DataDirectory : IDisposable
 {
     private const int Version = 1;
 
-    // Marks a directory with a segment log. The first release cannot read that log, and the unknown version makes it
-    // report a clear error.
+    // Marks a directory with a segment log. The first release cannot read that log, and reports a clear error when it
+    // sees this unknown version.
     private const int MarkerVersion = 2;
 
     private const string IdentityKind = "vectron-identity";
@@ -32,8 +34,8 @@ internal sealed class DataDirectory : IDisposable
     public DirectoryIdentity Identity { get; private set; } = null!;
 
     /// <summary>
-    /// For a new directory, the names of other nodes' directories next to it that are not in use. They suggest that
-    /// this is another node's volume. Otherwise empty.
+    /// The names of unused directories of other nodes next to this directory. They suggest that another node's volume
+    /// was mounted by mistake. Empty unless this directory is new.
     /// </summary>
     public string Neighbours { get; private set; } = string.Empty;
 
@@ -55,7 +57,7 @@ internal sealed class DataDirectory : IDisposable
     /// <summary>The member list.</summary>
     public string MembersPath => System.IO.Path.Combine(Path, "members.json");
 
-    /// <summary>A second record of where the first log ends and of the node's vote.</summary>
+    /// <summary>A second record of the end of the first release's log, and of the node's vote.</summary>
     public string SealPath => System.IO.Path.Combine(Path, "log.seal");
 
     /// <summary>The record of a conflict with the leader's history.</summary>

@@ -2,13 +2,13 @@ using System.Globalization;
 
 namespace Vectron.PlacementDriver.Replication.Storage;
 
-/// <summary>Keeps a second process out of a data directory for as long as it is held.</summary>
+/// <summary>Keeps a second process out of a data directory while the lock is held.</summary>
 internal sealed class DirectoryLock : IDisposable
 {
     private const string LockName = "lock";
 
-    // The holder is stored in a separate file, because other processes cannot read the locked one. It includes the
-    // machine name, because the process id is 1 in every container.
+    // The holder is stored in a separate file, because other processes cannot read the locked file. The file includes
+    // the machine name, because the process id is 1 in every container.
     private const string HolderName = "lock.pid";
 
     private const int LinuxWouldBlock = 11;

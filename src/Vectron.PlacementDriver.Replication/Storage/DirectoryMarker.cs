@@ -4,9 +4,9 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 
 /// <summary>
 /// Records which files the data directory must contain, so that a lost file is detected. Otherwise a missing checkpoint
-/// would look like a new log, and a missing state file like a node that has never voted.
+/// would look like a new log, and a missing state file would look like a node that has never voted.
 /// </summary>
-/// <param name="HasMembers">Whether the member list exists too; before that, only the identity and the log do.</param>
+/// <param name="HasMembers">Whether the member list must exist. The identity and the log must always exist.</param>
 /// <param name="HasSegments">
 /// Whether the log is in the segment format. The first release does not know this property.
 /// </param>

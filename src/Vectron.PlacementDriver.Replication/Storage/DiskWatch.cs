@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 namespace Vectron.PlacementDriver.Replication.Storage;
 
 /// <summary>
-/// Times the log's synchronous writes, which run one at a time. It reports slow ones in a warning, a metric and the
+/// Times the log's synchronous writes, which run one at a time. Slow writes are reported in a warning, a metric and the
 /// node's status.
 /// </summary>
 internal sealed class DiskWatch(ReplicationOptions options, TimeProvider time, ILogger logger)

@@ -9,7 +9,9 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// </summary>
 internal static partial class DurableFile
 {
-    /// <summary>The suffix of files that are still being written. Any that exist at startup are leftovers.</summary>
+    /// <summary>
+    /// The suffix of files that are still being written. Such files found at startup are leftovers from a crash.
+    /// </summary>
     public const string UnfinishedSuffix = ".tmp";
 
     private const int BufferSize = 1 << 20;

@@ -40,7 +40,8 @@ internal sealed class HashingStream(Stream target, FreeSpace space) : Stream
     /// <exception cref="IOException">Also thrown when the log would soon have no room left.</exception>
     public override void Write(ReadOnlySpan<byte> buffer)
     {
-        // Check only once per step. A snapshot smaller than one step is always allowed, because it lets the log shrink.
+        // Check the free space only once per 4 MiB. A smaller snapshot is always allowed, because it lets the log
+        // shrink.
         if ((Written + buffer.Length) / Step > Written / Step && !space.HasRoomFor(Step))
         {
             throw new IOException("the disk has no room for the snapshot in addition to the log");

@@ -27,7 +27,7 @@ internal interface INodeLog : IPersistentState, IAsyncDisposable
     /// <summary>Measures the writes.</summary>
     DiskWatch Disk { get; }
 
-    /// <summary>The traced entries among those that this node appended as leader.</summary>
+    /// <summary>The traced entries that this node appended as leader.</summary>
     TracedEntries Traced { get; }
 
     /// <summary>Throws when the disk is almost full.</summary>

@@ -8,12 +8,12 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 
 /// <summary>
 /// Keeps the cluster's member list in memory and in a file. A list's version is the index of its log entry. Only a
-/// newer list replaces the current one, so replaying the log is harmless. We do not use DotNext's file store, because
+/// newer list replaces the current list, so replaying the log is harmless. We do not use DotNext's file store, because
 /// it hides write errors and has no incarnations.
 /// </summary>
 internal sealed class MemberList : IClusterConfigurationStorage<PeerIdentity>
 {
-    /// <summary>The version of a node that has no list yet.</summary>
+    /// <summary>The version that means that this node has no list yet.</summary>
     public const long NoVersion = -1;
 
     private const string Kind = "vectron-member-list";

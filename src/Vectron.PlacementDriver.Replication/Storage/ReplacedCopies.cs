@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Replication.Wal;
 namespace Vectron.PlacementDriver.Replication.Storage;
 
 /// <summary>
-/// Keeps copies of the data directory from before a leader's snapshot replaced its content. The offline commands can
+/// Backs up the data directory before a leader's snapshot replaces its content. The offline commands can
 /// read a copy like any data directory. Snapshots and log segments are hard-linked, so a copy is fast and needs no more
 /// space than the node used before.
 /// </summary>

@@ -18,10 +18,11 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// MiB, and writing snapshots costs at most four times as much as writing the log.
 /// </para>
 /// <para>
-/// Apply time matters too, because a restart must replay the entries, and a few of them may place a million shards. A
+/// Apply time matters too, because a restart must replay the log, and just a few entries may place a million shards. A
 /// snapshot is due when the apply time exceeds both <see cref="ReplayAllowance"/> and the duration of the last
-/// snapshot. A large state uses the lower <see cref="RestingReplayAllowance"/> once its snapshot is older than both 30
-/// seconds and ten times that duration. This lets an idle cluster restart quickly.
+/// snapshot. For a large state, the limit drops to <see cref="RestingReplayAllowance"/> once the last snapshot is at
+/// least 30 seconds old and its age is at least ten times the time it took to write. This lets an idle cluster restart
+/// quickly.
 /// </para>
 /// </remarks>
 internal sealed class ReplicatedStateMachine : IAsyncDisposable
@@ -73,7 +74,7 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
         }
     }
 
-    /// <summary>Raised when a snapshot could not be written although the previous one could.</summary>
+    /// <summary>Raised when writing a snapshot fails. It is not raised again until a snapshot has succeeded.</summary>
     public event Action? SnapshotFailed;
 
     /// <summary>The newest snapshot; null when there is none.</summary>

@@ -3,7 +3,10 @@ using Vectron.PlacementDriver.Replication.Raft;
 
 namespace Vectron.PlacementDriver.Replication.Storage;
 
-/// <summary>The snapshots of one node. The newest is current; older ones are deleted once the log no longer needs them.</summary>
+/// <summary>
+/// The snapshots of one node. The newest is the current snapshot. Older snapshots are deleted once the log no longer
+/// needs them.
+/// </summary>
 internal sealed class SnapshotStore
 {
     private readonly string directory;

@@ -23,7 +23,10 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
     /// <summary>Raised once, when a leader's log contradicts this node's committed entries.</summary>
     public event Action<HistoryConflict>? ConflictFound;
 
-    /// <summary>Raised before a snapshot is installed that may belong to another history. If a handler throws, it is not installed.</summary>
+    /// <summary>
+    /// Raised before a snapshot is installed that may belong to another history. If a handler throws, the snapshot is
+    /// not installed.
+    /// </summary>
     public event Action<SnapshotHeader>? Replacing;
 
     /// <summary>The conflict that was found, now or before the last restart; null when there is none.</summary>
@@ -54,8 +57,8 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
         PeerRequestCheck.Require(request);
         if (installing && request.Term >= engine.Term)
         {
-            // Answer at once, so that the leader knows that this node is alive. This node cannot vote for another until the
-            // snapshot is installed.
+            // Answer at once, so that the leader knows that this node is alive. This node cannot vote for another node
+            // until the snapshot is installed.
             return new AppendEntriesResponse { Term = engine.Term, Outcome = AppendOutcome.Rejected, LastIndex = engine.LastIndex };
         }
 
@@ -74,7 +77,8 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
             var result = await engine.TakeEntriesAsync(caller, request, overlap);
 
             // After a mismatch, the leader continues from the index in the answer, so return the commit index.
-            // Otherwise it would go back one entry per round, and a round takes a second while another member hangs.
+            // Otherwise the leader would go back one entry per round, and a round takes a second while another member
+            // hangs.
             var isMismatch = result.Value.Result is HeartbeatResult.Rejected && result.Term <= request.Term
                 && request.PrevIndex <= result.Value.LastIndex;
             return new AppendEntriesResponse

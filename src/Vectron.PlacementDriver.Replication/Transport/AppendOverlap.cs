@@ -5,10 +5,10 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
 /// Describes the part of an append that this node already has, so that it is not written again. DotNext writes the
-/// entries that it is given and truncates the log after them without checking for a conflict, so a repeated or late
+/// entries that it is given and truncates the rest of the log without checking for a conflict, so a repeated or late
 /// append would remove acknowledged entries. Two kinds of entries are skipped: those with a matching index and term
-/// (log matching), and those up to the commit index, which every later leader has (leader completeness).
-/// <see cref="HistoryCheck"/> verifies that the leader really has them.
+/// (log matching), and those up to the commit index, which every newer leader has (leader completeness).
+/// <see cref="HistoryCheck"/> verifies that the leader really has the committed entries.
 /// </summary>
 /// <param name="Skipped">The number of entries in the request that this node already has.</param>
 /// <param name="PrevIndex">The index before the first entry that is missing here.</param>

@@ -17,7 +17,7 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 /// deadline. It copies the entries first, because the log may unmap their pages after the read. Both DotNext's rounds
 /// and the <see cref="FollowerReplicator"/> use this class, so requests are sent in one order and a round does not
 /// resend the replicator's entries. The peer checks each request's position in the log, so its answer to the last
-/// request covers all earlier ones.
+/// request covers all earlier requests.
 /// </summary>
 internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, TracedEntries traced, Func<long> nextSequence) : IDisposable
 {
@@ -36,7 +36,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     public event Action? Answered;
 
     /// <summary>
-    /// The start time of the latest append that the member answered without reporting a later term. It shows that the
+    /// The start time of the latest append that the member answered without reporting a newer term. It shows that the
     /// member still accepted this leader at that time.
     /// </summary>
     public long LastConfirmedStart => position.LastConfirmedStart;
@@ -135,8 +135,8 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         await sendLock.WaitAsync(cancellationToken);
         try
         {
-            // The log's term changes before a later leader's entries or commit index can arrive. So if the term is
-            // unchanged after reading both, they belong to this leader.
+            // The log's term changes before a newer leader's entries or commit index can arrive. So if the term is
+            // still unchanged here, the entries and the commit index belong to this leader.
             request.CommitIndex = log.CommitIndex;
             if (log.Term != term || position.SentIn(term) != from)
             {
@@ -252,8 +252,8 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
             position.Matched(end);
 
             // Once DotNext on a member has answered ReplicatedWithLeaderTerm, it keeps doing so, even for entries of
-            // earlier terms. The leader would then commit those by counting replicas, although a later leader may still
-            // replace them (Raft, figure 8).
+            // earlier terms. The leader would then commit those entries by counting replicas, although a newer leader
+            // may still replace them (Raft, figure 8).
             outcome = end.Term == end.Leadership ? outcome : HeartbeatResult.Replicated;
         }
         else

@@ -55,7 +55,8 @@ internal sealed class AppendStream : IDisposable
     }
 
     /// <summary>
-    /// Sends a request after all earlier ones. If none of them is being written, it is sent at once, on the caller's thread.
+    /// Sends a request after all earlier requests. If no other request is being written, this request is sent at once,
+    /// on the caller's thread.
     /// </summary>
     /// <exception cref="RpcException">The stream failed before or while the request was in flight.</exception>
     public Task<AppendEntriesResponse> SendAsync(AppendEntriesRequest request)

@@ -5,7 +5,8 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
 /// Accepts a peer's call only if both nodes know each other by their current incarnations. A node that lost its data
-/// directory has a new incarnation, so it can neither receive calls for the old one nor make calls in its name.
+/// directory has a new incarnation, so it can neither receive calls for the old incarnation nor make calls in that
+/// incarnation's name.
 /// </summary>
 internal sealed class CallGuard(LocalPeer local, ILogger logger)
 {
@@ -33,8 +34,8 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
     }
 
     /// <summary>
-    /// Checks a call from a leader. The leader must be in this node's member list, unless its own list is newer. A node
-    /// that has not been admitted has no list, and accepts any leader that addresses its incarnation.
+    /// Checks a call from a leader. The leader must be in this node's member list, unless the leader's list is newer. A
+    /// node that has not been admitted has no list, and accepts any leader that addresses its incarnation.
     /// </summary>
     /// <exception cref="RpcException">FAILED_PRECONDITION or INVALID_ARGUMENT, naming both sides.</exception>
     public PeerCaller RequireLeader(ServerCallContext context)
@@ -102,7 +103,7 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
     private RpcException RefuseDirectory(string reason) =>
         new(Refuse(reason).Status, new Metadata { { OtherDirectoryKey, local.Identity.Incarnation.ToString("N") } });
 
-    // A refused peer retries many times a second, so the same reason is not logged again until a different one occurs.
+    // A refused peer retries many times a second, so the same reason is not logged again until the reason changes.
     private RpcException Refuse(string reason)
     {
         if (Interlocked.Exchange(ref lastRefusal, reason) != reason)

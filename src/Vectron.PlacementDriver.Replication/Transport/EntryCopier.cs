@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Protocol.Peer.V1;
 namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
-/// Copies about one chunk of entries into a request. The result is false if a snapshot has replaced them.
+/// Copies about one chunk of entries into a request. The result is false if a snapshot has replaced those entries.
 /// </summary>
 internal sealed class EntryCopier(AppendEntriesRequest request) : ILogEntryConsumer<IRaftLogEntry, bool>
 {

@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
-/// Tracks a member's match index and the last index that was sent to it. Progress is valid only within one leader term.
-/// In a new term, it starts out unknown.
+/// Tracks a member's match index and the last index that was sent to the member. Progress is valid only within one
+/// leader term. In a new term, it starts out unknown.
 /// </summary>
 internal sealed class FollowerProgress
 {
@@ -69,7 +69,7 @@ internal sealed class FollowerProgress
         }
     }
 
-    /// <summary>Records that the member answered an append with this start time and reported no later term.</summary>
+    /// <summary>Records that the member answered an append with this start time and reported no newer term.</summary>
     public void Confirmed(long start)
     {
         lock (sync)
@@ -95,7 +95,7 @@ internal sealed class FollowerProgress
     /// <param name="Term">The entry's own term, which is never above the leader's.</param>
     public readonly record struct Place(long Leadership, long Index, long Term)
     {
-        /// <summary>Whether this position has a later leader term, or the same term and a higher index.</summary>
+        /// <summary>Whether this position has a newer leader term, or the same term and a higher index.</summary>
         public bool IsBeyond(Place other) =>
             Leadership > other.Leadership || (Leadership == other.Leadership && Index > other.Index);
     }

@@ -5,12 +5,12 @@ using Vectron.PlacementDriver.Replication.Storage;
 namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
-/// Compares what a leader sends with this node's committed entries. Raft guarantees that every leader has them, but only as long as
-/// no node forgets what it has acknowledged.
+/// Compares what a leader sends with this node's committed entries. Raft guarantees that every leader has all committed
+/// entries, but only as long as no node forgets what it has acknowledged.
 /// </summary>
 internal static class HistoryCheck
 {
-    /// <summary>Returns the conflict that an append shows; null when it shows none.</summary>
+    /// <summary>Returns the conflict that an append shows; null if there is no conflict.</summary>
     public static async ValueTask<HistoryConflict?> FindAsync(
         IRaftEngine log, AppendEntriesRequest request, ulong leader, CancellationToken cancellationToken)
     {
@@ -20,7 +20,7 @@ internal static class HistoryCheck
             return null;
         }
 
-        // Logs that agree on an entry also agree on all earlier ones, so compare only the term of the last committed
+        // Logs that agree on an entry also agree on all earlier entries, so compare only the term of the last committed
         // entry.
         var committed = (int)Math.Min(commit - request.PrevIndex, request.Entries.Count);
         var term = committed == 0 ? request.PrevTerm : request.Entries[committed - 1].Term;
@@ -28,7 +28,7 @@ internal static class HistoryCheck
             ?? (committed == 0 ? null : await CompareContentAsync(log, request, committed, leader, cancellationToken));
     }
 
-    /// <summary>Returns the conflict that a snapshot shows; null when it shows none.</summary>
+    /// <summary>Returns the conflict that a snapshot shows; null if there is no conflict.</summary>
     public static ValueTask<HistoryConflict?> FindAsync(IRaftEngine log, SnapshotHeader header, ulong leader, CancellationToken cancellationToken) =>
         header.Term < log.Term ? default : FindAsync(log, header.SnapshotIndex, header.SnapshotTerm, leader, cancellationToken);
 

@@ -22,7 +22,8 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
     public string ClusterUid => directory.LearnedClusterUid ?? string.Empty;
 
     /// <summary>
-    /// For a new data directory, the names of other nodes' unused directories next to it. Otherwise empty.
+    /// The names of unused directories of other nodes next to this node's data directory. Empty unless the data
+    /// directory is new.
     /// </summary>
     public string Neighbours => directory.Neighbours;
 

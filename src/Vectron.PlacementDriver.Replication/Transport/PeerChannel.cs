@@ -102,7 +102,7 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
         CallAsync(options => bulkClient.DescribeAsync(new DescribeRequest(), options), deadline, cancellationToken);
 
     /// <summary>
-    /// Sends a snapshot in chunks. Each chunk has a timeout, but the whole transfer has none, because its duration
+    /// Sends a snapshot in chunks. Each chunk has a timeout, but the transfer as a whole does not, because its duration
     /// depends on the size and the network.
     /// </summary>
     public async Task<InstallSnapshotResponse> InstallSnapshotAsync(

@@ -38,9 +38,10 @@ internal static class PeerConnection
             });
     }
 
-    // With a connect callback, the gRPC library leaves connections to HttpClient. Its own connection handling can hang
-    // permanently, with every call waiting for a connection that is never opened. That happens if a connection is
-    // closed right after it was accepted, for example by a proxy whose target is down, while another call needs one.
+    // With a connect callback, the gRPC library leaves connections to HttpClient. The library's own connection handling
+    // can hang permanently, with every call waiting for a connection that is never opened. That happens if a connection
+    // is closed right after it was accepted, for example by a proxy whose target is down, while another call needs a
+    // connection.
     private static async ValueTask<Stream> ConnectAsync(
         Func<DnsEndPoint, CancellationToken, ValueTask<Stream>> dial, DnsEndPoint peer, TimeSpan limit, CancellationToken cancellationToken)
     {
@@ -52,7 +53,8 @@ internal static class PeerConnection
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            // HttpClient's own timeout would end the call as cancelled, which does not show that it never reached the peer.
+            // HttpClient's own timeout would end the call as cancelled, which hides that the call never reached the
+            // peer.
             throw new SocketException((int)SocketError.TimedOut);
         }
     }

@@ -21,7 +21,8 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IElector
 {
     // DotNext commits the median index of the first answers that form a majority. In a larger cluster, that is safe
-    // only if each answer covers the whole round. Answers to a snapshot or to part of a long list of entries do not.
+    // only if each answer covers the whole round. An answer to a snapshot, or to part of a long list of entries, covers
+    // only part of the round.
     private const int LargestSizeThatCountsParts = 3;
 
     private readonly RaftEngine cluster;
@@ -113,8 +114,8 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IElec
     ulong IElector.NodeId => Identity.NodeId;
 
     // Where DotNext's next round starts. If a follower is far behind, a round sends only part of the missing entries,
-    // and the pipeline sends the rest. The next round must skip those. Otherwise every round would be partial, none
-    // would count, and each would wait for nodes that hang.
+    // and the pipeline sends the rest. The next round must skip the entries that the pipeline has delivered. Otherwise
+    // every round would be partial, so no round would count, and every round would wait for nodes that hang.
     ref IRaftClusterMember.ReplicationState IRaftClusterMember.State
     {
         get

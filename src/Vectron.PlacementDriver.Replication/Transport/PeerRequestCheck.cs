@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Replication.Storage;
 
 namespace Vectron.PlacementDriver.Replication.Transport;
 
-/// <summary>Refuses requests that no correct peer sends, before they change anything.</summary>
+/// <summary>Validates requests from peers, so that an invalid request is refused before it changes anything.</summary>
 internal static class PeerRequestCheck
 {
     // Far above any real index or term, and far below an overflow.

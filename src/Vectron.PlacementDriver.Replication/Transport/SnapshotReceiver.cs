@@ -14,12 +14,12 @@ internal sealed class SnapshotReceiver(
     private CancellationTokenSource newest = new();
 
     /// <summary>
-    /// Receives a snapshot, and aborts any earlier transfer. A leader sends one snapshot at a time, so the earlier one
-    /// can never finish. Its connection may still look open for a minute if the sender lost power.
+    /// Receives a snapshot, and aborts any earlier transfer. A leader sends one snapshot at a time, so the earlier
+    /// transfer can never finish. That transfer's connection may still look open for a minute if the sender lost power.
     /// </summary>
     /// <exception cref="RpcException">
-    /// INVALID_ARGUMENT when the stream is not a complete, valid snapshot; ABORTED when a later one has begun; RESOURCE_EXHAUSTED
-    /// when the disk has no room for it.
+    /// INVALID_ARGUMENT when the stream is not a complete, valid snapshot; ABORTED when a newer transfer has begun;
+    /// RESOURCE_EXHAUSTED when the disk has no room for the snapshot.
     /// </exception>
     public async Task<InstallSnapshotResponse> ReceiveAsync(
         IAsyncStreamReader<InstallSnapshotRequest> stream, PeerCaller caller, CancellationToken cancellationToken)

@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 /// Sends a snapshot to one member without blocking the leader. DotNext holds the log's read lock during its call, so
 /// the file is transferred in the background, over the bulk connection. Each round sends an empty append as the
 /// heartbeat and returns "rejected" until the file has arrived. A round waits briefly, so a small snapshot needs only
-/// one.
+/// one round.
 /// </summary>
 internal sealed class SnapshotSender(
     PeerIdentity peer, PeerChannel channel, AppendSender appends, SnapshotStore snapshots, RaftTimings timings, ILogger logger)

@@ -4,8 +4,8 @@ using Vectron.PlacementDriver.Simulator.Workers;
 namespace Vectron.PlacementDriver.Simulator.Cluster;
 
 /// <summary>
-/// A gateway's route cache. Like the real gateway, it keeps a collection's routes for 30 seconds. It refetches them
-/// earlier only when a worker reports a stale epoch, and at most once per call.
+/// A gateway's route cache. Like the real gateway, it keeps a collection's routes for 30 seconds. It refetches the
+/// routes sooner only when a worker reports a stale epoch, and at most once per call.
 /// </summary>
 internal sealed class CachedRoutes(Timeline timeline, Network network)
 {
@@ -23,7 +23,7 @@ internal sealed class CachedRoutes(Timeline timeline, Network network)
 
     /// <summary>Makes a call with the routes of a collection.</summary>
     /// <param name="collection">The collection.</param>
-    /// <param name="call">Calls the workers; returns null if it reached none.</param>
+    /// <param name="call">Calls the workers; returns null if no worker was reached.</param>
     /// <param name="answered">Receives the final outcome.</param>
     public void Use(string collection, Func<GetCollectionStatusResponse, RequestOutcome?> call, Action<RequestOutcome?> answered)
     {

@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Simulator.Cluster;
 
 /// <summary>
 /// Searches like the real gateway. The hash of the query selects one address from a shard's replicas and its leader. If
-/// that worker is down, the search fails without trying another one.
+/// that worker is down, the search fails without trying another worker.
 /// </summary>
 /// <param name="reach">Returns the worker that listens at an address, or null.</param>
 internal sealed class GatewaySearch(Func<string, SimulatedWorker?> reach)
@@ -19,8 +19,8 @@ internal sealed class GatewaySearch(Func<string, SimulatedWorker?> reach)
     }
 
     /// <summary>
-    /// A fan-out search. Picks a worker for every shard, and asks each of them to search all its shards. The requests
-    /// carry no epochs.
+    /// A fan-out search. Picks a worker for every shard, and asks each of those workers to search all the shards that
+    /// it hosts. The requests carry no epochs.
     /// </summary>
     /// <returns>Null if one of the workers was not reached.</returns>
     public RequestOutcome? OfAllShards(GetCollectionStatusResponse routes, ulong query)

@@ -44,7 +44,7 @@ internal sealed class SimulatedGateway(
     public void Fill(string collection, int vectors, Action done) => Fill(collection, vectors, [], done);
 
     /// <summary>
-    /// Starts the load. Every second it writes a vector, reads one, and runs a single-shard and a fan-out search.
+    /// Starts the load. Every second it writes a vector, reads a vector, and runs a single-shard and a fan-out search.
     /// </summary>
     public void Run()
     {
@@ -72,7 +72,7 @@ internal sealed class SimulatedGateway(
     /// Reads every remembered vector, using the driver's current routes. A worker may learn a new epoch a few seconds
     /// after the gateway, so reads that are refused as stale are retried for a while.
     /// </summary>
-    /// <param name="done">Receives the number of unreadable vectors and the number of remembered ones.</param>
+    /// <param name="done">Receives the number of unreadable vectors and the total number of remembered vectors.</param>
     public void ReadAll(Action<int, int> done) => ReadAll([.. collections], 0, (0, 0), MaxRereads, done);
 
     private void ReadAll(string[] names, int next, (int Missing, int All) sum, int rereads, Action<int, int> done)

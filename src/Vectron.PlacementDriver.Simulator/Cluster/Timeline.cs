@@ -46,7 +46,7 @@ internal sealed class Timeline : TimeProvider
         return true;
     }
 
-    /// <summary>Runs all events due up to a moment, and advances the clock to it.</summary>
+    /// <summary>Runs all events due up to a moment, and advances the clock to that moment.</summary>
     public void RunUntil(TimeSpan moment)
     {
         while (Next <= moment && RunNext())

@@ -37,7 +37,7 @@ internal static class SummaryWriter
         Terminal.Results.Write(table);
     }
 
-    /// <summary>Prints breaches grouped by check, and only the first few of each.</summary>
+    /// <summary>Prints the first few breaches of each check.</summary>
     public static void PrintBreaches(ImmutableArray<ContractBreach> breaches)
     {
         foreach (var check in breaches.GroupBy(breach => (breach.Check, breach.Sentence)))

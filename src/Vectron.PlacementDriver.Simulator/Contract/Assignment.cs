@@ -22,7 +22,7 @@ internal sealed record Assignment
     public ulong LeaderId { get; init; }
 
     /// <summary>
-    /// The shards that this shard takes keys from in a split or merge. Empty once the shard is serving.
+    /// The origin shards, whose keys this shard takes over in a split or merge. Empty once the shard is serving.
     /// </summary>
     public ImmutableArray<ulong> Origins { get; init; } = [];
 

@@ -24,8 +24,8 @@ internal static class ContractChecks
     ];
 
     /// <summary>
-    /// The checks of <see cref="ForConcurrentCalls"/>, plus those that need to know which deletions had happened when a
-    /// call was sent. The caller must set <see cref="Exchange.Retirements"/>.
+    /// The checks of <see cref="ForConcurrentCalls"/>, plus the checks that depend on which collections had been
+    /// deleted before a call was sent. The caller must set <see cref="Exchange.Retirements"/>.
     /// </summary>
     public static ImmutableArray<IContractCheck> ForCallsThatCarryRetirements() => [new DeletedShardCheck(), .. ForConcurrentCalls()];
 

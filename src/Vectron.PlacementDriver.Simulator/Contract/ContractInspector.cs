@@ -49,7 +49,10 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
         }
     }
 
-    /// <summary>Announces that a collection is about to be created, because answers to other callers may show it first.</summary>
+    /// <summary>
+    /// Announces that a collection is about to be created, because answers to other callers may show the new collection
+    /// before the creation is acknowledged.
+    /// </summary>
     public void Announce(CreateCollectionRequest request)
     {
         lock (gate)
@@ -114,7 +117,8 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
     }
 
     /// <summary>
-    /// Records that a collection exists. Does nothing if other information about it arrived during the call.
+    /// Records that a collection exists. Does nothing if newer information about the collection arrived during the
+    /// call.
     /// </summary>
     /// <param name="version">The collection's <see cref="VersionOf"/> before the driver was asked.</param>
     /// <param name="status">What the driver answered.</param>
@@ -135,7 +139,8 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
     }
 
     /// <summary>
-    /// Records that a collection does not exist. Does nothing if other information about it arrived during the call.
+    /// Records that a collection does not exist. Does nothing if newer information about the collection arrived during
+    /// the call.
     /// </summary>
     /// <param name="version">The collection's <see cref="VersionOf"/> before the driver was asked.</param>
     /// <param name="collection">Its name.</param>

@@ -5,7 +5,8 @@ namespace Vectron.PlacementDriver.Simulator.Contract;
 
 /// <content>
 /// Handles collections that other clients create and delete during a run. If a shard unexpectedly appears in an
-/// assignment list or is missing from it, the run asks the driver about its collection. That answer is newer than the list.
+/// assignment list or disappears from the list, the run asks the driver about the shard's collection. The driver's
+/// answer takes precedence, because it is newer than the list.
 /// </content>
 internal sealed partial class ObservedCluster
 {
@@ -21,8 +22,8 @@ internal sealed partial class ObservedCluster
     public int VersionOf(string name) => versions.GetValueOrDefault(name);
 
     /// <summary>
-    /// Returns the collections whose shards unexpectedly appear in an assignment list or are missing from it. Ask the
-    /// driver about them before checking the list.
+    /// Returns the collections whose shards unexpectedly appear in an assignment list or disappear from it. Ask the
+    /// driver about these collections before checking the list.
     /// </summary>
     public ImmutableSortedSet<string> CollectionsToVerify(HeartbeatRequest beat, ReceivedAssignments list)
     {

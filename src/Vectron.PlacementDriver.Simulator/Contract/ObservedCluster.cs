@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Routing;
 namespace Vectron.PlacementDriver.Simulator.Contract;
 
 /// <summary>
-/// What a run has learned about the cluster from acknowledged calls. The checks compare new answers with it.
+/// What a run has learned about the cluster from acknowledged calls. The checks compare new answers with this model.
 /// </summary>
 internal sealed partial class ObservedCluster
 {
@@ -25,7 +25,7 @@ internal sealed partial class ObservedCluster
     /// <summary>Shards that took part in a split or merge, whether or not it completed.</summary>
     public HashSet<ulong> Reshaped { get; } = [];
 
-    /// <summary>Whether the driver's state was silently replaced by an older one.</summary>
+    /// <summary>Whether the driver's state was silently replaced by an older state.</summary>
     public bool WasSilentlyRestored { get; set; }
 
     /// <summary>Reads a worker id: decimal, without sign, space or leading zero.</summary>

@@ -6,8 +6,8 @@ namespace Vectron.PlacementDriver.Simulator.Contract;
 internal sealed class ObservedWorker(ulong id, string grpcAddress, string raftAddress, bool searchOnly)
 {
     /// <summary>
-    /// After this much silence, the driver must consider a worker dead. It allows for the 30 s timeout and another 30 s
-    /// after a leader change.
+    /// After this much silence, the driver must consider a worker dead. The limit covers the 30 s timeout, plus another
+    /// 30 s after a leader change.
     /// </summary>
     public static readonly TimeSpan DeadAfter = TimeSpan.FromSeconds(65);
 

@@ -1,4 +1,6 @@
 namespace Vectron.PlacementDriver.Simulator.Contract;
 
-/// <summary>The driver has state from earlier use, which would be confused with that of this run.</summary>
+/// <summary>
+/// The driver is not empty. Its existing state would be confused with the state that this run creates.
+/// </summary>
 internal sealed class UsedDriverException(string message) : Exception(message);

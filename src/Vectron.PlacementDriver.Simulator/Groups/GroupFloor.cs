@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Simulator.Groups;
 
 /// <summary>
-/// The minimum number of live, complete replicas that the driver must keep for a shard. It is the number that the shard
-/// had, minus those lost to faults.
+/// The minimum number of live, complete replicas that the driver must keep for a shard. The minimum is the number of
+/// replicas that the shard had, minus the replicas lost to faults.
 /// </summary>
 /// <remarks>
 /// During a move a shard has one extra replica, which must not raise the minimum. The minimum therefore rises only

@@ -5,13 +5,13 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// <summary>One worker's replica in a shard group. It is either a member or waiting to be added.</summary>
 internal sealed class GroupReplica
 {
-    /// <summary>Whether the worker's process runs it.</summary>
+    /// <summary>Whether the replica is running.</summary>
     public bool Running { get; set; }
 
-    /// <summary>When it last started.</summary>
+    /// <summary>When the replica last started.</summary>
     public DateTimeOffset StartedAt { get; set; }
 
-    /// <summary>When it last stopped.</summary>
+    /// <summary>When the replica last stopped.</summary>
     public DateTimeOffset StoppedAt { get; set; }
 
     /// <summary>Whether the replica has caught up with its group.</summary>
@@ -23,10 +23,10 @@ internal sealed class GroupReplica
     /// <summary>When the replica will have caught up; null while no leader is sending it data.</summary>
     public DateTimeOffset? CompleteAt { get; set; }
 
-    /// <summary>The leader that it last heard of; 0 for none.</summary>
+    /// <summary>The last leader that the replica knew; 0 for none.</summary>
     public ulong LeaderSeen { get; set; }
 
-    /// <summary>Whether the snapshots that it sends contain vectors.</summary>
+    /// <summary>Whether the snapshots that the replica sends contain vectors.</summary>
     public bool SendsVectors { get; set; } = true;
 
     /// <summary>Whether the replica is following the log, applying entries as they are committed.</summary>
@@ -38,9 +38,9 @@ internal sealed class GroupReplica
     /// <summary>The position where the replica's own log starts. Earlier entries were replaced by a snapshot.</summary>
     public int LogStart { get; set; }
 
-    /// <summary>Log entries that it will never receive.</summary>
+    /// <summary>Log entries that the replica will never receive.</summary>
     public ImmutableArray<LogGap> Gaps { get; set; } = [];
 
-    /// <summary>The index at which its state machine hangs; null while it works.</summary>
+    /// <summary>The index at which the replica's state machine hangs; null if it does not hang.</summary>
     public ulong? HungAt { get; set; }
 }

@@ -2,8 +2,8 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 
 /// <summary>
 /// Tracks which vectors each replica holds. A replica that needs compacted log entries gets a snapshot instead. If that
-/// snapshot contains no vectors, the replica never gets the vectors from those entries. It still reports the right
-/// index, and it may become leader.
+/// snapshot contains no vectors, the replica never gets the vectors from those entries. The replica still reports the
+/// right index, and may become leader.
 /// </summary>
 internal sealed partial class ShardGroup
 {
@@ -61,7 +61,8 @@ internal sealed partial class ShardGroup
         CanServe(id) ? positions.TryGetValue(key, out var position) && !MissingOn(id).Any(gap => gap.Contains(position)) : null;
 
     /// <summary>
-    /// Writes a vector through one replica, which forwards the write to the leader and waits until it has applied it itself.
+    /// Writes a vector through one replica, which forwards the write to the leader and waits until the write is applied
+    /// locally.
     /// </summary>
     public bool TryWrite(ulong id, ulong key) => CanServe(id) && TryWrite(new VectorWrite(key));
 
@@ -91,7 +92,7 @@ internal sealed partial class ShardGroup
         && replicas.GetValueOrDefault(id) is { Running: false, Complete: true, Gaps.IsEmpty: true }
         && !replicas[Leader].SendsVectors;
 
-    /// <summary>The last index on a replica's disk; 0 for a new one.</summary>
+    /// <summary>The last index on a replica's disk; 0 for a new replica.</summary>
     public ulong IndexOnDisk(ulong id) => (ulong)AppliedBy(replicas.GetValueOrDefault(id));
 
     private bool IsInStepAndWhole(ulong id) =>
@@ -107,14 +108,15 @@ internal sealed partial class ShardGroup
         LastIndex++;
     }
 
-    // Catches a replica up with the leader. A restarted member continues where it stopped, and a new one starts empty.
+    // Catches a replica up with the leader. A restarted member continues where it stopped, and a new member starts
+    // empty.
     private void CatchUp(GroupReplica replica)
     {
         var leader = replicas[Leader];
         var snapshot = log.Count / SnapshotEvery * SnapshotEvery;
         if (replica == leader)
         {
-            // The elected leader has the most entries, so no other member can supply what it lacks.
+            // The elected leader has the most entries, so no other member can supply the leader's missing entries.
             Skip(replica, log.Count);
         }
         else if (replica.Applied < Math.Max(leader.LogStart, snapshot - KeptBeforeSnapshot))

@@ -5,8 +5,8 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 
 /// <summary>
 /// Simulates how a group takes over keys from its origin groups in a split or merge. The group copies the origins' data
-/// in its key range, and keeps copying new writes. It is complete once the origins are sealed and their last entries
-/// are copied.
+/// in its key range, and keeps copying new writes. The takeover is complete once the origins are sealed and their last
+/// entries are copied.
 /// </summary>
 internal sealed partial class ShardGroup
 {
@@ -60,7 +60,7 @@ internal sealed partial class ShardGroup
         }
     }
 
-    /// <summary>Seals the group against writes, or reopens it with 0. Needs a quorum.</summary>
+    /// <summary>Seals the group against writes, or reopens it if the epoch is 0. Needs a quorum.</summary>
     public bool TrySeal(ulong epoch)
     {
         if (!CanCommit)
@@ -82,7 +82,7 @@ internal sealed partial class ShardGroup
     /// <summary>
     /// Records that a worker deleted its replica as instructed. If the worker was a member, this settles the outcome of
     /// the split or merge. Deleting a superseded origin means that the successors are needed from now on. Deleting an
-    /// unused successor means that the origins are.
+    /// unused successor means that the origins are still needed.
     /// </summary>
     public void Dropped(ulong id)
     {

@@ -2,7 +2,7 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 
 /// <summary>
 /// Computes each replica's store from the log entries that the replica applied. A replica that missed an update keeps
-/// the old vector, and one that missed a deletion keeps the deleted vector.
+/// the old vector, and a replica that missed a deletion keeps the deleted vector.
 /// </summary>
 internal sealed partial class ShardGroup
 {

@@ -48,8 +48,8 @@ internal sealed partial class ShardGroup(
     public bool Formed { get; private set; }
 
     /// <summary>
-    /// Whether the driver has acknowledged a heartbeat that named the leader. From then on it must not tell any worker
-    /// to bootstrap this group.
+    /// Whether the driver has acknowledged a heartbeat that reported the leader. From then on, the driver must not tell
+    /// any worker to bootstrap this group.
     /// </summary>
     public bool LeaderReported { get; set; }
 
@@ -235,7 +235,7 @@ internal sealed partial class ShardGroup(
     private bool IsWhole(ulong id) => IsLive(id) && replicas[id].Gaps.IsEmpty;
 
     // Whether the driver could assume at the time of its request that a replica was complete. This includes a replica
-    // that had only just stopped, and one that lost its disk afterwards.
+    // that had only just stopped, and a replica that lost its disk after the request.
     private bool CountedAsWhole(ulong id, DateTimeOffset asked) => replicas.GetValueOrDefault(id) is { } replica
         && (replica.Running
             ? IsWhole(id) || (replica.WasComplete && replica.StartedAt > asked)

@@ -84,7 +84,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     /// <summary>The leader as known to a replica, or 0.</summary>
     public ulong LeaderSeenBy(ulong shardId, ulong id) => With(shardId, (group, _) => group.LeaderSeenBy(id));
 
-    /// <summary>Records that a driver acknowledged a heartbeat that named the leaders of these shards.</summary>
+    /// <summary>Records that a driver acknowledged a heartbeat that reported the leaders of these shards.</summary>
     public void LeadersReported(IEnumerable<ulong> shardIds)
     {
         foreach (var id in shardIds)
@@ -97,7 +97,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     public ulong IndexOf(ulong shardId, ulong id) =>
         With(shardId, (group, _) => group.IndexOf(id));
 
-    /// <summary>The last index on a replica's disk; 0 for a new one.</summary>
+    /// <summary>The last index on a replica's disk; 0 for a new replica.</summary>
     public ulong IndexOnDisk(ulong shardId, ulong id) => With(shardId, (group, _) => group.IndexOnDisk(id));
 
     /// <summary>Whether a worker's copy of a shard is still needed: its group has formed, and the worker is a member.</summary>
@@ -130,8 +130,8 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     }
 
     /// <summary>
-    /// Records that a collection exists, possibly under the name of a deleted one. The data of its new groups must not
-    /// be lost, but the retired shards may be deleted.
+    /// Records that a collection exists, possibly under the name of a deleted collection. The data of its new groups
+    /// must not be lost, but the retired shards may be deleted.
     /// </summary>
     public void CollectionExists(string collection, IEnumerable<ulong> retired)
     {
@@ -144,7 +144,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
 
     /// <summary>
     /// Marks a worker as cut off from the driver, or clears the mark. The driver is not blamed for removing such a
-    /// worker's replicas, because it cannot know that they are alive.
+    /// worker's replicas, because the driver cannot know that those replicas are alive.
     /// </summary>
     public void Hide(ulong id, bool isHidden)
     {
@@ -158,13 +158,15 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     public void RecordEpochSeen(ulong shardId, ulong epoch) => With(shardId, (group, now) => group.RecordEpochSeen(epoch, now));
 
     /// <summary>
-    /// Adds a member through the leader. The epoch identifies the assignment list that requests it; 0 means now.
+    /// Adds a member through the leader. The epoch identifies the assignment list that requested the change; 0 for a
+    /// request made just now.
     /// </summary>
     public GroupChange TryAdd(ulong shardId, ulong leader, ulong id, string address, ulong epoch = 0) =>
         AsLeader(shardId, leader, (group, now) => group.TryAdd(id, address, epoch, now));
 
     /// <summary>
-    /// Removes a member through the leader. The epoch identifies the assignment list that requests it; 0 means now.
+    /// Removes a member through the leader. The epoch identifies the assignment list that requested the change; 0 for a
+    /// request made just now.
     /// </summary>
     public GroupChange TryRemove(ulong shardId, ulong leader, ulong id, ulong epoch = 0) =>
         AsLeader(shardId, leader, (group, now) =>
@@ -208,8 +210,8 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     }
 
     /// <summary>
-    /// Seals or reopens a group through its leader. Has no effect unless the epoch is newer than that of the current
-    /// seal.
+    /// Seals or reopens a group through its leader. Has no effect unless the epoch is newer than the current seal's
+    /// epoch.
     /// </summary>
     public void Seal(ulong shardId, ulong leader, ulong epoch, bool isSealed) => With(shardId, (group, _) =>
         group.Leader == leader && epoch > group.SealedEpoch && (isSealed || group.SealedEpoch != 0) && group.TrySeal(isSealed ? epoch : 0));

@@ -4,5 +4,5 @@ namespace Vectron.PlacementDriver.Simulator.Replay;
 /// <param name="HttpAddress">The address that was asked.</param>
 /// <param name="Index">The log index that it has applied.</param>
 /// <param name="StateHash">SHA-256 of the canonical snapshot, hexadecimal.</param>
-/// <param name="Problem">Why the state could not be read; empty if it was.</param>
+/// <param name="Problem">Why the state could not be read; empty on success.</param>
 internal sealed record NodeState(string HttpAddress, long Index, string StateHash, string Problem = "");

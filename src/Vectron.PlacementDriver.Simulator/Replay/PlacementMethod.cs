@@ -45,7 +45,7 @@ internal sealed class PlacementMethod
     /// <summary>The gRPC method, for use with a call invoker.</summary>
     public Method<IMessage, IMessage> Rpc { get; }
 
-    /// <summary>Finds an RPC; null when the service has none of that name.</summary>
+    /// <summary>Finds an RPC; null if the service has no RPC with that name.</summary>
     public static PlacementMethod? Find(string name) => ByName.GetValueOrDefault(name);
 
     /// <summary>Reads a request from proto JSON.</summary>

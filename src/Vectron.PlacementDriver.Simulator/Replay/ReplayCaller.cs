@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Simulator.Contract;
 
 namespace Vectron.PlacementDriver.Simulator.Replay;
 
-/// <summary>Sends calls as the recorded clients would, trying one node after another until one serves.</summary>
+/// <summary>Sends calls as the recorded clients would, trying one node after another until a node answers.</summary>
 internal sealed class ReplayCaller(ReplayOptions options, TimeProvider time) : IDisposable
 {
     private static readonly TimeSpan PauseBetweenRounds = TimeSpan.FromMilliseconds(100);
@@ -24,7 +24,7 @@ internal sealed class ReplayCaller(ReplayOptions options, TimeProvider time) : I
     public TimeSpan Elapsed => time.GetElapsedTime(start);
 
     /// <summary>
-    /// Sends a call to the current node. Retries on the other nodes until one serves it or the timeout expires.
+    /// Sends a call to the current node. Retries on the other nodes until a node answers or the timeout expires.
     /// </summary>
     public async Task<Exchange> CallAsync(
         string source,

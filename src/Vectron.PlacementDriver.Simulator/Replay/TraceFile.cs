@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Simulator.Replay;
 /// </summary>
 internal static class TraceFile
 {
-    /// <summary>Reads a whole recording, so that a damaged one stops the run before the first call.</summary>
+    /// <summary>Reads a whole recording, so that a damaged file stops the run before the first call.</summary>
     /// <exception cref="TraceFormatException">The file is missing, damaged or not a recording.</exception>
     public static ImmutableArray<TraceCall> Read(string path)
     {

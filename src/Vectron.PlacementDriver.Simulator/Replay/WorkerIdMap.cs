@@ -12,7 +12,7 @@ internal sealed class WorkerIdMap
 {
     private readonly Dictionary<ulong, ulong> currentByRecorded = [];
 
-    /// <summary>Records which id a worker got in the recording and which it got now.</summary>
+    /// <summary>Records a worker's id in the recording and its id in this run.</summary>
     public void Learn(RegisterWorkerResponse? recorded, RegisterWorkerResponse? current)
     {
         if (TryParse(recorded?.WorkerId, out var then) && TryParse(current?.WorkerId, out var now))

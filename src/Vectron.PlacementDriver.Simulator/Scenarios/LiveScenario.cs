@@ -104,7 +104,7 @@ internal static class LiveScenario
         }
         catch (OperationCanceledException)
         {
-            // Either the next event is due or the user cancelled. The caller's loop finds out which.
+            // Either the next event is due or the user cancelled. The caller's loop checks both.
         }
     }
 }

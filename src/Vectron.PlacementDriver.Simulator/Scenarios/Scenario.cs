@@ -32,15 +32,15 @@ internal sealed record Scenario
     /// <summary>The number of collections created at the beginning, 0 to 1,000.</summary>
     public int Collections { get; init; } = 1;
 
-    /// <summary>Whether workers report the ids of their data disks, which current workers do not.</summary>
+    /// <summary>Whether workers report the ids of their data disks, which today's workers do not do.</summary>
     public bool NamesDisks { get; init; }
 
     /// <summary>Whether workers can split and merge shards and report shard sizes. Today's workers cannot.</summary>
     public bool CanSplit { get; init; }
 
     /// <summary>
-    /// Whether snapshots of shard groups contain vectors, and workers announce this. Snapshots of current workers
-    /// contain none, so a replica that joins after the log was compacted is empty.
+    /// Whether snapshots of shard groups contain vectors, and workers announce this. Snapshots of today's workers
+    /// contain no vectors, so a replica that joins after the log was compacted is empty.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public bool FullSnapshots { get; init; } = true;
@@ -78,7 +78,7 @@ internal sealed record Scenario
     public IEnumerable<string> FirstCollections => Enumerable.Range(1, Collections)
         .Select(number => string.Create(CultureInfo.InvariantCulture, $"docs-{number}"));
 
-    /// <summary>The profile of one of its workers.</summary>
+    /// <summary>Returns the profile of one of the scenario's workers.</summary>
     /// <param name="number">The worker's 1-based number.</param>
     /// <param name="move">How often its gRPC address has changed.</param>
     public WorkerProfile ProfileOf(int number, int move = 0) => new(
@@ -99,7 +99,7 @@ internal sealed record Scenario
         ? this with { SpecificationOnly = true, NamesDisks = false, CanSplit = false }
         : this with { SpecificationOnly = false, FullSnapshots = kind == WorkerKind.FullSnapshots };
 
-    /// <summary>The workers that a step names.</summary>
+    /// <summary>Returns the numbers of the workers that a step selects.</summary>
     /// <exception cref="FormatException">The scenario has no such workers.</exception>
     public ImmutableArray<int> Select(string workers) => WorkerSelection.Of(this, workers);
 

@@ -11,7 +11,7 @@ internal sealed record ScenarioReport
     /// <summary>The scenario that was played.</summary>
     public required Scenario Scenario { get; init; }
 
-    /// <summary>Why it failed, each reason as a sentence; empty if it passed.</summary>
+    /// <summary>Why the scenario failed, one sentence per reason; empty if it passed.</summary>
     public required ImmutableArray<string> Missed { get; init; }
 
     /// <summary>Whether the failure is permanent: lost data, an unreadable vector or a broken contract.</summary>
@@ -41,10 +41,10 @@ internal sealed record ScenarioReport
     /// <summary>The outcomes of the gateway's writes and reads.</summary>
     public required RequestTally Requests { get; init; }
 
-    /// <summary>The outcomes of its searches of one shard.</summary>
+    /// <summary>The outcomes of the gateway's single-shard searches.</summary>
     public required RequestTally Searches { get; init; }
 
-    /// <summary>The outcomes of its fan-out searches.</summary>
+    /// <summary>The outcomes of the gateway's fan-out searches.</summary>
     public required RequestTally FanOuts { get; init; }
 
     /// <summary>Invalid instructions from the driver.</summary>

@@ -30,13 +30,15 @@ internal sealed record ScenarioStep
     /// <summary>The new value of the setting.</summary>
     public long Value { get; init; }
 
-    /// <summary>How long it lasts. Zero means forever or, for restarts and outages, as short as possible.</summary>
+    /// <summary>
+    /// How long the step lasts. Zero means forever or, for restarts and outages, as short as possible.
+    /// </summary>
     public TimeSpan For { get; init; }
 
     /// <summary>The time from one repetition to the next.</summary>
     public TimeSpan Every { get; init; }
 
-    /// <summary>How often it happens, 1 to 10,000.</summary>
+    /// <summary>How many times the step runs, 1 to 10,000.</summary>
     public int Times { get; init; } = 1;
 
     /// <summary>The kind of false report, for a <c>lie</c> step.</summary>

@@ -62,7 +62,7 @@ public sealed class LiveCollection
     }
 
     /// <summary>
-    /// Starts a background load that writes two vectors and deletes a random one every few milliseconds. Dispose the
+    /// Starts a background load that writes two vectors and deletes a random vector every few milliseconds. Dispose the
     /// result to stop it. Operations on a shard without a majority are skipped.
     /// </summary>
     public BackgroundLoop StartLoad() => new(LoadPause, _ =>

@@ -104,7 +104,10 @@ public sealed class LiveWorker : IAsyncDisposable
         }
     }
 
-    /// <summary>Replaces its store with a copy of the donor's. Shards that the donor lacks become empty. Both must be stopped.</summary>
+    /// <summary>
+    /// Replaces this worker's store with a copy of the donor's store. Shards that the donor lacks become empty. Both
+    /// workers must be stopped.
+    /// </summary>
     public void RefillFrom(LiveWorker donor)
     {
         Require(!IsRunning && !donor.IsRunning, $"and its donor {donor.Id} must both be stopped");

@@ -6,7 +6,9 @@ using Vectron.PlacementDriver.Simulator.Workers;
 
 namespace Vectron.PlacementDriver.Simulator.Serving;
 
-/// <summary>Answers <c>Search</c> and <c>GetVector</c> for a simulated worker, with the status codes of the real one.</summary>
+/// <summary>
+/// Answers <c>Search</c> and <c>GetVector</c> for a simulated worker, with the same status codes as the real worker.
+/// </summary>
 /// <param name="worker">The worker.</param>
 /// <param name="gate">The lock that protects the worker.</param>
 /// <param name="groups">Its shard groups.</param>
@@ -59,8 +61,8 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
         }
     }
 
-    // A stopped worker keeps its port, so that no other program can take it. It returns UNAVAILABLE, like a refused
-    // connection.
+    // A stopped worker keeps its port, so that no other program can take it. Calls to the stopped worker return
+    // UNAVAILABLE, like a refused connection.
     private void Accept()
     {
         Calls++;

@@ -64,7 +64,7 @@ internal sealed class CollectionInquiry(DriverCalls calls, ContractInspector ins
                 return (false, null);
             }
 
-            // Another caller got an answer at the same time, and this one may be older: ask again.
+            // Another caller got an answer at the same time, and our answer may be the older of the two. Ask again.
         }
     }
 }

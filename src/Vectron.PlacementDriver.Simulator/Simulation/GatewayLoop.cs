@@ -140,7 +140,7 @@ internal sealed class GatewayLoop(
         }
     }
 
-    // NOT_FOUND is wrong if the collection still has the same shards. A recreated collection would have new ones.
+    // NOT_FOUND is wrong if the collection still has the same shards. A recreated collection would have new shards.
     private async Task CheckMissingAsync(string collection, CollectionRoutes? before, CancellationToken cancellationToken)
     {
         if (await FetchAsync(collection, cancellationToken) is { } now

@@ -120,7 +120,7 @@ internal sealed class SimulationRun : IAsyncDisposable
         }
     }
 
-    // The simulated disks of earlier runs are gone, so their workers would seem to have lost all data.
+    // The simulated disks of earlier runs are gone, so the workers of those runs would seem to have lost all data.
     private async Task RefuseUsedDriverAsync(CancellationToken cancellationToken)
     {
         var calls = CallsOf("before the run", 0);
@@ -216,7 +216,7 @@ internal sealed class SimulationRun : IAsyncDisposable
         allLedAfter = Elapsed;
     }
 
-    // The collections of this run. Other clients may create and delete their own at the same time.
+    // The collections of this run. Other clients may create and delete other collections at the same time.
     private IEnumerable<string> Own => Enumerable.Range(0, options.Collections).Select(options.CollectionOf);
 
     private IEnumerable<CollectionRoutes> OwnRoutes => Own.Select(routes.Find).OfType<CollectionRoutes>();

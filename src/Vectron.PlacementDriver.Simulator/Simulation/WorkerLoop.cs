@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Simulator.Simulation;
 
 /// <summary>
 /// A simulated worker's process. It registers once and then sends heartbeats. If several heartbeats in a row are
-/// refused, for example because the worker was removed, it restarts as it would under a supervisor.
+/// refused, for example because the worker was removed, the process restarts, as it would under a supervisor.
 /// </summary>
 internal sealed class WorkerLoop(
     SimulatedWorker worker,

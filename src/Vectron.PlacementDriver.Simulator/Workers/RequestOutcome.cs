@@ -10,7 +10,7 @@ internal enum RequestOutcome
     NotHere,
 
     /// <summary>
-    /// A written vector was not found, because its shard lost it or it is in another shard. This always fails the run.
+    /// A written vector was not found, because it was lost or is in another shard. This always fails the run.
     /// </summary>
     WrongAnswer,
 

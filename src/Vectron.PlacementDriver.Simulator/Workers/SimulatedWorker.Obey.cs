@@ -98,7 +98,7 @@ internal sealed partial class SimulatedWorker
         return true;
     }
 
-    // A search-only worker copies data from the leader named in its assignment. It gets an empty snapshot, and then
+    // A search-only worker copies data from the leader in its assignment. It gets an empty snapshot, and then
     // every new write.
     private void Connect(Assignment item)
     {

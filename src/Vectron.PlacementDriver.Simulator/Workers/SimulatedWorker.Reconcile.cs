@@ -45,7 +45,7 @@ internal sealed partial class SimulatedWorker
                 return now + RetryPause < change.Deadline ? RetryPause : change.Deadline - now;
             }
 
-            // Give up. The next assignment list will request the change again.
+            // Abort the change. The next assignment list will request the change again.
             tally.CountFailedChange();
             failedTargets.Add(change.Target);
             change = null;

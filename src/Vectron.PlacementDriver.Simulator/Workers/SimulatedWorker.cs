@@ -7,8 +7,8 @@ using Vectron.PlacementDriver.Simulator.Groups;
 namespace Vectron.PlacementDriver.Simulator.Workers;
 
 /// <summary>
-/// A worker that behaves like the real one. It follows its latest assignment list exactly, and a restart loses
-/// everything except its disk. It does no I/O and has no clock. Not thread-safe.
+/// A worker that behaves like the real Vectron worker. It follows its latest assignment list exactly, and a restart
+/// loses everything except its disk. It does no I/O and has no clock. Not thread-safe.
 /// </summary>
 internal sealed partial class SimulatedWorker(
     WorkerProfile profile, WorkerDisk disk, ShardGroups groups, WorkerTally tally)

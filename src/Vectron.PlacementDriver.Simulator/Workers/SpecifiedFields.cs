@@ -14,7 +14,8 @@ internal static class SpecifiedFields
     };
 
     /// <summary>
-    /// A basic worker can report a running shard only through a leader entry, which has leader 0 if none is known.
+    /// A basic worker can report a running shard only through a leader entry, whose leader id is 0 if no leader is
+    /// known.
     /// </summary>
     public static HeartbeatRequest Of(HeartbeatRequest beat) => new()
     {

@@ -6,12 +6,15 @@ public enum WorkerKind
     /// <summary>Today's worker with snapshots that carry vectors. It announces the capability <c>full_snapshots</c>.</summary>
     FullSnapshots,
 
-    /// <summary>Today's worker. Its snapshots carry no vectors, so a replica never gets what was compacted out of the log.</summary>
+    /// <summary>
+    /// Today's worker. Its snapshots carry no vectors, so a new replica never gets the vectors of compacted log
+    /// entries.
+    /// </summary>
     Today,
 
     /// <summary>
     /// A worker built from the specification alone. It reports only the leaders of its shards, and knows no epochs. Its
-    /// snapshots carry vectors, but it does not announce that.
+    /// snapshots carry vectors, but the worker does not announce that capability.
     /// </summary>
     Specification,
 }

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Simulator.Workers;
 /// <param name="RaftAddress">host:port of its shard groups.</param>
 internal sealed record WorkerProfile(string GrpcAddress, string RaftAddress)
 {
-    /// <summary>The program that it runs.</summary>
+    /// <summary>The worker program to simulate.</summary>
     public WorkerKind Kind { get; init; }
 
     /// <summary>The capabilities that the worker registers with.</summary>
@@ -18,16 +18,16 @@ internal sealed record WorkerProfile(string GrpcAddress, string RaftAddress)
         _ => Splits ? ["full_snapshots", "split", "write"] : ["full_snapshots", "write"],
     };
 
-    /// <summary>Whether it only serves searches and never becomes a replica.</summary>
+    /// <summary>Whether the worker only serves searches and never becomes a replica.</summary>
     public bool IsSearchOnly { get; init; }
 
     /// <summary>Whether the worker supports splits and merges, and reports shard sizes.</summary>
     public bool Splits { get; init; }
 
-    /// <summary>Whether the worker's snapshots contain vectors. Those of today's workers do not.</summary>
+    /// <summary>Whether the worker's snapshots contain vectors. The snapshots of today's workers do not.</summary>
     public bool SendsVectors => Kind != WorkerKind.Today;
 
-    /// <summary>Whether it sends and reads the fields that were added after the specification.</summary>
+    /// <summary>Whether the worker sends and reads the fields that were added after the specification.</summary>
     public bool KnowsNewerFields => Kind != WorkerKind.Specification;
 
     /// <summary>
@@ -35,17 +35,18 @@ internal sealed record WorkerProfile(string GrpcAddress, string RaftAddress)
     /// </summary>
     public TimeSpan Beat { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Its zone; empty for none.</summary>
+    /// <summary>The worker's zone; may be empty.</summary>
     public string Zone { get; init; } = "";
 
     /// <summary>The reported memory. Real workers report their process's memory, not the machine's.</summary>
     public long MemoryBytes { get; init; } = 13L << 20;
 
-    /// <summary>Whether it reports the id of its data disk, which current workers do not.</summary>
+    /// <summary>Whether the worker reports the id of its data disk. Today's workers do not.</summary>
     public bool NamesItsDisk { get; init; }
 
     /// <summary>
-    /// Whether the memberships it reports may be one heartbeat old, because they were collected before the latest list arrived.
+    /// Whether the worker reports group memberships one heartbeat late. The reports then predate its latest assignment
+    /// list.
     /// </summary>
     public bool CollectsEarly { get; init; }
 }

@@ -31,8 +31,8 @@ internal sealed class AssignmentsEpochCheck : IContractCheck
         highest[request.WorkerId] = Math.Max(seen, response.AssignmentsEpoch);
     }
 
-    // After a silent restore, the driver's epoch may be lower than one it has already sent. That is allowed as long as
-    // its lists are empty, because workers ignore an empty list.
+    // After a silent restore, the driver's epoch may be lower than an epoch that it sent earlier. That is allowed as
+    // long as the assignment lists are empty, because workers ignore an empty list.
     private static bool IsExcused(Exchange exchange, ObservedCluster cluster) =>
         cluster.WasSilentlyRestored && exchange.Assignments is { Items.Length: 0, Problems.Length: 0 };
 }

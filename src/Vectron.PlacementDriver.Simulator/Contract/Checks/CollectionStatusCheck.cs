@@ -53,8 +53,8 @@ internal sealed class CollectionStatusCheck : IContractCheck
             yield return $"has a replica on worker {unknown}, which never registered";
         }
 
-        // Gateways may send a search to any listed address, so the driver omits members that should not get one. The
-        // addresses can therefore be a subset of the replicas.
+        // Gateways may send a search to any listed address, so the driver omits members that should not serve searches.
+        // The addresses can therefore be a subset of the replicas.
         var listed = shard.ReplicaGrpcAddresses;
         var members = shard.Replicas.Select(id => AddressOf(id, cluster)).ToArray();
         var searchers = cluster.Workers.Values.Where(worker => worker.SearchOnly).Select(worker => worker.GrpcAddress);
@@ -84,7 +84,7 @@ internal sealed class CollectionStatusCheck : IContractCheck
         }
     }
 
-    // A dead worker must not be listed beside a healthy one, because a gateway tries only the one address it picks.
+    // A dead worker must not be listed next to a healthy worker, because a gateway tries only the one address it picks.
     private static IEnumerable<string> CheckDeadWorkers(ShardStatus shard, ObservedCluster cluster, TimeSpan now)
     {
         var listed = cluster.Workers.Values

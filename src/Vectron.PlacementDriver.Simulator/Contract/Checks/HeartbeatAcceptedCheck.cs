@@ -33,7 +33,8 @@ internal sealed class HeartbeatAcceptedCheck : IContractCheck
         }
     }
 
-    // The contract requires the driver to refuse a heartbeat with a shard that it never assigned to the worker.
+    // The contract requires the driver to refuse a heartbeat that reports a shard that was never assigned to the
+    // worker.
     private static bool ReportsForeignShard(HeartbeatRequest request, ObservedWorker sender) =>
         sender.Foreign || sender.ReportsUnassigned(request);
 }
