@@ -75,14 +75,14 @@ public abstract record Command
     public virtual string? Validate() => null;
 
     /// <summary>
-    /// Whether the command is rejected first under overload. False for heartbeats and for anything that the cluster
-    /// needs to recover.
+    /// Whether the command has low priority, and so is among the first to be rejected under overload. False for
+    /// heartbeats and for anything that the cluster needs to recover.
     /// </summary>
     public virtual bool IsBulk() => false;
 
     /// <summary>
-    /// The lowest feature level at which the command may be proposed with its current values. Older nodes cannot read
-    /// it.
+    /// The lowest feature level at which the command may be proposed with its current values. Nodes below that level
+    /// cannot read the command.
     /// </summary>
     public virtual int SinceFeatureLevel() => FeatureLevels.First;
 
@@ -99,7 +99,8 @@ public abstract record Command
     public virtual int EstimateBytes() => 256;
 
     /// <summary>
-    /// Applies the command, which must be valid. It must reject before it changes anything, and must never throw.
+    /// Applies a command that has passed validation. A rejection must come before any change, and the method must never
+    /// throw.
     /// </summary>
     internal abstract CommandOutcome Apply(PlacementDraft draft);
 }

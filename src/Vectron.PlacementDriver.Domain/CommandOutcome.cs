@@ -4,8 +4,9 @@ using Vectron.PlacementDriver.Domain.Messages;
 namespace Vectron.PlacementDriver.Domain;
 
 /// <summary>
-/// The result of a command: accepted, or rejected with a reason. A rejection is an ordinary response. It changes only
-/// the clock, except that a rejected heartbeat may reveal that the state is outdated and freeze the cluster.
+/// The result of a command: accepted, or rejected with a reason. A rejection is an ordinary response. A rejected
+/// command changes only the clock, except that a rejected heartbeat may reveal that the state is outdated and freeze
+/// the cluster.
 /// </summary>
 public sealed record CommandOutcome
 {
@@ -34,7 +35,7 @@ public sealed record CommandOutcome
     public bool IsAccepted => Reason is null;
 
     /// <summary>Creates the outcome of an accepted command.</summary>
-    /// <param name="id">The id that it created or found; 0 when there is none.</param>
+    /// <param name="id">The id that the command created or found; 0 when there is none.</param>
     public static CommandOutcome Accepted(ulong id = 0) => new(CodedMessage.Empty, id);
 
     /// <summary>Creates the outcome of a rejected command.</summary>

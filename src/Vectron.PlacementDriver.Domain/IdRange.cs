@@ -21,7 +21,7 @@ public readonly record struct IdRange(ulong First, ulong End)
         return false;
     }
 
-    /// <summary>Appends a range, merged with the last one when they are adjacent.</summary>
+    /// <summary>Appends a range, or extends the last range if the two are adjacent.</summary>
     internal static ImmutableArray<IdRange> Add(ImmutableArray<IdRange> ranges, ulong first, ulong end) =>
         !ranges.IsEmpty && ranges[^1].End == first
             ? ranges.SetItem(ranges.Length - 1, ranges[^1] with { End = end })

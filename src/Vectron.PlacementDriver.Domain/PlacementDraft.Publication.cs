@@ -54,7 +54,7 @@ internal sealed partial class PlacementDraft
     /// <param name="nextShardId">The next shard's id; the skipped ids are remembered.</param>
     /// <param name="assignmentsEpochMargin">By how much to raise the assignments epoch.</param>
     /// <param name="givesUp">
-    /// Whether to give up the shards of the lost state. If so, the skipped ids are not remembered.
+    /// Whether to discard the shards that only the lost state knew. If so, the skipped ids are not remembered.
     /// </param>
     public void LeaveFreeze(ulong nextWorkerId, ulong nextShardId, ulong assignmentsEpochMargin, bool givesUp)
     {

@@ -13,7 +13,9 @@ internal sealed partial class PlacementDraft
     /// <summary>The backup that is being received; null for none.</summary>
     public IncomingBackup? Incoming { get; private set; }
 
-    /// <summary>Skipped shard ids that a lost state may have assigned.</summary>
+    /// <summary>
+    /// Shard ids that a restore skipped, because they may have been assigned after the backup was taken.
+    /// </summary>
     public ImmutableArray<IdRange> SkippedShardIds { get; private set; }
 
     /// <summary>Unassigned worker ids that unregistered workers are using, ascending; null for none.</summary>
@@ -48,8 +50,8 @@ internal sealed partial class PlacementDraft
     }
 
     /// <summary>
-    /// Replaces this state with another one, but keeps what identifies this cluster. The clock and the counters never
-    /// go back. Ends any freeze.
+    /// Replaces this state with <paramref name="other"/>, but keeps this cluster's identity and nodes. The clock and
+    /// the counters never go back. Ends any freeze.
     /// </summary>
     public void TakeOver(PlacementSnapshot other)
     {

@@ -38,8 +38,8 @@ internal sealed partial class PlacementDraft
     {
         var highestShardId = shards.Count == 0 ? 0 : shards.Keys.Max();
 
-        // Unused ids below the highest imported one are tombstones: the other driver assigned them and later deleted
-        // the shards. Only higher ids count as skipped.
+        // An unused id below the highest imported id belongs to a shard that the other driver deleted. Only ids above
+        // the highest imported id count as skipped.
         NextShardId = highestShardId + 1;
         LeaveFreeze(
             (workers.Count == 0 ? 0 : workers.Keys.Max()) + 1 + margin,

@@ -165,8 +165,8 @@ internal sealed partial class PlacementDraft : IPlacementState
     }
 
     /// <summary>
-    /// Stores a worker and updates the indexes. Use this instead of Put if its addresses, capabilities or id are new,
-    /// or if it was absent.
+    /// Stores a worker and updates the indexes. Use this instead of Put if the worker was absent, or if its id,
+    /// addresses or capabilities are new.
     /// </summary>
     public void Index(Worker worker)
     {
@@ -178,7 +178,9 @@ internal sealed partial class PlacementDraft : IPlacementState
             : SearchOnlyWorkerIds.Remove(worker.Id);
     }
 
-    /// <summary>Removes a worker from the list. It keeps its id, and its Raft address unless it is retired.</summary>
+    /// <summary>
+    /// Removes a worker from the list. The worker keeps its id. It also keeps its Raft address unless it is retired.
+    /// </summary>
     public void PutAbsent(AbsentWorker absent)
     {
         absentWorkers[absent.Worker.Id] = absent;

@@ -52,12 +52,12 @@ public sealed record PlacementSnapshot : IPlacementState
     /// <summary>Workers by id.</summary>
     public IdDictionary<Worker> Workers { get; init; } = new();
 
-    /// <summary>Workers that are no longer listed but keep their ids, by id: forgotten, removed or retired ones.</summary>
+    /// <summary>Forgotten, removed and retired workers, by id. They are no longer listed, but keep their ids.</summary>
     public ImmutableSortedDictionary<ulong, AbsentWorker> AbsentWorkers { get; init; } =
         ImmutableSortedDictionary<ulong, AbsentWorker>.Empty;
 
     /// <summary>
-    /// Worker ids by the Raft address that they own, in ordinal order. Includes absent workers; retired ones own no
+    /// Worker ids by the Raft address that they own, in ordinal order. Includes absent workers; retired workers own no
     /// address.
     /// </summary>
     public ImmutableSortedDictionary<string, ulong> WorkerIdsByRaftAddress { get; init; } =
@@ -94,8 +94,8 @@ public sealed record PlacementSnapshot : IPlacementState
     public IncomingBackup? Incoming { get; init; }
 
     /// <summary>
-    /// Shard ids that were skipped after a restore, ascending, because a lost state may have assigned them. They are
-    /// not tombstones: a worker that runs such a shard keeps its data until an operator gives it up.
+    /// Shard ids that a restore skipped, ascending. They may have been assigned after the backup was taken, so they do
+    /// not count as deleted. A worker that runs such a shard keeps its data until an operator discards the shard.
     /// </summary>
     public ImmutableArray<IdRange> SkippedShardIds { get; init; } = [];
 

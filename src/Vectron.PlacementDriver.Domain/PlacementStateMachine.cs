@@ -74,7 +74,8 @@ public sealed class PlacementStateMachine
             return first;
         }
 
-        // An invalid command is invalid on every retry, so from this level on its error message is not stored.
+        // An invalid command is invalid on every retry, so its outcome need not be stored under the key. Older feature
+        // levels still store it.
         if (draft.FeatureLevel >= FeatureLevels.CodedMessages && proposal.Command.Validate() is { } known)
         {
             return CommandOutcome.Rejected(RejectionReason.InvalidArgument, known);

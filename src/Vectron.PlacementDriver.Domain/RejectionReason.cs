@@ -12,7 +12,7 @@ public enum RejectionReason
     /// <summary>The name is taken.</summary>
     AlreadyExists,
 
-    /// <summary>The current state does not allow it; the message says what is missing.</summary>
+    /// <summary>The current state does not allow the command; the message says what is missing.</summary>
     FailedPrecondition,
 
     /// <summary>A limit of the cluster is reached.</summary>

@@ -8,7 +8,7 @@ using Vectron.PlacementDriver.Domain.Validation;
 
 namespace Vectron.PlacementDriver.Domain.Answers;
 
-/// <summary>Explains why balancing moves nothing, by asking the rules that <see cref="RebalancePlanner"/> asks.</summary>
+/// <summary>Explains why balancing moves nothing, using the same rules as <see cref="RebalancePlanner"/>.</summary>
 public static class BalanceSentences
 {
     /// <summary>Describes a state for which no balancing move is planned.</summary>
@@ -49,7 +49,7 @@ public static class BalanceSentences
         return reasons.Length == 0 ? "" : $" (not eligible: {string.Join(", ", reasons)})";
     }
 
-    // Shards that both workers hold say nothing about why the others stay.
+    // Look first at shards that the target does not hold. The other shards obviously cannot move there.
     private static string FindObstacle(MovePlanning planning, Candidate donor, Candidate taker) =>
         WorkerCopies.ShardsOf(planning.Snapshot, donor.Worker)
             .OrderBy(shard => shard.IsHost(taker.Id))

@@ -2,7 +2,9 @@ using Vectron.PlacementDriver.Domain.Health;
 
 namespace Vectron.PlacementDriver.Domain.Answers;
 
-/// <summary>The findings that explain why replicas move or stay. Plans and progress reports end with them.</summary>
+/// <summary>
+/// The findings that explain why replicas move or stay. Plans and progress reports end with these findings.
+/// </summary>
 internal static class ClusterNotes
 {
     /// <summary>Describes these findings, one line each.</summary>

@@ -15,7 +15,9 @@ public static class Explainer
     /// <summary>Explains a shard.</summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="shard">A shard of that state.</param>
-    /// <param name="there">A worker of that state: the answer also says why the shard is on it or not. Null for none.</param>
+    /// <param name="there">
+    /// An optional worker of that state. If given, the answer also explains why the shard is or is not on that worker.
+    /// </param>
     public static ShardExplanation Explain(PlacementSnapshot snapshot, Shard shard, Worker? there = null)
     {
         var sentences = ImmutableArray.CreateBuilder<string>();
@@ -82,7 +84,7 @@ public static class Explainer
         };
     }
 
-    // A worker without a list keeps what it has and learns nothing of any change.
+    // A worker that gets no list keeps its current shards, and does not learn of any changes.
     private static string? FindReasonForNoList(PlacementSnapshot snapshot, Worker worker) => snapshot.Freeze is not null
         ? null
         : worker.ShowsLaterState == true ? "because it knows of a later state than this one"

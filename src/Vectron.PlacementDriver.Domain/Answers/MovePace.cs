@@ -30,7 +30,8 @@ internal readonly record struct MovePace(int Completed, long ElapsedMs)
                 return new MovePace(completed, periodMs);
             }
 
-            // Going back in time, the end of a move adds one in progress and its start removes one.
+            // The loop goes back in time. So the end of a move increments the number in progress, and the start of a
+            // move decrements it.
             since = entry.UnixMs;
             completed += entry.Text.SaysCompleted ? 1 : 0;
             inProgress += entry.Text.Code is MessageCode.MoveBegun or MessageCode.ReshapeBegun ? -1

@@ -29,7 +29,7 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
 
     /// <summary>Describes the plan in sentences.</summary>
     /// <param name="snapshot">The present state.</param>
-    /// <param name="supposed">The state that the plan is for, if it is another one.</param>
+    /// <param name="supposed">The state that the plan is for, if that is a hypothetical state.</param>
     public ImmutableArray<string> Describe(PlacementSnapshot snapshot, PlacementSnapshot? supposed = null)
     {
         var sentences = ImmutableArray.CreateBuilder<string>();
@@ -86,7 +86,7 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
             Change(id, worker => worker with { Healthy = false, DownSinceUnixMs = Math.Max(snapshot.ClockUnixMs, 1) });
             foreach (var led in snapshot.Workers.GetValueOrDefault(id)?.Shards ?? [])
             {
-                // The remaining replicas elect a leader among themselves and no longer name the dead one.
+                // The remaining replicas elect a leader among themselves and no longer report the dead leader.
                 var shard = shards[led];
                 shards[led] = shard.LeaderId == id && shard.Replicas.FirstOrDefault(replica => !down.Contains(replica)) is var next and not 0
                     ? shard with { LeaderId = next, LeaderViews = [] }

@@ -14,7 +14,10 @@ public static class SpareSentences
         ? null
         : Sentence.Of($"shard {shard.Id} has no spare worker: {SpareChecker.Consequence}");
 
-    /// <summary>Describes the shards whose last spare worker some balancing moves use; null if there are none.</summary>
+    /// <summary>
+    /// Describes the shards that would lose their last spare worker to the given balancing moves; null if there are
+    /// none.
+    /// </summary>
     public static string? After(PlacementSnapshot snapshot, IEnumerable<MoveStart> moves)
     {
         var context = new HealthContext(snapshot);

@@ -9,8 +9,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Assignments;
 
 /// <summary>
-/// Writes the JSON list of the shard replicas that a worker must host. The list is sent in the heartbeat response. It
-/// changes only when the worker's <see cref="Worker.AssignmentsRevision"/> does.
+/// Writes the JSON list of the shard replicas that a worker must host. The list is sent in the heartbeat response. The
+/// list changes only when the worker's <see cref="Worker.AssignmentsRevision"/> does.
 /// </summary>
 /// <remarks>
 /// <para>A worker stops each running shard that is missing from a non-empty list, and deletes its data. So a list is
@@ -73,8 +73,8 @@ public static class AssignmentList
         foreach (var member in shard.Replicas.Sort())
         {
             member.TryFormat(key, out var length, default, CultureInfo.InvariantCulture);
-            // A worker that lost its disk is unlisted once its last replica is gone, but a deleted shard may still name
-            // it.
+            // A worker that lost its disk becomes absent once its last replica is gone, but a deleted shard may still
+            // list that worker as a member.
             var worker = snapshot.Workers.GetValueOrDefault(member) ?? snapshot.AbsentWorkers.GetValueOrDefault(member)?.Worker;
             if (worker is not null)
             {
@@ -87,7 +87,7 @@ public static class AssignmentList
         json.WriteEndObject();
     }
 
-    // A search-only worker copies from the named leader and is never a member of the group.
+    // A search-only worker copies from the worker in leader_id, and is never a member of the group.
     private static void WriteCopy(Utf8JsonWriter json, PlacementSnapshot snapshot, Shard shard)
     {
         json.WriteStartObject();

@@ -8,8 +8,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Assignments;
 
 /// <summary>
-/// Measures the workers' assignment lists. Their gRPC clients reject responses above 4 MiB, and a worker whose list is
-/// rejected gets no more assignments.
+/// Measures the workers' assignment lists. A worker's gRPC client rejects responses above 4 MiB, and a worker whose
+/// list is rejected gets no more assignments.
 /// </summary>
 public static class ListSize
 {
@@ -30,8 +30,8 @@ public static class ListSize
     private const int FixedBytes = 236 + 40;
 
     /// <summary>
-    /// Finds the workers whose lists are too large for their clients, in order of id. Scans the replicas of large
-    /// workers.
+    /// Finds the workers whose lists are too large for their clients, in order of id. Scans the replicas of workers
+    /// that have many shards.
     /// </summary>
     public static ImmutableArray<ulong> FindUndeliverable(PlacementSnapshot snapshot)
     {
@@ -52,7 +52,9 @@ public static class ListSize
     /// <summary>Whether a worker's client rejects its list.</summary>
     internal static bool IsUndeliverable(PlacementSnapshot snapshot, Worker worker) => Measure(snapshot, worker) > ClientLimitBytes;
 
-    /// <summary>Approximate size of a worker's list in bytes; 0 for a short one.</summary>
+    /// <summary>
+    /// Approximate size of a worker's list in bytes; 0 if the worker has fewer than <see cref="AlwaysFit"/> shards.
+    /// </summary>
     internal static long Of(IPlacementState state, Worker worker)
     {
         if (worker.Shards.Count < AlwaysFit)

@@ -20,7 +20,7 @@ public sealed record Collection
     /// </summary>
     public required int ReplicationFactor { get; init; }
 
-    /// <summary>The rules for where its replicas may be placed.</summary>
+    /// <summary>The rules for where the collection's replicas may be placed.</summary>
     public CollectionPlacement Placement { get; init; } = CollectionPlacement.Anywhere;
 
     /// <summary>Maps keys to shards; also lists the shards in order of key range.</summary>
@@ -30,7 +30,8 @@ public sealed record Collection
     public required long CreatedUnixMs { get; init; }
 
     /// <summary>
-    /// The shard count that an operator chose; null to use the cluster's setting. Merges never go below it.
+    /// The shard count that an operator chose; null to use the cluster's setting. Merges never reduce the collection
+    /// below this count.
     /// </summary>
     public int? ChosenShards { get; init; }
 

@@ -23,7 +23,7 @@ public sealed record CollectionPlacement(
     /// <summary>Whether there are no restrictions.</summary>
     internal bool AllowsAll => RequiredCapabilities.IsEmpty && UseZones.IsEmpty && AvoidZones.IsEmpty;
 
-    /// <summary>Whether both have the same restrictions.</summary>
+    /// <summary>Whether both placements have the same restrictions.</summary>
     public bool Equals(CollectionPlacement? other) => other is not null
         && RequiredCapabilities.SequenceEqual(other.RequiredCapabilities)
         && UseZones.SequenceEqual(other.UseZones)
@@ -32,7 +32,9 @@ public sealed record CollectionPlacement(
     /// <inheritdoc/>
     public override int GetHashCode() => RequiredCapabilities.Length + (31 * UseZones.Length) + (961 * AvoidZones.Length);
 
-    /// <summary>Finds the first requirement that a worker does not meet; null when it may host replicas.</summary>
+    /// <summary>
+    /// Finds the first requirement that a worker does not meet; null when the worker may host replicas.
+    /// </summary>
     /// <param name="capabilities">The capabilities that the worker announces.</param>
     /// <param name="zone">The zone of the worker.</param>
     internal CodedMessage? FindLack(ImmutableArray<string> capabilities, string zone)

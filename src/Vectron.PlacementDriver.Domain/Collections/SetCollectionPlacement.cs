@@ -12,8 +12,8 @@ namespace Vectron.PlacementDriver.Domain.Collections;
 /// <param name="ReplicationFactor">1 to 7, odd unless forced.</param>
 /// <param name="Placement">The rules for where the replicas may be placed.</param>
 /// <param name="Forced">
-/// Whether to accept an even factor. It tolerates no more failures than the odd number below it, and needs one more
-/// vote.
+/// Whether to accept an even factor. An even factor tolerates no more failures than the next lower odd factor, and
+/// needs one more vote.
 /// </param>
 public sealed record SetCollectionPlacement(
     string Name, int ReplicationFactor, CollectionPlacement Placement, bool Forced) : Command

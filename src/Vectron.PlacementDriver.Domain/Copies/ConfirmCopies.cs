@@ -10,13 +10,13 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>
 /// Records an operator's confirmation that the current copies on one worker are complete, after a scrub found nothing
-/// missing. This clears their marks. Copies that the worker gets later are not covered. The outcome is the number of
-/// copies.
+/// missing. This clears the marks on those copies. Copies that the worker gets later are not covered. The outcome is
+/// the number of copies.
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker. Rejected with
-/// <see cref="RejectionReason.Outdated"/> if the scrub is out of date: the worker restarted or went silent, or its
-/// shards or their members changed.
+/// <see cref="RejectionReason.Outdated"/> if the scrub is out of date: the worker restarted or went silent, its shards
+/// changed, or the members of one of its shards changed.
 /// </remarks>
 /// <param name="WorkerId">The worker; may be search-only.</param>
 /// <param name="Revision">The revision at which the scrub began.</param>

@@ -5,9 +5,9 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>
-/// Rules for copies that a scrub has marked because they lack vectors. They apply regardless of <c>trust_replicas</c>.
-/// A mark never causes a removal, it only prevents them: a marked replica may still hold vectors that no other replica
-/// has.
+/// Rules for copies that a scrub has marked because they lack vectors. The rules apply regardless of
+/// <c>trust_replicas</c>. A mark can block the removal of a replica but never triggers one, because a marked replica
+/// may still hold vectors that no other replica has.
 /// </summary>
 internal static class CopyMarks
 {
@@ -26,8 +26,8 @@ internal static class CopyMarks
     }
 
     /// <summary>
-    /// Whether the marks allow a replica to be removed. While a shard has a marked replica, only two kinds may be
-    /// removed: a replica whose disk is lost, and a marked replica if a complete one remains.
+    /// Whether the marks allow a replica to be removed. While a shard has a marked replica, a replica may be removed
+    /// only if its disk is lost, or if it is itself marked and a complete replica remains.
     /// </summary>
     public static bool MayLeave(IPlacementState state, Shard shard, ulong workerId)
     {

@@ -7,20 +7,25 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>
-/// Proves that a replica holds all vectors of its shard. A group that has compacted its log sends a snapshot to a new member, and the
-/// snapshots of many workers carry no vectors. Such a replica is empty, but reports the right index and may become leader.
+/// Proves that a replica holds all vectors of its shard. After a Raft group has compacted its log, it sends new members
+/// a snapshot, and many workers write snapshots that contain no vectors. The new replica is then empty, although it
+/// reports the right index and may become leader.
 /// </summary>
 /// <remarks>
-/// The initial members of a shard are complete, unless they start after the shard has begun to serve (<see cref="CopyEvidence"/>). Any
-/// other member is complete once it holds as many vectors as they do, has received the whole log, has received a snapshot between workers
-/// that announce <see cref="WorkerCapability.FullSnapshots"/>, or is confirmed by an operator. The result is <see cref="CopyHealth"/>.
+/// The initial members of a shard are complete, unless they start after the shard has begun to serve
+/// (<see cref="CopyEvidence"/>). Any other member is complete once it holds as many vectors as the initial members, has
+/// received the whole log, has received a snapshot between workers that announce
+/// <see cref="WorkerCapability.FullSnapshots"/>, or is confirmed by an operator. The result is
+/// <see cref="CopyHealth"/>.
 /// </remarks>
 public static class CopyProof
 {
-    /// <summary>The log index from which workers compact a group's log. Below it, a new member receives the whole log.</summary>
+    /// <summary>
+    /// The log index at which workers start to compact a group's log. Until then, a new member receives the whole log.
+    /// </summary>
     public const ulong CompactedFrom = 100;
 
-    /// <summary>How many entries a member may have missed and still get from the log.</summary>
+    /// <summary>The maximum number of entries that a member can miss and still catch up from the log.</summary>
     internal const ulong MaxMissed = 50;
 
     /// <summary>Whether replicas have to be proven complete at all.</summary>
@@ -32,8 +37,9 @@ public static class CopyProof
         shard.IsCompleteOn(workerId) && state.FindWorker(workerId) is { IsRetired: false };
 
     /// <summary>
-    /// The replica that search-only workers copy: the leader, unless only others were proven to hold all vectors. Depends on nothing but the
-    /// shard and the feature level, because workers keep their lists.
+    /// The replica that search-only workers copy from. This is the leader, unless the leader is not proven complete and
+    /// another replica is. The result must depend only on the shard and the feature level, because assignment lists are
+    /// cached.
     /// </summary>
     internal static ulong FindCopied(IPlacementState state, Shard shard)
     {
@@ -55,7 +61,7 @@ public static class CopyProof
         bool IsSource(ulong id) => shard.IsCompleteOn(id) && !shard.IsMarkedOn(id);
     }
 
-    /// <summary>Returns the shard, with a replica that has caught up marked as complete if that is proven.</summary>
+    /// <summary>Marks a replica that has caught up as complete, if there is proof. Returns the updated shard.</summary>
     internal static Shard Prove(IPlacementState state, Shard shard, ulong workerId) =>
         IsRequired(state) && !shard.IsCompleteOn(workerId) && IsProven(state, shard, workerId)
             ? shard.WithCopy(workerId, isComplete: true) with { CopyFailedUnixMs = null }
@@ -81,13 +87,16 @@ public static class CopyProof
         return highest;
     }
 
-    /// <summary>Whether a replica that has applied this much may get a snapshot for what it misses, because the log was compacted.</summary>
+    /// <summary>
+    /// Whether a replica at the given applied index is so far behind that it may get a snapshot instead of log entries.
+    /// </summary>
     internal static bool MissesTooMuch(IPlacementState state, Shard shard, ulong workerId, ulong applied) =>
         HighestIndex(state, shard, exceptId: workerId) is >= CompactedFrom and var highest && highest > applied + MaxMissed;
 
     /// <summary>
-    /// Whether nothing was ever written to a shard: no replica reports progress, and an initial member has been running since before the
-    /// shard existed. Basic workers never report progress, so they prove nothing. Nor does a state that was restored or imported.
+    /// Whether nothing was ever written to a shard: no replica reports progress, and an initial member has been running
+    /// since before the shard existed. Basic workers never report progress, so they prove nothing. Always false after a
+    /// restore or import.
     /// </summary>
     internal static bool IsUnwritten(IPlacementState state, Shard shard)
     {
@@ -113,7 +122,9 @@ public static class CopyProof
         return false;
     }
 
-    /// <summary>Whether a complete replica reports its number of vectors, so that a new one can be compared with it.</summary>
+    /// <summary>
+    /// Whether a complete replica reports its number of vectors, which allows a comparison with a new replica.
+    /// </summary>
     internal static bool CountsVectors(IPlacementState state, Shard shard)
     {
         foreach (var id in shard.Replicas)
@@ -141,11 +152,13 @@ public static class CopyProof
                 && (applied is > 0 and < CompactedFrom || HoldsAsManyAsOthers(state, shard, worker)));
     }
 
-    // The count of a replica that is away or hung is stale: an empty replica may have reached it with new vectors alone.
+    // The vector count of an offline or hung replica is stale. A replica that started empty could reach that count
+    // through new writes alone.
     private static bool IsFollowing(IPlacementState state, Shard shard, ulong workerId) =>
         state.IsLive(shard, workerId) && !state.FindWorker(workerId)!.HangsOn(shard.Id);
 
-    // Compares with the complete replicas that report a number. If no replica is complete, all must report one, and the highest wins.
+    // Compares the worker's vector count with the counts of the complete replicas. If no replica is complete, every
+    // replica must report a count, and the worker's count must be the highest.
     private static bool HoldsAsManyAsOthers(IPlacementState state, Shard shard, Worker worker)
     {
         if (worker.CountVectors(shard.Id) is not { } held)

@@ -59,7 +59,7 @@ public sealed record MarkCopies(ulong WorkerId, ImmutableArray<ulong> ShardIds, 
         return CommandOutcome.Accepted((ulong)marked.Count);
     }
 
-    // A joining replica may have got its snapshot from the marked one, even if another replica leads now.
+    // A joining replica may have received its snapshot from the marked replica, even if another replica leads now.
     private Shard Mark(Shard shard, string? missingId) => shard.WithMark(WorkerId, isMarked: true, missingId) with
     {
         Move = shard.Move is { SentVectors: true } move && shard.Replicas.Contains(WorkerId) ? move with { SentVectors = false } : shard.Move,

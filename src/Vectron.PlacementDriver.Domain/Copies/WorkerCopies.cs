@@ -29,7 +29,7 @@ public static class WorkerCopies
     public static bool IsProven(IPlacementState state, Shard shard, Worker worker) =>
         CopyProof.WasProven(state, shard, worker.Id) && worker.EarlierIndexes is null && !shard.IsMarkedOn(worker.Id);
 
-    /// <summary>Explains why a copy cannot be compared with the others now; null when it can.</summary>
+    /// <summary>Explains why a copy cannot be compared with the others now; null if it can be compared.</summary>
     public static string? FindObstacleToReading(Shard shard, Worker worker) => worker switch
     {
         { IsRetired: true } => "its disk is lost",

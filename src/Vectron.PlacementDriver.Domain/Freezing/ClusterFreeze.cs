@@ -4,9 +4,9 @@ using Vectron.PlacementDriver.Domain.Takeover;
 namespace Vectron.PlacementDriver.Domain.Freezing;
 
 /// <summary>
-/// A freeze, which protects the cluster while its state may be outdated. Every worker gets an empty list, which it
-/// ignores, and nothing is placed, moved or removed until an operator ends the freeze. Without it, workers would follow
-/// outdated assignments and delete data.
+/// A freeze, which protects the cluster while its state may be outdated. Every worker gets an empty list, which workers
+/// treat as "no change". Nothing is placed, moved or removed until an operator ends the freeze. Without a freeze,
+/// workers would follow outdated assignments and delete data.
 /// </summary>
 public sealed record ClusterFreeze
 {
@@ -16,13 +16,15 @@ public sealed record ClusterFreeze
     /// <summary>Why the state is considered outdated.</summary>
     public required CodedMessage Reason { get; init; }
 
-    /// <summary>The highest worker id seen in heartbeats that this state has not assigned yet; 0 for none.</summary>
+    /// <summary>The highest unassigned worker id that a heartbeat has reported; 0 for none.</summary>
     public ulong SeenWorkerId { get; init; }
 
-    /// <summary>The highest shard id seen in heartbeats that this state has never assigned; 0 for none.</summary>
+    /// <summary>The highest unassigned shard id that a heartbeat has reported; 0 for none.</summary>
     public ulong SeenShardId { get; init; }
 
-    /// <summary>The highest shard epoch seen in heartbeats that is newer than this state's; 0 for none.</summary>
+    /// <summary>
+    /// The highest reported shard epoch that is newer than the stored epoch of its shard; 0 for none.
+    /// </summary>
     public ulong SeenShardEpoch { get; init; }
 
     /// <summary>Set while a multi-part import is in progress. Only the last part ends this freeze.</summary>

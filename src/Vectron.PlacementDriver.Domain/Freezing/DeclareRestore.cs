@@ -5,7 +5,8 @@ using Vectron.PlacementDriver.Domain.Validation;
 namespace Vectron.PlacementDriver.Domain.Freezing;
 
 /// <summary>
-/// An operator declares that this state was restored from a backup, which freezes the cluster. Has no effect when it is already frozen.
+/// Freezes the cluster because an operator has declared that its state was restored from a backup. Has no effect if the
+/// cluster is already frozen.
 /// </summary>
 /// <param name="Reason">The operator's comment, for the history; may be empty.</param>
 public sealed record DeclareRestore(string Reason) : Command

@@ -8,9 +8,9 @@ namespace Vectron.PlacementDriver.Domain.Freezing;
 /// <summary>Detects heartbeats which show that this state is outdated.</summary>
 /// <remarks>
 /// Only the driver assigns ids and raises epochs. If a worker reports a worker id, shard id or shard epoch that this
-/// state has not reached, it learned it from a newer state. The driver has therefore lost changes, most likely because
-/// it was restored from a backup. The members that a shard's leader lists count as evidence, but the leader id that a
-/// replica reports does not.
+/// state has not reached, the worker must have received that value from a newer state. The driver has therefore lost
+/// changes, most likely because it was restored from a backup. The members that a shard's leader lists count as
+/// evidence, but the leader id that a replica reports does not.
 /// </remarks>
 internal static class FreezeEvidence
 {
@@ -27,7 +27,8 @@ internal static class FreezeEvidence
     /// ids are ignored.
     /// </remarks>
     /// <returns>
-    /// Whether the sender must get an empty list because it shows a newer state; always false at a lower feature level.
+    /// Whether the sender must get an empty list because it shows a newer state; always false below
+    /// <see cref="FeatureLevels.ConfirmedFreezes"/>.
     /// </returns>
     public static bool Take(PlacementDraft draft, RecordHeartbeat heartbeat)
     {
@@ -117,7 +118,7 @@ internal static class FreezeEvidence
         return isOnlyWorker;
     }
 
-    // The message names the raft address, because that is what a worker's credentials prove.
+    // The message includes the Raft address, because a worker's credentials are tied to that address.
     private static CodedMessage WithSender(PlacementDraft draft, ulong sender, CodedMessage seen) =>
         draft.FeatureLevel >= FeatureLevels.ConfirmedFreezes && draft.FindWorker(sender) is { } worker
             ? MessageCode.LaterStateSeenAt.With(seen, sender, worker.RaftAddress)
@@ -126,7 +127,7 @@ internal static class FreezeEvidence
     private static ulong IfUnassigned(ulong id, ulong next) => id >= next && id <= HighestId ? id : 0;
 
     // Shard ids that a restore skipped count as evidence only during a freeze. Afterwards, a worker that runs such a
-    // shard gets an empty list, and the others are unaffected.
+    // shard gets an empty list, and the other workers are unaffected.
     private static ulong IfUnknownShard(PlacementDraft draft, ulong id) =>
         draft.Freeze is not null && draft.FindShard(id) is null && IdRange.Contains(draft.SkippedShardIds, id)
             ? id

@@ -10,16 +10,19 @@ namespace Vectron.PlacementDriver.Domain.Freezing;
 /// freeze.
 /// </summary>
 /// <remarks>
-/// After the freeze, each shard's leader follows the assignments from this state. If the leader has reported its
-/// members, the state adopts them. If not, the leader might be told to remove members that joined later, and they would
-/// delete data that only they hold. Workers would also delete any running shard that this state does not know.
+/// After the freeze, each shard's leader follows the assignments from this state. If a leader has reported its members,
+/// the state adopts those members. Otherwise the leader might be told to remove members that joined after the backup,
+/// and those members would delete data that exists nowhere else. Workers would also delete any running shard that this
+/// state does not know.
 /// </remarks>
 public sealed record FreezeReview
 {
     // Shard leaders report their members every 15 s.
     private const long ReportPeriodMs = 15_000;
 
-    /// <summary>Shards whose leaders reported other members than this state has, ascending. The reported members are adopted.</summary>
+    /// <summary>
+    /// Shards whose reported members differ from the stored members, ascending. The reported members are adopted.
+    /// </summary>
     public required ImmutableArray<ulong> Differing { get; init; }
 
     /// <summary>The shards in <see cref="Differing"/> whose reported members cannot be adopted, ascending.</summary>
@@ -29,8 +32,8 @@ public sealed record FreezeReview
     public required ImmutableArray<ulong> Unheard { get; init; }
 
     /// <summary>
-    /// Shards that a worker claims to lead without confirmation from a replica, ascending. The members that it reports
-    /// are not adopted.
+    /// Shards that a worker claims to lead without confirmation from a replica, ascending. The members that this worker
+    /// reports are not adopted.
     /// </summary>
     public required ImmutableArray<ulong> Claimed { get; init; }
 
@@ -88,12 +91,13 @@ public sealed record FreezeReview
         return review with { Obstacles = [.. review.FindObstacles(state, freeze, isRestoring)] };
     }
 
-    // Basic workers cannot report members. But their shards never move, so the members cannot have changed in the lost
-    // state.
+    // Basic workers cannot report members. But their shards never move, so the members cannot have changed since the
+    // backup.
     private static bool HasFixedMembers(IPlacementState state, Shard shard) =>
         shard.Replicas.All(id => state.FindWorker(id) is { IsBasic: true } && shard.LeaderViewOf(id) != 0);
 
-    // Every replica has had time to report. If the shard had elected its first leader, one of them would have said so.
+    // Every replica has had time to report. If the shard had elected its first leader, a replica would have reported
+    // that leader.
     private static bool IsSettled(IPlacementState state, Shard shard, ClusterFreeze freeze)
     {
         foreach (var replica in shard.Replicas)

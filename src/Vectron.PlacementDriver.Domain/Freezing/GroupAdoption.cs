@@ -49,8 +49,8 @@ internal static class GroupAdoption
     }
 
     /// <summary>
-    /// Returns the shard with those reported members that can be adopted. If the members change, any move in progress
-    /// is dropped, and hosts that are not members lose the shard.
+    /// Returns the shard with its reported members, except those that cannot be adopted. If the members change, any
+    /// move in progress is dropped, and the shard is unassigned from all other workers.
     /// </summary>
     public static Shard Adopt(PlacementDraft draft, Shard shard, ReportedGroup group)
     {
@@ -90,7 +90,7 @@ internal static class GroupAdoption
         };
     }
 
-    // A removed member cannot rejoin, so a report that names one is outdated or wrong.
+    // A removed member cannot rejoin, so a report that lists a removed member is outdated or wrong.
     private static bool CanHold(IPlacementState state, Shard shard, ulong workerId)
     {
         foreach (var former in shard.FormerHosts)

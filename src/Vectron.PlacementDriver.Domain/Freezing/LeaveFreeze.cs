@@ -7,8 +7,8 @@ namespace Vectron.PlacementDriver.Domain.Freezing;
 
 /// <summary>
 /// Ends a freeze at an operator's request. The assignments epoch, all shard epochs and both id counters are first
-/// raised above the highest values seen, plus a safety margin. This way no worker rejects its list as stale, no old
-/// route looks current, and no id is assigned twice. Shards adopt the members that their leaders reported.
+/// raised above the highest values seen, plus a safety margin. As a result, workers do not reject their lists as stale,
+/// old routes do not look current, and no id is assigned twice. Shards adopt the members that their leaders reported.
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.FailedPrecondition"/> if the cluster is not frozen, a backup is being

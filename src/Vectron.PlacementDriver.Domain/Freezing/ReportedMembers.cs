@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Domain.Freezing;
 /// <remarks>
 /// A worker may claim to lead a shard although this state does not list it as a replica. Either the shard moved there
 /// after the backup, or the worker belongs to another cluster that uses the same shard ids. So from
-/// <see cref="FeatureLevels.ConfirmedFreezes"/> on, the claim is accepted only once a known replica names that worker
+/// <see cref="FeatureLevels.ConfirmedFreezes"/> on, the claim is accepted only once a known replica reports that worker
 /// as leader. Until then, the claim blocks the end of the freeze.
 /// </remarks>
 internal static class ReportedMembers
@@ -50,7 +50,8 @@ internal static class ReportedMembers
             }
 
             var group = new ReportedGroup(heartbeat.WorkerId, report.Members);
-            // Clear the claim if the claimant is a reported member: it may have led before any replica named it.
+            // Clear the claim if the claiming worker is among the reported members. It may have been the leader before
+            // any replica reported that.
             var claimedBy = shard.ClaimedById is { } claimant && report.Members.Contains(claimant) ? null : shard.ClaimedById;
             if (!group.Equals(shard.Reported) || report.ConfigChangeId != shard.ConfigChangeId || claimedBy != shard.ClaimedById)
             {

@@ -9,13 +9,18 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Health;
 
-/// <summary>Says in advance how an operator's change leaves shards worse off. Dry runs and real runs give the same warnings.</summary>
+/// <summary>
+/// Warns if an operator's change will make shards less resilient. Dry runs and real runs give the same warnings.
+/// </summary>
 public static class ChangeWarnings
 {
-    /// <summary>The warnings for an accepted command. For a drain or a rule, it plans the moves and walks over all shards.</summary>
+    /// <summary>
+    /// Returns the warnings for an accepted command. For a drain or a placement rule, this plans the moves and scans
+    /// all shards.
+    /// </summary>
     /// <param name="command">The command.</param>
-    /// <param name="before">The state before it.</param>
-    /// <param name="after">The state after it.</param>
+    /// <param name="before">The state before the command.</param>
+    /// <param name="after">The state after the command.</param>
     /// <returns>Sentences; empty for a command of another kind, and for a harmless change.</returns>
     public static ImmutableArray<string> Of(Command command, PlacementSnapshot before, PlacementSnapshot after) =>
     [
@@ -30,7 +35,9 @@ public static class ChangeWarnings
         },
     ];
 
-    /// <summary>Says that fewer workers satisfy some rules than the replication factor; null if enough do.</summary>
+    /// <summary>
+    /// Returns a warning if the rules allow fewer workers than the replication factor; otherwise null.
+    /// </summary>
     public static string? FindTooFewWorkers(PlacementSnapshot snapshot, CollectionPlacement rules, int factor) =>
         NarrowRuleChecker.Describe(new HealthContext(snapshot), rules, factor);
 
@@ -70,7 +77,8 @@ public static class ChangeWarnings
         }
     }
 
-    // Compares the ends of both states, so that moves that were due anyway are not blamed on the change.
+    // Compares both states as they will be after all planned moves, so that moves that were due anyway are not blamed
+    // on the change.
     private static IEnumerable<string> OfMoves(PlacementSnapshot before, PlacementSnapshot after, Func<Finding, bool> isRelated)
     {
         var (was, will) = (new HealthContext(PlacementForecast.Settle(before)), new HealthContext(PlacementForecast.Settle(after)));

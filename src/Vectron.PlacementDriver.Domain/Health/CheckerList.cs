@@ -6,7 +6,10 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// <summary>All checkers. The planner, <see cref="HealthReport"/> and explanations use this one list.</summary>
 internal static class CheckerList
 {
-    /// <summary>The checkers, most urgent first. Moves are planned in this order, and findings of equal severity are shown in it.</summary>
+    /// <summary>
+    /// The checkers, most urgent first. Moves are planned in this order, and findings of equal severity are shown in
+    /// this order too.
+    /// </summary>
     public static ImmutableArray<Checker> All { get; } =
     [
         new FreezeChecker(),

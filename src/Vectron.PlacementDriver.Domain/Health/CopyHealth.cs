@@ -3,15 +3,17 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// <summary>Whether a replica holds all vectors of its shard. <see cref="Copies.CopyProof"/> has the rules of evidence.</summary>
 public enum CopyHealth
 {
-    /// <summary>It is proven to hold all vectors, or the cluster requires no proof.</summary>
+    /// <summary>The copy is proven to hold all vectors, or the cluster requires no proof.</summary>
     Complete,
 
-    /// <summary>It was complete before its worker restarted. The next heartbeats show whether it missed too much.</summary>
+    /// <summary>
+    /// The copy was complete before its worker restarted. The next heartbeats show whether it missed too much.
+    /// </summary>
     Restarted,
 
-    /// <summary>It may have received an empty snapshot, and nothing has proven it complete since.</summary>
+    /// <summary>The copy may have received an empty snapshot, and nothing has proven it complete since.</summary>
     Unverified,
 
-    /// <summary>A scrub found that it lacks vectors, or its disk is lost.</summary>
+    /// <summary>A scrub found that the copy lacks vectors, or its disk is lost.</summary>
     Incomplete,
 }

@@ -6,14 +6,18 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Health;
 
-/// <summary>Turns violations into findings. It learns the outlook by letting the checker plan its moves, so it cannot differ from the plan.</summary>
+/// <summary>
+/// Turns violations into findings. The outlook of a finding comes from the checker's own planning code, so the outlook
+/// always matches the real plan.
+/// </summary>
 /// <param name="planning">A plan without limits, which is never carried out.</param>
 internal sealed class FindingBuilder(MovePlanning planning)
 {
     private const int MaxFindingsPerChecker = 20;
     private const int MaxListedIds = 100;
 
-    // Trying a shard may ask the deciders about every worker. Other shards that cannot move are tried once these have moved.
+    // Planning one shard may ask the deciders about every worker, so only this many shards are tried. The remaining
+    // shards are tried once the first shards have moved.
     private const int MaxTriedShards = 32;
 
     public IEnumerable<Finding> Build(ClusterChecker checker)
@@ -107,7 +111,7 @@ internal sealed class FindingBuilder(MovePlanning planning)
             : snapshot.MovingShards.IsEmpty ? "Moves start next."
             : "Further moves start as the limits on concurrent moves allow.",
 
-            // A wait that ends by itself must not hide one that needs an operator.
+            // Report waits that need an operator before waits that end by themselves.
             waits.Count == 0 ? null : Explain(waits.OrderBy(wait => wait.Reason is WaitReason.NotDeadYet or WaitReason.GracePeriod).First()),
         ];
         return string.Join(' ', sentences.OfType<string>());

@@ -4,13 +4,20 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Health;
 
 /// <summary>
-/// Delays the repair of a shard that has only just regained its majority. After a common outage workers return one by one, and a replica
-/// that is removed from its group can never rejoin it.
+/// Delays the repair of a shard that has only just regained its majority. After a widespread outage, workers return one
+/// by one. An early repair would remove a replica that is about to return, and a removed replica can never rejoin its
+/// group.
 /// </summary>
 internal static class GracePeriod
 {
-    /// <summary>When a majority of the shard's replicas will have been back long enough, by the cluster's clock.</summary>
-    /// <returns>0 if that is already so, or if the dead replica's disk is lost. <see cref="long.MaxValue"/> without a live majority.</returns>
+    /// <summary>
+    /// Returns the end of the grace period, by the cluster clock. The period ends when a majority of the replicas have
+    /// been back long enough.
+    /// </summary>
+    /// <returns>
+    /// 0 if the period has already ended, or if the dead replica's disk is lost. <see cref="long.MaxValue"/> without a
+    /// live majority.
+    /// </returns>
     public static long FindEnd(IPlacementState state, Shard shard, ulong deadId)
     {
         if (state.FeatureLevel < FeatureLevels.ReturningWorkers || state.FindWorker(deadId) is not { IsRetired: false })

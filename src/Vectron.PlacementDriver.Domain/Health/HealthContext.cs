@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Health;
 
-/// <summary>The input of the checkers: one state, and what several of them derive from it. Not thread-safe.</summary>
+/// <summary>The input of the checkers: one state, plus derived data that the checkers share. Not thread-safe.</summary>
 internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext placement)
 {
     private readonly List<(CollectionPlacement Rules, RuleWorkers Workers)> byRules = [];
@@ -43,7 +43,7 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
         return last.Workers;
     }
 
-    /// <summary>The workers that satisfy some rules.</summary>
+    /// <summary>The workers that satisfy the given rules.</summary>
     public RuleWorkers WorkersFor(CollectionPlacement rules)
     {
         foreach (var known in byRules)

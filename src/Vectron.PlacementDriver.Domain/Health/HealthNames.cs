@@ -1,6 +1,8 @@
 namespace Vectron.PlacementDriver.Domain.Health;
 
-/// <summary>The word for each status. The API, the command line, the page and the logs all use it.</summary>
+/// <summary>
+/// The display name of each status. The API, the command line, the page and the logs all use these names.
+/// </summary>
 public static class HealthNames
 {
     /// <summary>The word for a worker's health.</summary>

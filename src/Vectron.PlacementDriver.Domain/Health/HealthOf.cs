@@ -6,7 +6,9 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Health;
 
-/// <summary>Derives the health of workers, replicas and copies from the state. No other code defines it.</summary>
+/// <summary>
+/// Derives the health of workers, replicas and copies from the state. This is the only place that defines health.
+/// </summary>
 public static class HealthOf
 {
     /// <summary>The health of a worker.</summary>
@@ -68,7 +70,9 @@ public static class HealthOf
         : worker.EarlierIndexes is null ? CopyHealth.Complete
         : CopyHealth.Restarted;
 
-    /// <summary>When a replica that is silent or stopped becomes dead if nothing changes, by the cluster's clock.</summary>
+    /// <summary>
+    /// The time at which a silent or stopped replica will count as dead if nothing changes, by the cluster's clock.
+    /// </summary>
     internal static long DeadFromUnixMs(IPlacementState state, Shard shard, Worker worker) => Math.Max(
         worker.MaintenanceUntilUnixMs,
         worker.IsServing ? StoppedDeadline(state, shard, worker) : worker.LastHeartbeatUnixMs + state.Settings.SilenceUntilDownMs);
@@ -77,7 +81,8 @@ public static class HealthOf
         !(worker.IsInMaintenance && state.FeatureLevel >= FeatureLevels.KeptInMaintenance)
         && worker.LastHeartbeatUnixMs >= StoppedDeadline(state, shard, worker);
 
-    // A stopped replica gets the down time. A restart of its worker starts that time again, up to twice the down time in all.
+    // A stopped replica counts as dead after the down timeout. A restart of the worker resets the timer, but the total
+    // wait is at most twice the timeout.
     private static long StoppedDeadline(IPlacementState state, Shard shard, Worker worker)
     {
         var (since, limitMs) = (worker.StoppedSince(shard.Id), state.Settings.DownAfterMs);

@@ -48,22 +48,26 @@ public sealed class HealthReport
     /// <summary>The number of shards that serve keys.</summary>
     public int Shards => shards.Sum();
 
-    /// <summary>Shards in which fewer replicas count towards redundancy than their collection wants, or that have no majority.</summary>
+    /// <summary>
+    /// The number of shards that have no majority, or fewer usable replicas than their replication factor.
+    /// </summary>
     public int UnderReplicatedShards => Shards - CountOf(ShardHealth.Full);
 
     /// <summary>Shards without a serving leader.</summary>
     public int LeaderlessShards { get; private set; }
 
-    /// <summary>Shards with a replica that lacks vectors or might. Shards that are moving do not count.</summary>
+    /// <summary>
+    /// Shards with a replica that is known or suspected to lack vectors. Shards that are moving do not count.
+    /// </summary>
     public int DoubtfulShards { get; private set; }
 
     /// <summary>Runs all checkers. Walks once over all shards.</summary>
     public static HealthReport Of(PlacementSnapshot snapshot) => new(snapshot, CheckerList.All);
 
-    /// <summary>The number of workers with some health.</summary>
+    /// <summary>The number of workers with the given health.</summary>
     public int CountOf(WorkerHealth health) => workers[(int)health];
 
-    /// <summary>The number of shards with some health.</summary>
+    /// <summary>The number of shards with the given health.</summary>
     public int CountOf(ShardHealth health) => shards[(int)health];
 
     /// <summary>The number of violations that a check found.</summary>
@@ -77,7 +81,7 @@ public sealed class HealthReport
             .OfType<string>(),
     ];
 
-    /// <summary>Runs only some checkers.</summary>
+    /// <summary>Runs only the selected checkers.</summary>
     internal static HealthReport Of(PlacementSnapshot snapshot, Func<Checker, bool> isWanted) => new(snapshot, [.. CheckerList.All.Where(isWanted)]);
 
     private void Check(HealthContext context, in ShardTally tally)

@@ -2,10 +2,13 @@ using static Vectron.PlacementDriver.Domain.Health.Permission;
 
 namespace Vectron.PlacementDriver.Domain.Health;
 
-/// <summary>What each status allows. A replica counts, leads or gets requests only if its health and its copy both allow it.</summary>
+/// <summary>
+/// What each status allows. A replica has a permission only if both its <see cref="ReplicaHealth"/> and its
+/// <see cref="CopyHealth"/> grant that permission.
+/// </summary>
 public static class HealthTable
 {
-    /// <summary>Whether a replica with this health may be used for something.</summary>
+    /// <summary>Whether a replica with this health has the given permission.</summary>
     public static bool Allows(this ReplicaHealth health, Permission use) => (use & health switch
     {
         ReplicaHealth.Live => Vote | Redundancy | Lead | Route,
@@ -16,7 +19,7 @@ public static class HealthTable
         _ => Remove,
     }) == use;
 
-    /// <summary>Whether a replica with such a copy may be used for something.</summary>
+    /// <summary>Whether a replica whose copy has this health has the given permission.</summary>
     public static bool Allows(this CopyHealth health, Permission use) => (use & health switch
     {
         CopyHealth.Complete => Vote | Redundancy | Lead | Route,

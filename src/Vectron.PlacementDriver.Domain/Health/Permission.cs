@@ -7,18 +7,23 @@ public enum Permission
     /// <summary>Nothing.</summary>
     None = 0,
 
-    /// <summary>It counts towards the majority of its group.</summary>
+    /// <summary>The replica counts towards the majority of its group.</summary>
     Vote = 1,
 
-    /// <summary>It counts towards the replication factor.</summary>
+    /// <summary>The replica counts towards the replication factor.</summary>
     Redundancy = 2,
 
-    /// <summary>It may be asked to take the leadership.</summary>
+    /// <summary>The replica may be asked to take the leadership.</summary>
     Lead = 4,
 
-    /// <summary>Gateways are sent to it. Other replicas are in a route only if the shard has no such replica.</summary>
+    /// <summary>
+    /// The replica appears in routes. Replicas without this permission are used only if no replica of the shard has it.
+    /// </summary>
     Route = 8,
 
-    /// <summary>It is the first to be removed. <see cref="Placement.CopyRule"/> may still keep it to protect data.</summary>
+    /// <summary>
+    /// The replica is a preferred candidate for removal. <see cref="Placement.CopyRule"/> may still keep it to protect
+    /// data.
+    /// </summary>
     Remove = 16,
 }

@@ -12,7 +12,10 @@ internal static class PlacementForecast
     // A plan has one move per shard, and a shard has at most seven replicas to replace.
     private const int MaxRounds = 8;
 
-    /// <summary>The state after the moves in progress and all moves that the checkers plan. It is only good for counting.</summary>
+    /// <summary>
+    /// The state after the moves in progress and all moves that the checkers plan. The result is approximate: use it
+    /// only to count replicas.
+    /// </summary>
     public static PlacementSnapshot Settle(PlacementSnapshot snapshot)
     {
         snapshot = Finish(

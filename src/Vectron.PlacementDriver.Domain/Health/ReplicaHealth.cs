@@ -1,23 +1,27 @@
 namespace Vectron.PlacementDriver.Domain.Health;
 
-/// <summary>Whether a replica takes part in its Raft group. <see cref="CopyHealth"/> says what it holds.</summary>
+/// <summary>
+/// Whether a replica takes part in its Raft group. <see cref="CopyHealth"/> says whether its data is complete.
+/// </summary>
 public enum ReplicaHealth
 {
-    /// <summary>Its worker serves and ran it at the last heartbeat.</summary>
+    /// <summary>The worker is serving, and the replica's last heartbeat reported the replica as running.</summary>
     Live,
 
-    /// <summary>It runs, but a move has only just added it.</summary>
+    /// <summary>The replica runs, but a move has only just added it.</summary>
     CatchingUp,
 
-    /// <summary>It runs, but does not answer calls.</summary>
+    /// <summary>The replica runs, but does not answer calls.</summary>
     Hung,
 
-    /// <summary>Its worker sends heartbeats without it. It becomes dead after the down time.</summary>
+    /// <summary>
+    /// The worker's heartbeats do not report the replica as running. The replica becomes dead after the down timeout.
+    /// </summary>
     Stopped,
 
-    /// <summary>Its worker is silent or restarting. It becomes dead when the worker is down.</summary>
+    /// <summary>The worker is silent or restarting. The replica becomes dead when the worker is down.</summary>
     Silent,
 
-    /// <summary>Its worker is down or retired, or it has been stopped for too long.</summary>
+    /// <summary>The worker is down or retired, or the replica has been stopped for too long.</summary>
     Dead,
 }

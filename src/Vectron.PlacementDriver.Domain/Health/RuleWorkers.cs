@@ -13,13 +13,17 @@ internal sealed class RuleWorkers(PlacementContext context, CollectionPlacement 
 
     public CollectionPlacement Rules => rules;
 
-    /// <summary>All of them that could hold replicas, including those that are down, draining or full.</summary>
+    /// <summary>
+    /// The matching workers that could hold replicas, including those that are down, draining or full.
+    /// </summary>
     public Topology Known => known ??= new(rules.Filter([.. context.State.AllWorkers.Where(worker => worker is { IsRetired: false, IsSearchOnly: false })]));
 
-    /// <summary>Those that may get replicas now.</summary>
+    /// <summary>The matching workers that may get replicas now.</summary>
     public Topology Eligible => eligible ??= new(rules.Filter(context.Eligible));
 
-    /// <summary>Whether a worker could replace a dead replica of a shard: it is eligible and was never a member.</summary>
+    /// <summary>
+    /// Whether some eligible worker was never a member of the shard, and so could replace a dead replica.
+    /// </summary>
     /// <param name="shard">The shard.</param>
     /// <param name="exceptId">A worker that does not count, because a planned move uses it; 0 for none.</param>
     public bool HasSpare(Shard shard, ulong exceptId = 0) =>

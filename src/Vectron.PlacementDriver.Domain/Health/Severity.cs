@@ -3,7 +3,7 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// <summary>How bad a violation is.</summary>
 public enum Severity
 {
-    /// <summary>Everything works, but the next failure will hurt more than it should.</summary>
+    /// <summary>Everything works, but the next failure would do more damage than necessary.</summary>
     Warning,
 
     /// <summary>Something does not work, or data is at risk.</summary>

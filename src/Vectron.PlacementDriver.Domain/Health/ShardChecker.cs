@@ -6,10 +6,12 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// <summary>A checker of single shards. Retiring shards and the successors in an unfinished split or merge are not checked.</summary>
 internal abstract class ShardChecker : Checker
 {
-    /// <summary>Whether a shard violates the rule. It is called for every shard, so it must be fast.</summary>
+    /// <summary>Whether a shard violates the rule. This method is called for every shard, so it must be fast.</summary>
     public abstract bool IsViolated(HealthContext context, in ShardTally tally);
 
-    /// <summary>Names one shard's violation in a few words; null to leave it out of lists of shards.</summary>
+    /// <summary>
+    /// Names one shard's violation in a few words; null to leave the violation out of lists of shards.
+    /// </summary>
     public abstract string? Describe(PlacementSnapshot snapshot, in ShardTally tally);
 
     /// <summary>Describes the violations of all shards together.</summary>
@@ -17,7 +19,7 @@ internal abstract class ShardChecker : Checker
     /// <param name="shardIds">At least one shard, ascending.</param>
     public abstract Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds);
 
-    /// <summary>Plans the move that mends a shard.</summary>
+    /// <summary>Plans the move that fixes a shard.</summary>
     /// <returns>Why no move can start now; null if a move was planned or none is needed.</returns>
     public virtual Wait? Mend(MovePlanning planning, Shard shard) => null;
 
@@ -35,7 +37,10 @@ internal abstract class ShardChecker : Checker
         }
     }
 
-    /// <summary>The shards to mend, most urgent first. The leader asks every second, so override this to avoid counting all shards.</summary>
+    /// <summary>
+    /// The shards to fix, most urgent first. The leader calls this every second, so override it to avoid scanning all
+    /// shards.
+    /// </summary>
     protected virtual IEnumerable<Shard> FindShardsToMend(MovePlanning planning) =>
         planning.Health.Shards.Where(shard => IsViolated(planning.Health, ShardTally.Of(planning.Snapshot, shard)));
 }

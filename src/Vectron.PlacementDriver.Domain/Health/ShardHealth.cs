@@ -3,10 +3,15 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// <summary>The health of a shard, best first. <see cref="ShardTally"/> has the numbers behind it.</summary>
 public enum ShardHealth
 {
-    /// <summary>A majority of its group is live, and as many replicas count towards redundancy as its collection wants.</summary>
+    /// <summary>
+    /// A majority of the group is live, and the number of usable replicas meets the replication factor.
+    /// </summary>
     Full,
 
-    /// <summary>A majority of its group is live, so reads and writes work, but too few replicas count towards redundancy.</summary>
+    /// <summary>
+    /// A majority of the group is live, so reads and writes work. But there are fewer usable replicas than the
+    /// replication factor.
+    /// </summary>
     Reduced,
 
     /// <summary>Some replicas are live, but no majority: writes fail.</summary>

@@ -4,13 +4,13 @@ using Vectron.PlacementDriver.Domain.Validation;
 
 namespace Vectron.PlacementDriver.Domain.Health;
 
-/// <summary>The replicas of one shard, counted by what <see cref="HealthTable"/> allows them.</summary>
+/// <summary>The replicas of one shard, counted by their permissions in <see cref="HealthTable"/>.</summary>
 /// <param name="Shard">The shard.</param>
 /// <param name="Live">Replicas that count towards the majority.</param>
 /// <param name="Counted">Replicas that count towards the replication factor.</param>
 /// <param name="CompleteCopies">Live replicas that are not suspected of lacking vectors.</param>
 /// <param name="Unverified">Replicas with an unverified copy.</param>
-/// <param name="HasLeader">Whether the worker that leads the shard serves.</param>
+/// <param name="HasLeader">Whether the shard's leader is serving.</param>
 public readonly record struct ShardTally(Shard Shard, int Live, int Counted, int CompleteCopies, int Unverified, bool HasLeader)
 {
     /// <summary>The health of the shard.</summary>
@@ -50,6 +50,7 @@ public readonly record struct ShardTally(Shard Shard, int Live, int Counted, int
     /// <summary>Describes the redundancy, such as "2 of 3 replicas".</summary>
     public string Describe() => Sentence.Of($"{Counted} of {Shard.ReplicationFactor} replicas");
 
-    // Until the leader reports the new member, the group may still consist of the old ones, which must commit the change.
+    // Until the leader reports the new member, the group may still consist of only the old members, and they must
+    // commit the change.
     private static ulong FindPendingMember(Shard shard) => shard.Move is { Phase: MovePhase.Adding } move ? move.TargetId : 0;
 }

@@ -1,7 +1,7 @@
 namespace Vectron.PlacementDriver.Domain.Health;
 
 /// <summary>One violation, or the same violation in a number of shards.</summary>
-/// <param name="Severity">How bad it is.</param>
+/// <param name="Severity">How serious the violation is.</param>
 /// <param name="Problem">What is wrong, as a sentence without a full stop.</param>
 /// <param name="Advice">What an operator can do.</param>
 internal sealed record Violation(Severity Severity, string Problem, string Advice);

@@ -4,13 +4,18 @@ using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Health;
 
-/// <summary>Why a checker planned no move for a shard. <see cref="WaitSentences"/> puts it into words.</summary>
+/// <summary>
+/// Why a checker planned no move for a shard. <see cref="WaitSentences"/> turns the reason into a message.
+/// </summary>
 /// <param name="Reason">The reason.</param>
 /// <param name="Shard">The shard.</param>
 /// <param name="WorkerId">The worker whose replica would leave, or that the shard waits for; 0 for none.</param>
 /// <param name="Kind">The kind of move that is wanted.</param>
 internal readonly record struct Wait(WaitReason Reason, Shard Shard, ulong WorkerId = 0, MoveKind Kind = MoveKind.Repair)
 {
-    /// <summary>For <see cref="WaitReason.NoTarget"/>: a target must have fewer replicas in its zone and rack than this.</summary>
+    /// <summary>
+    /// For <see cref="WaitReason.NoTarget"/>: the exclusive limit on the shard's other replicas in the target's zone
+    /// and rack.
+    /// </summary>
     public (int InZone, int InRack)? NeighbourLimit { get; init; }
 }

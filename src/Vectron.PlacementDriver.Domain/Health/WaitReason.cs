@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Domain.Placement;
 
 namespace Vectron.PlacementDriver.Domain.Health;
 
-/// <summary>Why no move can mend a shard now.</summary>
+/// <summary>Why no move can fix a shard now.</summary>
 internal enum WaitReason
 {
     /// <summary>No move may start in the shard at all, see <see cref="MoveStartRule"/>.</summary>
@@ -18,13 +18,13 @@ internal enum WaitReason
     /// <summary>A replica is silent or stopped, but not dead yet.</summary>
     NotDeadYet,
 
-    /// <summary>The worker is cut off only from the driver.</summary>
+    /// <summary>The worker has only lost contact with the driver, and still serves its shards.</summary>
     CutOff,
 
     /// <summary>The shard has only just regained its majority, see <see cref="GracePeriod"/>.</summary>
     GracePeriod,
 
-    /// <summary>The shard needs a repair or another number of replicas first.</summary>
+    /// <summary>The shard needs a repair or a change in its replica count first.</summary>
     NotIntact,
 
     /// <summary>The replica runs, but hangs or may lack vectors. Such replicas are not replaced automatically.</summary>

@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Health;
 
-/// <summary>A checker of single workers. It mends a violation by moving replicas off the worker.</summary>
+/// <summary>A checker of single workers. It fixes a violation by moving replicas off the worker.</summary>
 internal abstract class WorkerChecker : Checker
 {
     /// <summary>Checks a worker; null if it is fine.</summary>
@@ -14,8 +14,8 @@ internal abstract class WorkerChecker : Checker
     /// <summary>The shards that may have to leave a worker, in the order in which they are tried.</summary>
     public virtual IEnumerable<Shard> FindShardsToMove(MovePlanning planning, Worker worker) => [];
 
-    /// <summary>Plans to move one of those shards off the worker.</summary>
-    /// <returns>Why it cannot move now; null if a move was planned or none is needed.</returns>
+    /// <summary>Plans to move one of the shards from <see cref="FindShardsToMove"/> off the worker.</summary>
+    /// <returns>Why the shard cannot move now; null if a move was planned or none is needed.</returns>
     public virtual Wait? Mend(MovePlanning planning, Worker worker, Shard shard) => null;
 
     /// <inheritdoc/>

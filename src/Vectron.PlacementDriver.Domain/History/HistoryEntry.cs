@@ -4,8 +4,8 @@ namespace Vectron.PlacementDriver.Domain.History;
 
 /// <summary>An event in the cluster, with its reason.</summary>
 /// <param name="Revision">The revision of the event. All entries of one command share it.</param>
-/// <param name="UnixMs">When it happened, by the cluster clock.</param>
-/// <param name="Subject">What it is about.</param>
+/// <param name="UnixMs">When the event happened, by the cluster clock.</param>
+/// <param name="Subject">The kind of entity that the event concerns.</param>
 /// <param name="WorkerId">The worker concerned; 0 for none.</param>
 /// <param name="ShardId">The shard concerned; 0 for none.</param>
 /// <param name="Collection">The collection concerned; empty for none.</param>

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>
 /// Cancels a shard's move at an operator's request. If the group has not changed yet, the move ends at once. If the
-/// target has already joined, it is removed again and can never rejoin the shard; the outcome is then its id.
+/// target has already joined, it is removed again and can never rejoin the shard; the outcome is then the target's id.
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown shard. Rejected with

@@ -4,11 +4,11 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>A worker that used to have a shard in its list.</summary>
 /// <param name="WorkerId">The worker.</param>
-/// <param name="RaftAddress">Its address in the shard's group.</param>
+/// <param name="RaftAddress">The worker's address in the shard's group.</param>
 /// <param name="WasMember">
-/// Whether the shard's leader was ever told to add it as a member. If so, it may have been one, and a group never
-/// accepts a former member's id again (dragonboat 3.3).
+/// Whether the shard's leader was ever told to add the worker as a member. If so, the worker may have joined, and a
+/// group never accepts a former member's id again (dragonboat 3.3).
 /// </param>
-/// <param name="UnixMs">When the shard left its list, by the cluster clock.</param>
+/// <param name="UnixMs">When the shard left the worker's list, by the cluster clock.</param>
 [method: JsonConstructor]
 public readonly record struct FormerHost(ulong WorkerId, string RaftAddress, bool WasMember, long UnixMs);

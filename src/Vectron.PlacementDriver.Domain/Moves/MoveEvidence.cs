@@ -7,17 +7,18 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>Advances moves based on what workers report in heartbeats.</summary>
 /// <remarks>
-/// <para>Leaders report their members every 15 s. A worker collects that report before the progress in the same
-/// heartbeat, so it may predate a change. It therefore proves a change only if the worker already reported the change's
-/// epoch in an earlier heartbeat. A report with an older configuration change id is ignored, because it may come from a
-/// deposed leader.</para> <para>A membership change is ordered only while a heartbeat from the shard's leader is
-/// applied, because the response to that heartbeat delivers the order. So the state cannot change between the decision
-/// and the order, and every order is actually sent. A removal cannot be undone once it is ordered.</para>
+/// <para>Leaders report their members every 15 s. A worker collects the member list before the progress data of the
+/// same heartbeat, so the list may predate a change that the progress data shows. A member list therefore proves a
+/// change only if the worker reported the change's epoch in an earlier heartbeat. A report with an older configuration
+/// change id is ignored, because it may come from a deposed leader.</para> <para>A membership change is issued only
+/// while a heartbeat from the shard's leader is applied, because the response to that heartbeat delivers the change. So
+/// the state cannot change between deciding and sending, and every issued change is actually sent. An issued removal
+/// cannot be undone.</para>
 /// </remarks>
 internal static class MoveEvidence
 {
     /// <summary>
-    /// Applies a heartbeat to the worker's moving shards. The leaders that it reports must be recorded first.
+    /// Applies a heartbeat to the worker's moving shards. The leaders in the heartbeat must be recorded first.
     /// </summary>
     public static void TakeHeartbeat(PlacementDraft draft, Worker worker, RecordHeartbeat heartbeat)
     {
@@ -123,8 +124,8 @@ internal static class MoveEvidence
         draft.Put(leads ? Publish(observed, workerId, report.Progress.ShardEpoch) : observed);
     }
 
-    // Publish the newest epoch at once, because the response to this heartbeat delivers it to the leader. If the next
-    // heartbeat shows that the response was lost, fall back to the epoch that the leader knows.
+    // Publish the newest epoch at once, because the response to this heartbeat delivers the epoch to the leader. If the
+    // next heartbeat shows that the response was lost, fall back to the epoch that the leader knows.
     private static Shard Publish(Shard shard, ulong leaderId, ulong shownEpoch)
     {
         var move = shard.Move!;

@@ -3,19 +3,21 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// <summary>The reason for a move, most urgent first. Persisted by name.</summary>
 public enum MoveKind
 {
-    /// <summary>A dead replica is replaced, or removed so that another dead one can be replaced.</summary>
+    /// <summary>
+    /// A dead replica is replaced. If a shard has several dead replicas, all but one are just removed.
+    /// </summary>
     Repair,
 
-    /// <summary>A shard with too few replicas gets another one.</summary>
+    /// <summary>A shard with too few replicas gets another replica.</summary>
     FillUp,
 
     /// <summary>A replica leaves a draining worker.</summary>
     Drain,
 
-    /// <summary>A replica leaves a worker where its collection's rules do not allow it.</summary>
+    /// <summary>A replica leaves a worker that the collection's rules forbid.</summary>
     Rule,
 
-    /// <summary>A shard with too many replicas loses one.</summary>
+    /// <summary>A shard with too many replicas loses a replica.</summary>
     Trim,
 
     /// <summary>A replica goes to a worker with less load for its capacity.</summary>

@@ -3,24 +3,26 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// <summary>Limits of moves that cannot be configured.</summary>
 public static class MoveLimits
 {
-    /// <summary>How often a starting replica gets more time before the move is given up.</summary>
+    /// <summary>How many times the deadline for starting a replica is extended before the move is aborted.</summary>
     public const int MaxStartAttempts = 3;
 
     /// <summary>
-    /// How often a reversible membership change gets more time. The limit is high because undoing an addition bars the
-    /// target from the group permanently.
+    /// How many times the deadline for a reversible membership change is extended. The limit is high because undoing an
+    /// addition bars the target from the group permanently.
     /// </summary>
     public const int MaxChangeAttempts = 6;
 
     /// <summary>
-    /// After a worker fails to start a shard, how long it gets no replica of that shard, in milliseconds.
+    /// Cooldown in milliseconds: a worker that failed to start a shard gets no replica of that shard for this long.
     /// </summary>
     public const long SparedAfterFailureMs = 600_000;
 
-    /// <summary>After a worker fails to start a shard, how long it gets no balancing moves, in milliseconds.</summary>
+    /// <summary>
+    /// Cooldown in milliseconds: a worker that failed to start a shard is not a target of balancing for this long.
+    /// </summary>
     public const long NotBalancedAfterFailureMs = 3_600_000;
 
-    /// <summary>The time limit doubles at most this often.</summary>
+    /// <summary>The time limit doubles at most this many times.</summary>
     private const int MaxDoublings = 6;
 
     /// <summary>The time limit of a phase after the given number of attempts, in milliseconds.</summary>

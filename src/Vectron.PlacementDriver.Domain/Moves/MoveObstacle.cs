@@ -27,8 +27,9 @@ public static class MoveObstacle
     };
 
     /// <summary>
-    /// Finds a live replica that still reports a silent worker as its shard's leader. That shows that the worker is cut
-    /// off only from the driver, and still serves all its shards, including those where it is a follower.
+    /// Finds a live replica that still reports a silent worker as its shard's leader. Such a report shows that the
+    /// silent worker has only lost contact with the driver. The worker still serves all its shards, including those
+    /// that it does not lead.
     /// </summary>
     /// <returns>
     /// The live replica's worker; 0 if there is none, or if the worker is not silent or has lost its disk.
@@ -141,7 +142,7 @@ public static class MoveObstacle
     }
 
     // Membership changes need a recent heartbeat. A silent worker can still be marked healthy, if the driver's leader
-    // is too new to have noticed the silence.
+    // was elected too recently to have noticed the silence.
     private static bool IsHeard(IPlacementState state, Shard shard, ulong workerId) =>
         state.IsLive(shard, workerId)
         && state.ClockUnixMs - state.FindWorker(workerId)!.LastHeartbeatUnixMs <= state.Settings.UnhealthyAfterMs;

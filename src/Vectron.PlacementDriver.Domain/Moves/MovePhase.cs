@@ -12,18 +12,20 @@ public enum MovePhase
     /// </summary>
     Starting,
 
-    /// <summary>The target is among the replicas. Waits until the leader reports it as a member of the group.</summary>
+    /// <summary>
+    /// The target is among the replicas. Waits until the leader reports the target as a member of the group.
+    /// </summary>
     Adding,
 
-    /// <summary>The target is a member. Waits until it has caught up with the others.</summary>
+    /// <summary>The target is a member. Waits until the target has caught up with the other members.</summary>
     CatchingUp,
 
     /// <summary>A replica must be removed. Waits until that is safe and the shard's leader sends a heartbeat.</summary>
     RemovalDue,
 
     /// <summary>
-    /// The source is no longer a replica. Waits until a leader other than the source reports its removal from the
-    /// group. Only then does the shard leave the source's list.
+    /// The source is no longer a replica. Waits until a leader other than the source reports that the source has left
+    /// the group. Only then does the shard leave the source's list.
     /// </summary>
     Removing,
 }

@@ -6,8 +6,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>
-/// Moves one replica at an operator's request. It counts as a balancing move, or as a drain if the source is draining,
-/// and follows the same rules. It ignores scheduling pauses.
+/// Moves one replica at an operator's request. The move counts as a balancing move, or as a drain if the source is
+/// draining, and follows the rules for that kind. Scheduling pauses do not apply.
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown shard or worker, and with

@@ -23,7 +23,7 @@ public static class MoveStartRule
     internal static bool IsIntact(IPlacementState state, Shard shard) =>
         shard.Replicas.Length == shard.ReplicationFactor && state.CountLive(shard) == shard.Replicas.Length;
 
-    /// <summary>Explains why a shard is not intact; null when it is.</summary>
+    /// <summary>Explains why a shard is not intact; null if the shard is intact.</summary>
     internal static CodedMessage? FindDamage(IPlacementState state, Shard shard) => IsIntact(state, shard)
         ? null
         : MessageCode.ShardNotIntact.With(shard.Id, state.CountLive(shard), shard.Replicas.Length, shard.ReplicationFactor);

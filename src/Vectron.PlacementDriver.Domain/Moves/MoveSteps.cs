@@ -53,7 +53,8 @@ internal static class MoveSteps
             ? shard.Move
             : shard.Move! with
             {
-                // The target must already support full snapshots: it may receive one before a later upgrade.
+                // The target must already support full snapshots: otherwise it could receive an empty snapshot before
+                // it is upgraded.
                 SentVectors = CopyProof.SendsVectors(draft, shard, shard.LeaderId)
                     && draft.FindWorker(shard.Move.TargetId) is { HasFullSnapshots: true },
             },
@@ -115,7 +116,9 @@ internal static class MoveSteps
         }
     }
 
-    /// <summary>Ends a move. If the target never became a replica, the shard is removed from its list.</summary>
+    /// <summary>
+    /// Ends a move. If the target never became a replica, the shard is removed from the target's list.
+    /// </summary>
     public static void End(PlacementDraft draft, Shard shard, bool completed, CodedMessage ending)
     {
         var move = shard.Move!;
@@ -146,7 +149,7 @@ internal static class MoveSteps
         }, MovePhase.RemovalDue);
     }
 
-    /// <summary>Removes another replica, which died in the meantime, instead of the live one.</summary>
+    /// <summary>Switches the move to remove a replica that died in the meantime, instead of the live source.</summary>
     public static void RemoveInstead(PlacementDraft draft, Shard shard, ulong deadId, CodedMessage why)
     {
         Note(draft, shard, MessageCode.MoveChanged.With(MoveName.Of(shard.Id, shard.Move!), why));

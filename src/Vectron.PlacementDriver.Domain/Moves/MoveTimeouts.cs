@@ -13,7 +13,8 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// <summary>Decides what to do with moves that are overdue or can no longer succeed. Has no side effects.</summary>
 /// <remarks>
 /// Retrying is preferred to undoing. A retry is free, because lists are resent with every heartbeat, while undoing an
-/// addition bars the target from the group permanently. A removal is never undone once it is ordered.
+/// addition bars the target from the group permanently. A removal is never undone once it was sent to the shard's
+/// leader.
 /// </remarks>
 public static class MoveTimeouts
 {
@@ -49,7 +50,7 @@ public static class MoveTimeouts
 
     private static MoveVerdict JudgeStarting(IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
     {
-        // A basic worker is recognized only once it runs its first replica, which may be this one.
+        // A basic worker is recognized only once it runs its first replica, which may be the replica of this move.
         if ((FindRefusal(state, move.TargetId) ?? BasicWorkers.FindObstacle(state, shard)) is { } refusal)
         {
             return new MoveVerdict(MoveAction.GiveUp, refusal);

@@ -39,10 +39,10 @@ public sealed class MovesInFlight
         return moves;
     }
 
-    /// <summary>Moves to or from a worker that is alive.</summary>
+    /// <summary>The number of moves to or from a worker. Moves away from an unhealthy worker do not count.</summary>
     public int OfWorker(ulong workerId) => byWorker.GetValueOrDefault(workerId).Moves;
 
-    /// <summary>Replicas that are promised to a worker and not yet in its list.</summary>
+    /// <summary>The number of replicas that will move to a worker but are not in its list yet.</summary>
     public int ArrivingAt(ulong workerId) => byWorker.GetValueOrDefault(workerId).Arriving;
 
     /// <summary>Moves of shards that a worker leads.</summary>

@@ -2,12 +2,15 @@ using System.Text.Json.Serialization;
 
 namespace Vectron.PlacementDriver.Domain.Moves;
 
-/// <summary>What a worker has reported of a moving shard since the move began and since it last registered.</summary>
+/// <summary>
+/// What a worker has reported about a moving shard during the move. Reset when the worker registers again.
+/// </summary>
 /// <param name="WorkerId">The worker.</param>
-/// <param name="ShownEpoch">The highest shard epoch that it showed; 0 for none.</param>
-/// <param name="AppliedIndex">The highest index that it reported; 0 for none.</param>
+/// <param name="ShownEpoch">The highest shard epoch that the worker reported; 0 for none.</param>
+/// <param name="AppliedIndex">The highest index that the worker reported; 0 for none.</param>
 /// <param name="RunningSinceUnixMs">
-/// Since when every heartbeat has reported the shard as running, by the cluster clock; 0 if the last one did not.
+/// When the worker began to report the shard as running without interruption, by the cluster clock; 0 if the last
+/// heartbeat did not report the shard.
 /// </param>
 [method: JsonConstructor]
 public readonly record struct ReplicaEvidence(

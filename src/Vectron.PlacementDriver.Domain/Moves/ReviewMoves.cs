@@ -4,8 +4,8 @@ using Vectron.PlacementDriver.Domain.Messages;
 namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>
-/// Handles moves that the leader found overdue or unable to succeed. Each is checked again against the current state,
-/// and continues if the problem is gone.
+/// Handles moves that the leader found overdue or unable to succeed. Each move is checked again against the current
+/// state, and continues if the problem is gone.
 /// </summary>
 /// <param name="ShardIds">The shards whose moves are reviewed.</param>
 public sealed record ReviewMoves(ImmutableArray<ulong> ShardIds) : Command

@@ -19,10 +19,10 @@ public sealed record ShardMove
     /// <summary>The current phase.</summary>
     public required MovePhase Phase { get; init; }
 
-    /// <summary>The worker whose replica leaves; 0 when none does.</summary>
+    /// <summary>The worker whose replica leaves; 0 if the move only adds a replica.</summary>
     public ulong SourceId { get; init; }
 
-    /// <summary>The worker that gets a replica; 0 when none does.</summary>
+    /// <summary>The worker that gets a replica; 0 if the move only removes a replica.</summary>
     public ulong TargetId { get; init; }
 
     /// <summary>
@@ -38,8 +38,8 @@ public sealed record ShardMove
     public required CodedMessage Reason { get; init; }
 
     /// <summary>
-    /// The number of live replicas when the move began. The move never goes below it, except to remove a surplus
-    /// replica.
+    /// The number of live replicas when the move began. The move never reduces the live replicas below this number,
+    /// except to remove a surplus replica.
     /// </summary>
     public int LiveAtStart { get; init; }
 
@@ -52,7 +52,7 @@ public sealed record ShardMove
     /// <summary>The deadline of the current phase, by the cluster clock.</summary>
     public required long DeadlineUnixMs { get; init; }
 
-    /// <summary>How often the time limit of this phase has expired. It doubles each time.</summary>
+    /// <summary>How many times this phase has timed out. The timeout doubles each time.</summary>
     public int Attempts { get; init; }
 
     /// <summary>
@@ -66,7 +66,7 @@ public sealed record ShardMove
 
     /// <summary>
     /// Whether the target accepted full snapshots when it was added, and every leader since then has sent full
-    /// snapshots; null before it is added.
+    /// snapshots; null before the target is added.
     /// </summary>
     [SinceLevel(FeatureLevels.CompleteCopies)]
     public bool? SentVectors { get; init; }

@@ -3,14 +3,14 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>What one heartbeat says about one shard.</summary>
-/// <param name="Runs">Whether the worker runs it.</param>
+/// <param name="Runs">Whether the worker runs the shard.</param>
 /// <param name="Progress">The replica's progress; zeros when not reported.</param>
 /// <param name="Membership">The group as its leader sees it; null when the worker sends none.</param>
 internal readonly record struct ShardReport(
     bool Runs, ShardProgressReport Progress, ShardMembershipReport? Membership)
 {
-    // Nine years at a million entries a second. A higher index is an error, and accepting it would make every later
-    // report look old.
+    // A log would need nine years at a million entries per second to reach this index. A higher index is an error, and
+    // accepting it would make every later report look old.
     private const ulong HighestIndex = 1UL << 48;
 
     /// <summary>

@@ -9,8 +9,8 @@ using Vectron.PlacementDriver.Domain.Validation;
 namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>
-/// Starts planned moves. Each is checked again against the current state, and skipped if it is no longer allowed. The
-/// outcome is the number of moves started. If all are skipped, the command is rejected with
+/// Starts planned moves. Each move is checked again against the current state, and skipped if it is no longer allowed.
+/// The outcome is the number of moves started. If all moves are skipped, the command is rejected with
 /// <see cref="RejectionReason.Outdated"/> and the first reason. Rejected with
 /// <see cref="RejectionReason.FailedPrecondition"/> while the cluster is frozen.
 /// </summary>

@@ -3,7 +3,8 @@ using Vectron.PlacementDriver.Domain.Validation;
 namespace Vectron.PlacementDriver.Domain.Peers;
 
 /// <summary>
-/// Registers the addresses of a placement driver node. Each node sends it at every start and when its addresses change.
+/// Registers the addresses of a placement driver node. Each node proposes this command at every start and when its
+/// addresses change.
 /// </summary>
 public sealed record RegisterPeer(
     ulong NodeId, string GrpcAddress, string RaftAddress, string Incarnation, string Version) : Command

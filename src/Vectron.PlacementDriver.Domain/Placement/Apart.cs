@@ -3,12 +3,12 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 /// <summary>How far a replica is from the other replicas of its shard, farthest first.</summary>
 internal enum Apart
 {
-    /// <summary>No other replica in its zone.</summary>
+    /// <summary>The replica has a zone to itself.</summary>
     Zone,
 
-    /// <summary>No other replica in its rack.</summary>
+    /// <summary>The replica has a rack to itself.</summary>
     Rack,
 
-    /// <summary>No other replica on its worker.</summary>
+    /// <summary>The replica only has a worker to itself.</summary>
     Worker,
 }

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack rack)
 {
     /// <summary>
-    /// The number of recent replica sets that are remembered. Older ones are dropped: an estimate is enough, and the
+    /// The number of recent replica sets that are remembered. Older sets are dropped: an estimate is enough, and the
     /// cost stays bounded.
     /// </summary>
     public const int MaxSets = 128;
@@ -20,28 +20,30 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
 
     public Rack Rack => rack;
 
-    /// <summary>Its capacity relative to the other candidates, at least 1.</summary>
+    /// <summary>The candidate's capacity relative to the other candidates, at least 1.</summary>
     public ulong Capacity => capacity;
 
-    /// <summary>Replicas that it will hold when all moves are done, including those placed here.</summary>
+    /// <summary>
+    /// Replicas that the candidate will hold when all moves are done, including the replicas placed so far.
+    /// </summary>
     public int Load { get; private set; } = load;
 
-    /// <summary>How many of these belong to the collection that is being placed.</summary>
+    /// <summary>How many of the candidate's replicas belong to the collection that is being placed.</summary>
     public int InCollection { get; private set; }
 
-    /// <summary>Whether its existing replica sets were added with <see cref="RememberSet"/>.</summary>
+    /// <summary>Whether the candidate's existing replica sets were added with <see cref="RememberSet"/>.</summary>
     public bool KnowsSets { get; set; }
 
-    /// <summary>The latest replica sets that contain it, at most <see cref="MaxSets"/>.</summary>
+    /// <summary>The latest replica sets that contain the candidate, at most <see cref="MaxSets"/>.</summary>
     public IEnumerable<ImmutableArray<ulong>> Sets => sets;
 
-    /// <summary>Number of replica sets that it shares with the members chosen so far.</summary>
+    /// <summary>Number of replica sets that the candidate shares with the members chosen so far.</summary>
     public int Pairings { get; set; }
 
-    /// <summary>The number of <see cref="Sets"/> in which it is the first replica.</summary>
+    /// <summary>The number of <see cref="Sets"/> in which the candidate is the first replica.</summary>
     public int Firsts { get; private set; }
 
-    /// <summary>Adds a replica set that contains it.</summary>
+    /// <summary>Adds a replica set that contains the candidate.</summary>
     public void RememberSet(ImmutableArray<ulong> set)
     {
         Firsts += set[0] == Id ? 1 : 0;
@@ -63,8 +65,9 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     public void LoseReplica() => Load--;
 
     /// <summary>
-    /// Whether moving one replica to the other candidate leaves this one at least as loaded, relative to capacity.
-    /// Every such move lowers the sum of the squared loads, so balancing terminates and never reverses a move.
+    /// Whether moving one replica to the other candidate leaves this candidate at least as loaded, relative to
+    /// capacity. Every such move lowers the sum of the squared loads, so balancing terminates and never reverses a
+    /// move.
     /// </summary>
     public bool IsRelievedBy(Candidate other) =>
         (UInt128)(uint)Math.Max(Load - 1, 0) * other.Capacity >= (UInt128)(uint)(other.Load + 1) * Capacity;

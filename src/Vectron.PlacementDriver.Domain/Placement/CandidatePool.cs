@@ -9,7 +9,8 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 /// </summary>
 internal sealed class CandidatePool
 {
-    // Enough to find a candidate that shares no shard with the chosen ones; more would make large clusters slow.
+    // Enough to find a candidate that shares no shard with the chosen workers. A higher limit would make large clusters
+    // slow.
     private const int MaxTied = 64;
 
     private readonly SortedSet<Zone> zones = new(LoadOrder.Instance);
@@ -75,7 +76,7 @@ internal sealed class CandidatePool
     /// <summary>
     /// Returns a candidate that stands for the location of an existing replica, even if its worker is not eligible.
     /// </summary>
-    /// <returns>Null if its zone has no candidates, in which case its location does not matter.</returns>
+    /// <returns>Null if the worker's zone has no candidates, in which case the location does not matter.</returns>
     public Candidate? FindPlaceOf(Worker worker) => Find(worker.Id) is { } candidate ? candidate
         : racksByPlace.TryGetValue(worker.Location, out var rack) ? new Candidate(worker, 0, 1, rack)
         : zonesByPlace.TryGetValue(worker.Location, out var zone) ? new Candidate(worker, 0, 1, new Rack(zone))
@@ -101,8 +102,9 @@ internal sealed class CandidatePool
     }
 
     /// <summary>
-    /// Returns the equally good candidates for a shard's next replica, at most <see cref="MaxTied"/>. It prefers a zone
-    /// without other replicas, then a rack without any, and within those the least loaded workers.
+    /// Returns the equally good candidates for a shard's next replica, at most <see cref="MaxTied"/>. Zones without a
+    /// replica of the shard come first, then racks without a replica. Within such a zone or rack, the least loaded
+    /// workers win.
     /// </summary>
     public IEnumerable<Candidate> Best(IReadOnlyList<Candidate> chosen)
     {
@@ -121,9 +123,12 @@ internal sealed class CandidatePool
     /// <param name="others">The other replicas of the shard, as far as they are candidates or their location is known.</param>
     /// <param name="closest">The minimum separation between the new replica and the others.</param>
     /// <param name="donor">
-    /// The candidate that gives up the replica; the move must improve the balance with it. Null to skip that check.
+    /// The candidate that the replica moves away from. The move must improve the balance between donor and target. Null
+    /// to skip that check.
     /// </param>
-    /// <param name="accepts">Whether a candidate is acceptable. Called in order of load until one is.</param>
+    /// <param name="accepts">
+    /// Whether a candidate is acceptable. Called in order of load until a candidate is accepted.
+    /// </param>
     /// <returns>Null when no candidate fits.</returns>
     public Candidate? FindBest(
         IReadOnlyList<Candidate> others, Apart closest, Candidate? donor, Func<Candidate, bool> accepts)
@@ -139,8 +144,8 @@ internal sealed class CandidatePool
         return null;
     }
 
-    // Zones and racks are sorted by their best candidates, so the search can stop at the first one that is worse than
-    // the current best.
+    // Zones and racks are sorted by their best candidates, so the search can stop at the first zone or rack that is
+    // worse than the current best.
     private Candidate? FindBestAt(
         IReadOnlyList<Candidate> chosen, Apart apart, Candidate? donor, Func<Candidate, bool> accepts)
     {

@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 internal static class CopyRule
 {
     // Lower than the compaction threshold, because the log keeps growing between the removal of a silent replica and
-    // the addition of the new one.
+    // the addition of its replacement.
     private const ulong ReplacedBelow = 50;
 
     /// <summary>Whether a new replica might not count as complete.</summary>
@@ -75,9 +75,7 @@ internal static class CopyRule
             : MayGetEmptySnapshot(state, shard, state.FindWorker(move.TargetId), ReplacedBelow) ? MessageCode.CopyUnproven.With(shard.Id) : null;
     }
 
-    /// <summary>
-    /// Whether a move that is rolled back had a target that caught up but could not be proven complete.
-    /// </summary>
+    /// <summary>During a rollback: whether the move's target had caught up but could not be proven complete.</summary>
     public static bool HasFailed(IPlacementState state, Shard shard, ShardMove move) =>
         CopyProof.IsRequired(state) && move.Phase == MovePhase.RemovalDue && !shard.IsCompleteOn(move.TargetId);
 
@@ -86,7 +84,7 @@ internal static class CopyRule
         || (!(kind == MoveKind.Trim && IsLast(state, shard, sourceId))
             && !(state.IsLive(shard, sourceId) ? NewReplicaMayBeEmpty(state, shard, target) : MayGetEmptySnapshot(state, shard, target, ReplacedBelow)));
 
-    // A replica can be removed if its disk is lost, if it is incomplete and another one is complete, or if enough
+    // A replica can be removed if its disk is lost, if it is incomplete and another replica is complete, or if enough
     // complete replicas remain. An incomplete initial member that is offline is kept: even if it started late, it may
     // have received the whole log.
     private static bool IsExpendable(IPlacementState state, Shard shard, ulong workerId)
@@ -102,8 +100,8 @@ internal static class CopyRule
             || others >= shard.ReplicationFactor;
     }
 
-    // Whether this is the only replica that may hold all vectors. It is never removed, because any new replica must
-    // copy from it.
+    // Whether this is the only replica that may hold all vectors. Such a replica is never removed, because any new
+    // replica must copy from it.
     private static bool IsLast(IPlacementState state, Shard shard, ulong workerId) => CopyProof.IsRequired(state)
         && CopyProof.WasProven(state, shard, workerId)
         && !shard.Replicas.Any(id => id != workerId && CopyProof.WasProven(state, shard, id))

@@ -12,7 +12,9 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 internal static class DrainCheck
 {
     /// <summary>Finds replicas of a worker that cannot be placed elsewhere.</summary>
-    /// <returns>A message that names them and says what is missing; null when every replica has a place.</returns>
+    /// <returns>
+    /// A message that lists these replicas and says what is missing; null when every replica has a place.
+    /// </returns>
     public static CodedMessage? FindObstacle(PlacementDraft draft, Worker worker)
     {
         var others = EligibleWorkers.Of(draft, exceptId: worker.Id);
@@ -62,7 +64,7 @@ internal static class DrainCheck
         return needed <= 0;
     }
 
-    // The new replica of a move in progress counts instead of the one that it replaces.
+    // The new replica of a move in progress counts, and the replica that it replaces does not.
     private static int CountStaying(PlacementContext context, Shard shard, Worker drained)
     {
         var (source, target) = (shard.Move?.SourceId ?? 0, shard.Move?.TargetId ?? 0);

@@ -5,10 +5,10 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>The loads of all shards of one state, as reported by their workers. Immutable.</summary>
 /// <remarks>
-/// <para>A shard's size is the lower median of its replicas' reports, so one wrong or lagging replica has no effect.
-/// Its query rate is the sum over its replicas, and is attributed to the leader, because gateways send requests
-/// there.</para> <para>Loads are attributed to shards, not to the reporting workers. So a plan can predict the effect
-/// of a move, and late reports do not make it move the same load twice.</para>
+/// <para>A shard's size is the lower median of its replicas' reports, so one wrong or lagging replica has no effect. A
+/// shard's query rate is the sum over its replicas, and is attributed to the leader, because gateways send requests to
+/// the leader.</para> <para>Loads are attributed to shards, not to the reporting workers. So a plan can predict the
+/// effect of a move, and late reports do not cause the plan to move the same load twice.</para>
 /// </remarks>
 public sealed class LoadMap
 {

@@ -8,13 +8,12 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>
 /// Chooses workers for the replicas of new shards. Replicas of a shard go to different zones, or else different racks,
-/// as far as possible. Among these, it prefers the workers with the least load for their capacity, then those with the
-/// fewest replicas of the collection, then those in larger zones, then those that share the fewest shards with the
-/// workers already chosen, then the lowest id.
+/// as far as possible. The remaining criteria, in order, are: least load for the capacity, fewest replicas of the
+/// collection, largest zone, fewest shards shared with the workers already chosen, and lowest id.
 /// </summary>
 /// <remarks>
-/// Sharing few shards keeps each pair of workers in few groups, so that two simultaneous failures affect few shards,
-/// and no collection depends on a single set of workers.
+/// When any two workers share only a few shards, two simultaneous failures affect only a few shards, and no collection
+/// depends on a single set of workers.
 /// </remarks>
 public sealed class ReplicaPlacer
 {

@@ -3,10 +3,10 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>
-/// The disk space that one or more replicas need. Workers do not report it, so this holds a lower bound and an
-/// estimate.
+/// The disk space that one or more replicas need. Workers do not report the size of a replica, so this type holds a
+/// lower bound and an estimate.
 /// </summary>
-/// <param name="ReportedBytes">The size of the vectors alone; 0 if no replica reports their number.</param>
+/// <param name="ReportedBytes">The size of the vectors alone; 0 if no replica reports a vector count.</param>
 /// <param name="EstimatedBytes">
 /// A member's used disk space divided by its number of replicas, but at least the reported size.
 /// </param>

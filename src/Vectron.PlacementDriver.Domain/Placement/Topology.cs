@@ -67,12 +67,13 @@ internal sealed class Topology
         return (mostInZone, mostInRack);
     }
 
-    /// <summary>Whether a shard keeps its majority whichever zone fails.</summary>
+    /// <summary>Whether a shard keeps its majority after the failure of any single zone.</summary>
     public static bool SurvivesAnyZone(IPlacementState state, Shard shard) =>
         shard.Replicas.Length - CountMostTogether(state, shard).InZone > shard.Replicas.Length / 2;
 
     /// <summary>
-    /// Whether one of these workers could take a replica of a shard and have fewer neighbouring replicas than a limit.
+    /// Whether any of these workers could take a replica of a shard while its zone and rack stay below a limit on the
+    /// shard's other replicas.
     /// </summary>
     /// <param name="state">The state.</param>
     /// <param name="shard">The shard.</param>

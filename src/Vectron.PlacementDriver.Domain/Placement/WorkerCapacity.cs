@@ -14,8 +14,8 @@ internal static class WorkerCapacity
     private const long LeastPlausibleMemory = 256L << 20;
 
     /// <summary>
-    /// Chooses a resource that all workers have reported: memory, which limits a vector index, or else disk. Without
-    /// either, all workers count as equal.
+    /// Measures capacity by memory, which limits the size of a vector index. If some worker has not reported its
+    /// memory, disk size is used instead. If that is missing too, all workers count as equal.
     /// </summary>
     /// <returns>A function that returns the capacity of a worker, at least 1.</returns>
     public static Func<Worker, ulong> MeasureFor(ImmutableArray<Worker> workers, int featureLevel) =>

@@ -6,9 +6,9 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Rerankers;
 
 /// <summary>
-/// Registers a reranker and marks it healthy. The outcome is its id, which is always the same for the same gRPC
-/// address. Rejected with <see cref="RejectionReason.LimitReached"/> if the number of rerankers has reached the worker
-/// limit, and with <see cref="RejectionReason.FailedPrecondition"/> while a backup is being restored.
+/// Registers a reranker and marks it healthy. The outcome is the reranker's id, which is always the same for the same
+/// gRPC address. Rejected with <see cref="RejectionReason.LimitReached"/> if the number of rerankers has reached the
+/// worker limit, and with <see cref="RejectionReason.FailedPrecondition"/> while a backup is being restored.
 /// </summary>
 public sealed record RegisterReranker(
     string GrpcAddress,

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Vectron.PlacementDriver.Domain.Rerankers;
 
 /// <summary>
-/// Finds rerankers that have gone silent. Runs on the leader, which knows how long it has been able to receive
-/// heartbeats.
+/// Finds rerankers that have gone silent. Runs on the leader, because silence counts only while the leader is able to
+/// receive heartbeats.
 /// </summary>
 public static class RerankerLivenessCheck
 {

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Domain.Restoring;
 /// The outcome is the restore's id. Rejected with <see cref="RejectionReason.FailedPrecondition"/> if the cluster is
 /// not new: see <see cref="RestoreRule.FindObstacle(PlacementSnapshot)"/>.
 /// </summary>
-/// <remarks>This freezes the cluster, so that it assigns no ids during the restore.</remarks>
+/// <remarks>This freezes the cluster, so that no ids are assigned during the restore.</remarks>
 /// <param name="Reason">The operator's comment, for the history; may be empty.</param>
 public sealed record BeginRestore(string Reason) : Command
 {

@@ -4,8 +4,8 @@ using System.Text.Json.Serialization;
 namespace Vectron.PlacementDriver.Domain.Restoring;
 
 /// <summary>
-/// The parts of a backup that this cluster has received so far. They are part of the replicated state, so the upload
-/// survives a leader change. They are removed when the restore is finished or abandoned.
+/// The parts of a backup that this cluster has received so far. The parts are stored in the replicated state, so the
+/// upload survives a leader change. The parts are removed when the restore is finished or abandoned.
 /// </summary>
 public sealed record IncomingBackup
 {
@@ -18,7 +18,7 @@ public sealed record IncomingBackup
     /// <summary>When the restore began, by the cluster clock.</summary>
     public required long SinceUnixMs { get; init; }
 
-    /// <summary>The parts of the compressed file, in order; none is empty.</summary>
+    /// <summary>The parts of the compressed file, in order; no part is empty.</summary>
     [JsonIgnore]
     public ImmutableArray<ImmutableArray<byte>> Parts { get; init; } = [];
 

@@ -18,7 +18,7 @@ internal static class RaisedState
     /// <summary>Returns the raised state, or a message that names the counter that would overflow.</summary>
     /// <param name="backup">The backup's state.</param>
     /// <param name="revision">
-    /// The current revision of the target cluster. The result's revision is higher than this too.
+    /// The current revision of the target cluster. The new revision will also exceed this value.
     /// </param>
     public static (PlacementSnapshot? State, CodedMessage? Overflow) Of(PlacementSnapshot backup, long revision)
     {

@@ -6,12 +6,13 @@ namespace Vectron.PlacementDriver.Domain.Restoring;
 public static class RestoreRule
 {
     /// <summary>
-    /// The maximum size of one part. Even as base64 it is far below the limit for messages between nodes.
+    /// The maximum size of one part. Even in base64, a part stays far below the limit for messages between nodes.
     /// </summary>
     public const int MaxPartBytes = 256 * 1024;
 
     /// <summary>
-    /// The maximum size of a compressed backup. The largest cluster, with 1,000,000 shards, needs about a third of it.
+    /// The maximum size of a compressed backup. The largest cluster, with 1,000,000 shards, needs about a third of this
+    /// limit.
     /// </summary>
     public const long MaxBytes = 256L * 1024 * 1024;
 
@@ -21,13 +22,13 @@ public static class RestoreRule
     /// <summary>The maximum number of parts.</summary>
     public const int MaxParts = 16_384;
 
-    /// <summary>How long a restore waits for its next part before it is abandoned.</summary>
+    /// <summary>A restore is abandoned if its next part does not arrive within this time.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
 
     /// <summary>Explains why a backup cannot be restored into a cluster now; null if it can.</summary>
     /// <remarks>
-    /// A restore would overwrite the cluster's own workers and shards, so the cluster must never have had any. The id
-    /// counters show this even after they were removed.
+    /// A restore would overwrite the cluster's own workers and shards, so the cluster must never have had a worker or
+    /// shard. The id counters reveal past workers and shards even after their removal.
     /// </remarks>
     public static CodedMessage? FindObstacle(PlacementSnapshot state) =>
         FindObstacle(state.Identity, state.NextWorkerId, state.NextShardId, state.NextRerankerId);

@@ -12,9 +12,9 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// </summary>
 /// <remarks>
 /// A shard's weight is one unit plus its query rate relative to the mean, so a hot shard weighs as much as many others.
-/// Leadership is transferred only if the old leader is still more loaded than the new one afterwards, by a margin if
-/// query rates are known. That prevents oscillation, even if reports fluctuate. A replica that may be empty never gets
-/// the leadership, and gives it up regardless of load (see <see cref="HealthTable"/>).
+/// Leadership is transferred only if the old leader is still more loaded than the new leader afterwards. If query rates
+/// are known, the difference must exceed a margin. That prevents oscillation, even if reports fluctuate. A replica that
+/// may be empty never becomes leader, and is replaced as leader regardless of load (see <see cref="HealthTable"/>).
 /// </remarks>
 public static class LeaderPlanner
 {
@@ -104,8 +104,8 @@ public static class LeaderPlanner
     private static bool CanLead(PlacementSnapshot snapshot, Shard shard, ulong workerId) =>
         HealthOf.Replica(snapshot, shard, workerId).Allows(Permission.Lead) && HasCopyToLead(snapshot, shard, workerId);
 
-    // A leader sends its data to members that are far behind. So a replica that may be empty should lead only if all
-    // may be empty.
+    // A leader sends its data to members that are far behind. So a replica that may be empty should lead only if every
+    // replica may be empty.
     private static bool HasCopyToLead(PlacementSnapshot snapshot, Shard shard, ulong workerId) =>
         HealthOf.Copy(snapshot, shard, workerId).Allows(Permission.Lead)
         || !shard.Replicas.Any(id => HealthOf.Copy(snapshot, shard, id).Allows(Permission.Lead));

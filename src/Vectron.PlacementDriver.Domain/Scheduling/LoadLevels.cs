@@ -24,7 +24,7 @@ internal sealed class LoadLevels
     public LoadLevels(IReadOnlyList<Candidate> candidates, long[] loads, int tolerancePercent)
     {
         this.loads = loads;
-        // Capacities in bytes become mebibytes, so that no product below overflows.
+        // Capacities in bytes become mebibytes, so that the multiplications below cannot overflow.
         capacities = [.. candidates.Select(candidate => Math.Max(candidate.Capacity >> MebibyteBits, 1))];
         tolerance = tolerancePercent;
         foreach (var load in loads)
@@ -62,8 +62,8 @@ internal sealed class LoadLevels
     public bool Fits(int position, long more) => !IsAbove(position, loads[position] + more, 200, tolerance);
 
     /// <summary>
-    /// Whether load may move between two candidates. Either it fits on the target, or the target still ends up clearly
-    /// less loaded than the source was.
+    /// Whether load may move between two candidates. Either the load fits on the target, or the target still ends up
+    /// clearly less loaded than the source was.
     /// </summary>
     public bool Relieves(int from, int to, long load) => Fits(to, load)
         || (UInt128)Math.Max(loads[to] + load + (ShareOf(to) * tolerance / 200), 0) * capacities[from]

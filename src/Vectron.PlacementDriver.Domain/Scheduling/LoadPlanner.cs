@@ -9,26 +9,27 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
-/// Plans how to balance load between workers that hold the right number of replicas, but too many heavy ones. They
-/// exchange heavy replicas for light ones, or give one away. Vector bytes are balanced first, then queries.
+/// Plans how to balance load between workers that hold the right number of replicas, but too many heavy replicas. An
+/// overloaded worker swaps a heavy replica for a light one, or moves a heavy replica away. Vector bytes are balanced
+/// first, then queries.
 /// </summary>
 /// <remarks>
 /// <para>A worker gives load away only while it exceeds its share by
-/// <see cref="Settings.ClusterSettings.LoadTolerancePercent"/>, and receives load only up to half of that. The gap
-/// prevents oscillation, and small fluctuations in the reports move nothing. A replica that is too heavy to fit
-/// anywhere moves only if that lowers the higher of the two loads by the same margin.</para> <para>Balanced replica
-/// counts have priority. Two workers with the same count swap a heavy replica for a light one, so this planner and
-/// <see cref="RebalancePlanner"/> never undo each other's work.</para> <para>Queries go to a shard's leader.
-/// <see cref="LeaderPlanner"/> handles workers that can transfer leadership. On other workers, leadership moves only
-/// when the replica leaves, and the next leader is unknown. So every worker that might become the leader must have room
-/// for the queries.</para>
+/// <see cref="Settings.ClusterSettings.LoadTolerancePercent"/>, and receives load only until it exceeds its share by
+/// half of that tolerance. The gap prevents oscillation, and small fluctuations in the reports move nothing. A replica
+/// that is too heavy to fit anywhere moves only if that lowers the higher of the two loads by the same margin.</para>
+/// <para>Balanced replica counts have priority. Two workers with the same count swap a heavy replica for a light one,
+/// so this planner and <see cref="RebalancePlanner"/> never undo each other's work.</para> <para>Queries go to a
+/// shard's leader. <see cref="LeaderPlanner"/> handles workers that can transfer leadership. On other workers,
+/// leadership moves only when the replica leaves, and the next leader is unknown. So every worker that might become the
+/// leader must have room for the queries.</para>
 /// </remarks>
 internal sealed partial class LoadPlanner
 {
     private const int MaxTargets = 16;
     private const int MaxShards = 64;
 
-    // Less than a twentieth of a share is not worth a move.
+    // A move must shift at least a twentieth of the worker's share.
     private const int WorthMoving = 20;
 
     // No load is moved off a worker that is nearly idle or nearly empty, regardless of the other workers' loads.

@@ -6,8 +6,8 @@ using Vectron.PlacementDriver.Domain.Placement;
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
-/// Plans the next moves: first those that mend violations, in the order of <see cref="CheckerList"/>, and then balancing, which waits
-/// until no other move is due. A pure function of one state.
+/// Plans the next moves: moves that fix violations come first, in the order of <see cref="CheckerList"/>. Balancing
+/// waits until no other move is due. A pure function of one state.
 /// </summary>
 public static class MovePlanner
 {
@@ -34,7 +34,7 @@ public static class MovePlanner
         return [.. planning.Moves];
     }
 
-    /// <summary>Plans all moves that mend violations, regardless of pauses and limits.</summary>
+    /// <summary>Plans all moves that fix violations, regardless of pauses and limits.</summary>
     internal static ImmutableArray<MoveStart> PlanMending(PlacementSnapshot snapshot)
     {
         var planning = new MovePlanning(snapshot, isLimited: false);
@@ -65,8 +65,8 @@ public static class MovePlanner
         return [.. planning.Moves];
     }
 
-    // Balance replica counts first. Loads are balanced only when the counts need no move, so that the two do not
-    // interfere.
+    // Balance replica counts first. Loads are balanced only when the counts need no move, so that the two kinds of
+    // balancing do not interfere.
     private static void Balance(MovePlanning planning, LoadMap? loads)
     {
         var before = planning.Moves.Count;

@@ -39,7 +39,8 @@ internal sealed class MovePlanning
     public bool IsFull => Context.IsLimited && Context.InFlight.Total >= Snapshot.Settings.MaxMoves;
 
     /// <summary>
-    /// Whether a limit holds back a wanted move. Balancing then has to wait, because that move will change the balance.
+    /// Whether a concurrency limit delays a necessary move. Balancing then has to wait, because that move will change
+    /// the balance.
     /// </summary>
     public bool IsHeldBack { get; private set; }
 
@@ -77,7 +78,7 @@ internal sealed class MovePlanning
             : IsFullForBalance ? HoldBack(shard)
             : null);
 
-    /// <summary>Whether a silent worker is cut off only from the driver.</summary>
+    /// <summary>Whether a silent worker has only lost contact with the driver, and still serves its shards.</summary>
     public bool IsCutOff(ulong workerId)
     {
         if (!cutOff.TryGetValue(workerId, out var isCutOff))
@@ -92,9 +93,11 @@ internal sealed class MovePlanning
     /// <summary>Plans a replica for a shard on the best worker that every decider allows.</summary>
     /// <param name="shard">A free shard.</param>
     /// <param name="kind">The kind of move.</param>
-    /// <param name="sourceId">The worker whose replica it replaces; 0 for none.</param>
+    /// <param name="sourceId">The worker whose replica is replaced; 0 for none.</param>
     /// <param name="why">The first part of the reason; the choice of the target is appended.</param>
-    /// <param name="neighbourLimit">The target must have fewer other replicas in its zone and rack than this; null for any number.</param>
+    /// <param name="neighbourLimit">
+    /// An exclusive limit on the shard's other replicas in the target's zone and rack; null for no limit.
+    /// </param>
     /// <returns>Why no move was planned; null if one was.</returns>
     public Wait? TryAdd(Shard shard, MoveKind kind, ulong sourceId, CodedMessage why, (int InZone, int InRack)? neighbourLimit = null)
     {

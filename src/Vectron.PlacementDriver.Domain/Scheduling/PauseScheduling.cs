@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Domain.Validation;
 
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
-/// <summary>Pauses a kind of scheduling until it is resumed. Pausing it again replaces the reason.</summary>
+/// <summary>Pauses a kind of scheduling until it is resumed. Pausing the same kind again replaces the reason.</summary>
 public sealed record PauseScheduling(SchedulingKind Kind, string Reason) : Command
 {
     /// <inheritdoc/>

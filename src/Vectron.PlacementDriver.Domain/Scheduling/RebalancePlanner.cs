@@ -50,8 +50,8 @@ internal static class RebalancePlanner
             }
             else if (isThrottled)
             {
-                // Stop at this load. Moving a replica off a less loaded worker now could cause an unnecessary move
-                // later.
+                // Do not continue with less loaded workers. Moving a replica off a less loaded worker now could cause
+                // an unnecessary move later.
                 waiting ??= donor;
             }
         }
@@ -67,8 +67,8 @@ internal static class RebalancePlanner
             !candidate.Worker.IsUnsteadyAt(planning.Snapshot.ClockUnixMs) && !DiskSpaceDecider.IsTooFullToBalance(planning.Context, candidate.Worker);
     }
 
-    // Prefers shards that keep a spare worker, even if they have to wait. Among these, it prefers shards that the donor does not lead, so
-    // that leadership stays where it is.
+    // Prefers shards that still have a spare worker after the move, even if their moves must wait. Among these, prefers
+    // shards that the donor does not lead, which avoids an election.
     private static (Shard Shard, Candidate Target)? FindMove(MovePlanning planning, Candidate donor, ref bool isThrottled)
     {
         if (!HasSafeShard(planning.Snapshot, donor.Worker))
@@ -117,7 +117,8 @@ internal static class RebalancePlanner
         return null;
     }
 
-    // With workers whose snapshots may be empty, no shard can move. One pass finds that faster than the four above.
+    // If the workers' snapshots may be empty, no shard can move. This single pass detects that case faster than the
+    // four passes of FindMove.
     private static bool HasSafeShard(PlacementSnapshot snapshot, Worker donor)
     {
         foreach (var id in donor.Shards)
@@ -145,7 +146,7 @@ internal static class RebalancePlanner
             return verdict == Verdict.Yes;
         });
 
-        // Wait for the best target instead of using another one now.
+        // Wait for the best target instead of using a worse target now.
         var isTooEarly = throttled is not null && (target is null || throttled.CompareLoad(target) < 0);
         isThrottled |= isTooEarly;
         return isTooEarly ? null : target;

@@ -14,14 +14,14 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// function of one state.
 /// </summary>
 /// <remarks>
-/// Two shards are merged only if together they stay below half of the split limits, so that they are not split again. A
-/// merge never takes a collection below its initial number of shards.
+/// Two shards are merged only if together they stay below half of the split limits, so that the merged shard is not
+/// split again. A merge never takes a collection below its initial number of shards.
 /// </remarks>
 public static class ReshapePlanner
 {
     /// <summary>Plans the splits and merges that may start now.</summary>
     /// <param name="snapshot">The state.</param>
-    /// <param name="loads">The loads of its shards.</param>
+    /// <param name="loads">The loads of the shards in that state.</param>
     /// <returns>Splits before merges, the heaviest first; empty when the settings enable neither.</returns>
     public static ImmutableArray<ReshapeStart> Plan(PlacementSnapshot snapshot, LoadMap loads)
     {

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Domain.Messages;
 
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
-/// <summary>Ends the pause of a kind of scheduling; changes nothing when there is none.</summary>
+/// <summary>Ends the pause of a kind of scheduling; changes nothing if that kind is not paused.</summary>
 public sealed record ResumeScheduling(SchedulingKind Kind) : Command
 {
     /// <inheritdoc/>

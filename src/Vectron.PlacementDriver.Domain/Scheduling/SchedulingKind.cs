@@ -3,7 +3,9 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// <summary>What the leader schedules automatically and operators may pause. Persisted by name: never rename a member.</summary>
 public enum SchedulingKind
 {
-    /// <summary>Replacing the replicas of workers that are down, and filling up shards with too few.</summary>
+    /// <summary>
+    /// Replacing the replicas of workers that are down, and adding replicas to shards that have too few.
+    /// </summary>
     Repair,
 
     /// <summary>Moving replicas off draining workers.</summary>

@@ -28,7 +28,7 @@ public sealed record ClusterSettings
 
     /// <summary>
     /// Silence after which a worker without replicas, or a reranker, is no longer listed, in milliseconds; 1,000 to
-    /// 2,592,000,000. None is forgotten before it is down: see <see cref="SilenceUntilForgottenMs"/>.
+    /// 2,592,000,000. A worker is never forgotten before it is down: see <see cref="SilenceUntilForgottenMs"/>.
     /// </summary>
     public long ForgottenAfterMs { get; init; } = 86_400_000;
 
@@ -39,20 +39,20 @@ public sealed record ClusterSettings
     internal long SilenceUntilForgottenMs => Math.Max(ForgottenAfterMs, SilenceUntilDownMs);
 
     /// <summary>
-    /// Maximum number of workers, and also of rerankers, 1 to 1,000,000. Above the default, a list of them may exceed
-    /// the clients' message limit of 4 MiB.
+    /// Maximum number of workers, and also of rerankers, 1 to 1,000,000. Above the default, the list of workers may
+    /// exceed the clients' message limit of 4 MiB.
     /// </summary>
     public int MaxWorkers { get; init; } = 30_000;
 
     /// <summary>
-    /// Maximum number of collections, 1 to 1,000,000. Above the default, their list may exceed the clients' message
-    /// limit.
+    /// Maximum number of collections, 1 to 1,000,000. Above the default, the list of collections may exceed the
+    /// clients' message limit.
     /// </summary>
     public int MaxCollections { get; init; } = 20_000;
 
     /// <summary>
-    /// Maximum number of shards, 1 to 10,000,000. Those of deleted collections count until their workers have released
-    /// them.
+    /// Maximum number of shards, 1 to 10,000,000. The shards of a deleted collection count until the workers have
+    /// released them.
     /// </summary>
     public int MaxShards { get; init; } = 1_000_000;
 
@@ -72,15 +72,18 @@ public sealed record ClusterSettings
 
     /// <summary>
     /// Maximum number of concurrent moves of shards with the same leader, 1 to 16. Each membership change of a group
-    /// delays the leader's heartbeat by up to 10 s. With more than two at once, it may be silent for
-    /// <see cref="UnhealthyAfterMs"/>.
+    /// delays the leader's heartbeat by up to 10 s. With more than two changes at once, the leader may be silent for
+    /// longer than <see cref="UnhealthyAfterMs"/>.
     /// </summary>
     public int MaxMovesPerLeader { get; init; } = 2;
 
     /// <summary>Maximum number of concurrent moves into one zone, 1 to 100,000. Workers without a zone count as one zone.</summary>
     public int MaxMovesPerZone { get; init; } = 128;
 
-    /// <summary>The first timeout for each phase of a move, in milliseconds, 1,000 to 3,600,000. It doubles each time.</summary>
+    /// <summary>
+    /// The first timeout for each phase of a move, in milliseconds, 1,000 to 3,600,000. The timeout doubles with each
+    /// retry.
+    /// </summary>
     public long MovePatienceMs { get; init; } = 60_000;
 
     /// <summary>
@@ -100,7 +103,8 @@ public sealed record ClusterSettings
 
     /// <summary>
     /// How far a worker may exceed its share of the reported load before replicas or leaders move away from it, in
-    /// percent, 5 to 10,000. A move's target may exceed its share by only half of this, which prevents oscillation.
+    /// percent, 5 to 10,000. A move's target may exceed its share by only half of this tolerance, which prevents
+    /// oscillation.
     /// </summary>
     public int LoadTolerancePercent { get; init; } = 25;
 
@@ -126,7 +130,7 @@ public sealed record ClusterSettings
     public int MaxReshapes { get; init; } = 4;
 
     /// <summary>
-    /// How long a new shard may copy before its split or merge is given up, in milliseconds, 10,000 to 604,800,000.
+    /// How long a new shard may copy before its split or merge is aborted, in milliseconds, 10,000 to 604,800,000.
     /// </summary>
     public long ReshapePatienceMs { get; init; } = 3_600_000;
 

@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Domain.Settings;
 
 /// <summary>
 /// The first command of a cluster. Sets its identity and initial settings. Rejected with
-/// <see cref="RejectionReason.AlreadyExists"/> from then on.
+/// <see cref="RejectionReason.AlreadyExists"/> if the cluster is already initialized.
 /// </summary>
 public sealed record InitializeCluster(ClusterIdentity Identity, ClusterSettings Settings) : Command
 {

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Domain.Settings;
 /// <param name="Unit">The unit of the value.</param>
 /// <param name="Lowest">The lowest value that is allowed.</param>
 /// <param name="Highest">The highest value that is allowed.</param>
-/// <param name="Description">For people, without the bounds.</param>
+/// <param name="Description">A human-readable description, without the bounds.</param>
 /// <param name="Read">Reads the value from the settings.</param>
 /// <param name="With">Returns the settings with another value, which must be within the bounds.</param>
 public sealed record SettingDefinition(
@@ -23,7 +23,7 @@ public sealed record SettingDefinition(
     public bool OddOnly { get; init; }
 
     /// <summary>
-    /// The lowest feature level at which it can be changed. Below that level, its property in
+    /// The lowest feature level at which the setting can be changed. Below that level, its property in
     /// <see cref="ClusterSettings"/> must stay null.
     /// </summary>
     public int SinceFeatureLevel { get; init; } = FeatureLevels.First;

@@ -4,8 +4,8 @@ using System.Text.Json.Serialization;
 namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>What a shard's leader reported about its group while the cluster was frozen.</summary>
-/// <param name="LeaderId">The worker that reported it.</param>
-/// <param name="Members">The members, worker ids in the order in which they were reported.</param>
+/// <param name="LeaderId">The worker that sent the report.</param>
+/// <param name="Members">The members' worker ids, in the reported order.</param>
 [method: JsonConstructor]
 public sealed record ReportedGroup(ulong LeaderId, ImmutableArray<ulong> Members)
 {

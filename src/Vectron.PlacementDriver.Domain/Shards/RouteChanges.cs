@@ -12,9 +12,11 @@ public static class RouteChanges
 {
     /// <summary>Finds the shards whose routes an entry changed.</summary>
     /// <param name="before">The state before the entry.</param>
-    /// <param name="after">The state after it.</param>
+    /// <param name="after">The state after the entry.</param>
     /// <param name="changes">The difference between the two.</param>
-    /// <returns>Both versions as <see cref="ShardRouter.RouteOf"/> returns them. Each shard appears once.</returns>
+    /// <returns>
+    /// The old and new route of each shard, as <see cref="ShardRouter.RouteOf"/> returns them. Each shard appears once.
+    /// </returns>
     public static ImmutableArray<EntityChange<ShardStatus>> Find(PlacementSnapshot before, PlacementSnapshot after, StateChanges changes)
     {
         if (changes.Count == 0 && after.MovingShards.IsEmpty && before.FeatureLevel == after.FeatureLevel)

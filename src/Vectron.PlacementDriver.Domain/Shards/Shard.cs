@@ -11,10 +11,12 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 /// <summary>One part of a collection's key space, held by a group of workers.</summary>
 public sealed record Shard
 {
-    /// <summary>Its id, starting at 1. Ids are unique across collections and never reused.</summary>
+    /// <summary>The shard's id, starting at 1. Ids are unique across collections and never reused.</summary>
     public required ulong Id { get; init; }
 
-    /// <summary>The collection's name. It stays after the collection is deleted, until the shard is gone.</summary>
+    /// <summary>
+    /// The collection's name, which is kept after the collection is deleted, until the shard is gone.
+    /// </summary>
     public required string Collection { get; init; }
 
     /// <summary>The number of components in each vector.</summary>
@@ -29,13 +31,13 @@ public sealed record Shard
     /// <summary>Starts at 1, and grows with every membership change.</summary>
     public required ulong Epoch { get; init; }
 
-    /// <summary>The number of replicas that it should have, at least 1.</summary>
+    /// <summary>The number of replicas that the shard should have, at least 1.</summary>
     public required int ReplicationFactor { get; init; }
 
     /// <summary>
-    /// The workers that should be members of its group, in the order of placement. The list changes only together with
-    /// the epoch, and only while a heartbeat from the shard's leader is applied, because the response delivers the
-    /// change.
+    /// The workers that should be members of the shard's group, in the order of placement. The list changes only
+    /// together with the epoch, and only while a heartbeat from the shard's leader is applied. The response to that
+    /// heartbeat delivers the change.
     /// </summary>
     public required ImmutableArray<ulong> Replicas { get; init; }
 
@@ -46,80 +48,83 @@ public sealed record Shard
     public bool Bootstrapped { get; init; }
 
     /// <summary>
-    /// The bootstrap members that reported it as running before it had a leader, in the order of their reports. Each of them may hold
-    /// data or have voted.
+    /// The initial members that reported the shard as running before it had a leader, in the order of their reports.
+    /// Each of these members may hold data or have voted.
     /// </summary>
     public ImmutableArray<ulong> StartedBy { get; init; } = [];
 
-    /// <summary>The worker that was last accepted as its leader; 0 before the first.</summary>
+    /// <summary>The most recently accepted leader; 0 if the shard has never had a leader.</summary>
     public ulong LeaderId { get; init; }
 
     /// <summary>The replica to which the leader is asked to transfer leadership; 0 for none.</summary>
     public ulong PreferredLeaderId { get; init; }
 
     /// <summary>
-    /// The leader that each member reported in its last heartbeat, or 0. In the order of <see cref="Replicas"/>, with
+    /// The leader that each member reported in the last heartbeat, or 0. In the order of <see cref="Replicas"/>, with
     /// the leaving member last; empty before the first report. <see cref="ShardLeadership"/> explains when a reported
     /// leader is accepted.
     /// </summary>
     public ImmutableArray<ulong> LeaderViews { get; init; } = [];
 
     /// <summary>
-    /// The shards whose keys it will take over, in order of their key ranges. It gets no requests until then. Empty
-    /// once it serves.
+    /// The shards whose keys this shard will take over, in order of their key ranges. This shard gets no requests
+    /// before the takeover. Empty afterwards.
     /// </summary>
     public ImmutableArray<ulong> Origins { get; init; } = [];
 
-    /// <summary>The split or merge that it takes part in; 0 for none.</summary>
+    /// <summary>The split or merge that the shard takes part in; 0 for none.</summary>
     public ulong ReshapeId { get; init; }
 
-    /// <summary>Whether it accepts no more writes, because other shards are about to take over its keys.</summary>
+    /// <summary>
+    /// Whether the shard accepts no more writes, because other shards are about to take over its keys.
+    /// </summary>
     public bool Sealed { get; init; }
 
-    /// <summary>When its last split or merge was given up, by the cluster clock; 0 for never.</summary>
+    /// <summary>When the shard's last split or merge was aborted, by the cluster clock; 0 for never.</summary>
     public long ReshapeFailedUnixMs { get; init; }
 
     /// <summary>
-    /// Whether it is being deleted, because its collection was deleted or other shards took over its keys. It stays in
-    /// the workers' lists until they have learned that.
+    /// Whether the shard is being deleted, because its collection was deleted or other shards took over its keys. The
+    /// shard stays in the workers' lists until the workers have learned of the deletion.
     /// </summary>
     public bool Retiring { get; init; }
 
-    /// <summary>When it began <see cref="Retiring"/>, by the cluster clock; otherwise 0.</summary>
+    /// <summary>When the shard began <see cref="Retiring"/>, by the cluster clock; otherwise 0.</summary>
     public long RetiringSinceUnixMs { get; init; }
 
     /// <summary>The replicas that know of the deletion and may drop the shard, in the order of their reports.</summary>
     public ImmutableArray<ulong> ReleasedBy { get; init; } = [];
 
-    /// <summary>Why the replicas are where they are, for people.</summary>
+    /// <summary>A human-readable reason for the placement of the replicas.</summary>
     public CodedMessage PlacementReason { get; init; } = CodedMessage.Empty;
 
-    /// <summary>The change of its replicas in progress; null for none.</summary>
+    /// <summary>The change of the shard's replicas in progress; null for none.</summary>
     public ShardMove? Move { get; init; }
 
     /// <summary>
-    /// The older membership that gateways get until the leader has reported the newest epoch; null if they get the
-    /// newest.
+    /// The older membership that gateways get until the leader has reported the newest epoch; null if gateways get the
+    /// current membership.
     /// </summary>
     public Membership? Published { get; init; }
 
-    /// <summary>The workers that used to host it, in the order in which they left.</summary>
+    /// <summary>The workers that used to host the shard, in the order in which they left.</summary>
     public ImmutableArray<FormerHost> FormerHosts { get; init; } = [];
 
     /// <summary>
-    /// The highest configuration change id that was accepted from its group. Reports with a lower id are ignored.
+    /// The highest configuration change id that was accepted from the shard's group. Reports with a lower id are
+    /// ignored.
     /// </summary>
     public ulong ConfigChangeId { get; init; }
 
     /// <summary>
-    /// The replicas that are proven to hold all vectors, ascending; null if these are the initial members.
+    /// The replicas that are proven to hold all vectors, ascending; null stands for the initial members.
     /// </summary>
     [SinceLevel(FeatureLevels.CompleteCopies)]
     public ImmutableArray<ulong>? CompleteCopies { get; init; }
 
     /// <summary>
-    /// The workers whose copies a scrub found to lack vectors, ascending, search-only ones included; null for none. See
-    /// <see cref="Copies.CopyMarks"/>.
+    /// The workers (including search-only workers) on which a scrub found missing vectors, ascending; null for none.
+    /// See <see cref="Copies.CopyMarks"/>.
     /// </summary>
     [SinceLevel(FeatureLevels.MarkedCopies)]
     public ImmutableArray<ulong>? MarkedCopies { get; init; }
@@ -135,12 +140,13 @@ public sealed record Shard
     public long? CopyFailedUnixMs { get; init; }
 
     /// <summary>
-    /// The members that its leader has reported since the cluster was frozen; null before that, and while it is not frozen.
+    /// The members that the shard's leader has reported since the cluster was frozen; null if there is no such report
+    /// or no freeze.
     /// </summary>
     public ReportedGroup? Reported { get; init; }
 
     /// <summary>
-    /// During a freeze: a worker that a replica reports as leader although it is not a replica itself; null for none.
+    /// During a freeze: a worker that is not a known replica, but that a replica reports as leader; null for none.
     /// </summary>
     [SinceLevel(FeatureLevels.ConfirmedFreezes)]
     public ulong? NamedLeaderId { get; init; }
@@ -163,11 +169,13 @@ public sealed record Shard
     [JsonIgnore]
     public bool IsMoving => Move is not null && !Retiring;
 
-    /// <summary>Whether it has yet to take over the keys of other shards. Until then no requests may be routed to it.</summary>
+    /// <summary>
+    /// Whether the shard has yet to take over the keys of other shards. Until then no requests may be routed to it.
+    /// </summary>
     [JsonIgnore]
     public bool IsForming => !Origins.IsEmpty;
 
-    /// <summary>A worker that must run it but is not among the replicas yet; 0 for none.</summary>
+    /// <summary>A worker that must run the shard but is not among the replicas yet; 0 for none.</summary>
     [JsonIgnore]
     public ulong JoiningId => Move is { Phase: MovePhase.Starting } ? Move.TargetId : 0;
 
@@ -175,11 +183,11 @@ public sealed record Shard
     [JsonIgnore]
     public ulong LeavingId => Move is { Phase: MovePhase.Removing } ? Move.SourceId : 0;
 
-    /// <summary>How many workers may be members of its group: the replicas and the leaving one.</summary>
+    /// <summary>How many workers may be members of the shard's group: the replicas plus any leaving member.</summary>
     [JsonIgnore]
     public int MemberCount => Replicas.Length + (LeavingId == 0 ? 0 : 1);
 
-    /// <summary>Every worker whose list holds it: replicas, the leaving one, the joining one.</summary>
+    /// <summary>Every worker that is assigned this shard: the replicas, plus any joining or leaving worker.</summary>
     [JsonIgnore]
     public ImmutableArray<ulong> Hosts
     {
@@ -190,18 +198,20 @@ public sealed record Shard
         }
     }
 
-    /// <summary>The index of a worker among the members, with the leaving one last; -1 when it is not a member.</summary>
+    /// <summary>
+    /// The index of a worker among the members, where a leaving member comes last; -1 if the worker is not a member.
+    /// </summary>
     public int IndexOfMember(ulong workerId)
     {
         var position = Replicas.IndexOf(workerId);
         return position >= 0 || workerId == 0 || workerId != LeavingId ? position : Replicas.Length;
     }
 
-    /// <summary>Whether a worker's list holds it.</summary>
+    /// <summary>Whether a worker is assigned this shard.</summary>
     public bool IsHost(ulong workerId) =>
         Replicas.Contains(workerId) || (workerId != 0 && (workerId == LeavingId || workerId == JoiningId));
 
-    /// <summary>Whether a worker used to have it in its list.</summary>
+    /// <summary>Whether a worker used to be assigned this shard.</summary>
     public bool IsFormerHost(ulong workerId)
     {
         foreach (var former in FormerHosts)
@@ -215,7 +225,7 @@ public sealed record Shard
         return false;
     }
 
-    /// <summary>Whether a worker was removed from its group, which never readmits it.</summary>
+    /// <summary>Whether a worker was removed from the shard's group. A removed member can never rejoin.</summary>
     internal bool WasMember(ulong workerId) => FormerHosts.Any(former => former.WasMember && former.WorkerId == workerId);
 
     /// <summary>Whether the replica on a worker was proven to hold all vectors.</summary>
@@ -245,7 +255,7 @@ public sealed record Shard
         };
     }
 
-    /// <summary>The leader that a member named in its last heartbeat; 0 for none.</summary>
+    /// <summary>The leader that a member reported in the last heartbeat; 0 for none.</summary>
     public ulong LeaderViewOf(ulong workerId)
     {
         var position = LeaderViews.IsEmpty ? -1 : IndexOfMember(workerId);

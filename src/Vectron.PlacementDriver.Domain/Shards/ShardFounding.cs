@@ -7,15 +7,15 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>Finds new shards that can never elect their first leader.</summary>
 /// <remarks>
-/// A shard's initial members are fixed until a leader is reported, because two different sets of members could form two
-/// groups, and a worker that started with one set never accepts another. If most initial members are dead or never
-/// start the shard, it cannot elect a leader. If it never ran on a majority, it holds no data and is replaced by a
-/// shard with a new id. If it did run on a majority, it may hold data, and an operator must decide.
+/// A shard's initial members cannot change until a leader is reported. Two different member sets could form two Raft
+/// groups, and a worker that started with one set never accepts another. So if most initial members are dead or never
+/// start the shard, the shard cannot elect a leader. A shard that never ran on a majority holds no data, and is
+/// replaced by a shard with a new id. A shard that did run on a majority may hold data, so an operator must decide.
 /// </remarks>
 public static class ShardFounding
 {
     // A worker gets this multiple of the down timeout to start a shard. Starting thousands of shards can take many
-    // minutes, and a worker reports none until it has started all.
+    // minutes, and a worker reports no running shards until it has started all of them.
     private const int IdlePeriods = 6;
 
     /// <summary>
@@ -36,7 +36,7 @@ public static class ShardFounding
         return lost.ToImmutable();
     }
 
-    /// <summary>Explains why a new shard may not replace this one.</summary>
+    /// <summary>Explains why a shard may not be replaced by a new shard.</summary>
     /// <returns>The reason; null if it may be replaced.</returns>
     public static string? FindObstacle(IPlacementState state, Shard shard)
     {
@@ -70,7 +70,7 @@ public static class ShardFounding
         && worker.StoppedSince(shardId) is var since and not 0
         && worker.LastHeartbeatUnixMs - since >= IdlePeriods * state.Settings.DownAfterMs;
 
-    /// <summary>Records which shards without a leader a worker runs.</summary>
+    /// <summary>Records which leaderless shards a worker is running.</summary>
     internal static void TakeHeartbeat(PlacementDraft draft, Worker worker, RecordHeartbeat heartbeat)
     {
         if (draft.UnledShards.IsEmpty)

@@ -5,15 +5,15 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>Decides which replica counts as a shard's leader.</summary>
 /// <remarks>
-/// <para>A replica's view is the leader that it reported in its last heartbeat, or the replica itself if it sent the
-/// shard's membership, which only leaders do. A view counts only if both the reporter and the reported leader are
-/// members; a leaving replica is a member until its removal is reported. Reports carry no term, and a deposed leader
-/// may keep reporting itself for a while, so the latest report alone proves nothing. These rules follow from Raft's
-/// election safety (Ongaro and Ousterhout, section 5.2):</para>
+/// <para>A replica's view is the leader that it reported in its last heartbeat, and a replica that reports the shard's
+/// members counts as reporting itself, because only leaders send that report. A view counts only if both the reporter
+/// and the reported leader are members; a leaving replica is a member until its removal is reported. Reports carry no
+/// term, and a deposed leader may keep reporting itself for a while, so the latest report alone proves nothing. These
+/// rules follow from Raft's election safety (Ongaro and Ousterhout, section 5.2):</para>
 /// <list type="number">
 /// <item>The first reported leader is accepted.</item>
 /// <item>Another leader is accepted if a majority of the replicas report it.</item>
-/// <item>It is also accepted if it reports itself, and the current leader is unhealthy or no longer reports
+/// <item>Another leader is also accepted if it reports itself, and the current leader is unhealthy or no longer reports
 /// itself.</item>
 /// </list>
 /// <para>A leader is kept until another one is accepted: missing reports do not mean that the shard lost its
@@ -22,10 +22,10 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 internal static class ShardLeadership
 {
     /// <summary>Records a replica's view of its shard.</summary>
-    /// <param name="draft">The state; the shard in it is replaced when the view changes it.</param>
+    /// <param name="draft">The state, which is updated if the view changes the shard.</param>
     /// <param name="shard">The shard as it is in the draft.</param>
     /// <param name="reporter">The worker that reports; ignored when it is not a member.</param>
-    /// <param name="named">The leader that it names; 0 for none.</param>
+    /// <param name="named">The reported leader; 0 for none.</param>
     public static void TakeView(PlacementDraft draft, Shard shard, ulong reporter, ulong named)
     {
         var position = shard.IndexOfMember(reporter);

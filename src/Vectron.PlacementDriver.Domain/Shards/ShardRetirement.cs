@@ -5,14 +5,15 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>Removes the shards of a deleted collection from the workers.</summary>
 /// <remarks>
-/// <para>A worker stops a shard and deletes its data when a non-empty list lacks it. Until then it serves requests at
-/// the epoch that it knows, and gateways with cached routes keep sending them. So a deletion first raises the shard's
-/// epoch and keeps the shard in the lists. A replica releases the shard by reporting the new epoch, or by not running
-/// it long after both the deletion and its own last start. (A worker's first heartbeat never lists running shards.)
-/// Once every healthy replica has released the shard, it is removed from all lists at once.</para> <para>Its id remains
-/// as an implicit tombstone: any unused id below the next id was assigned before and is never reused. A worker ignores
-/// an empty list, so if it lost its last shards at once, it would keep them all. Its list therefore keeps the last of
-/// them, at an epoch that no gateway uses, until it gets another shard (see <see cref="Worker.LastShard"/>).</para>
+/// <para>A worker stops a shard and deletes its data when the shard is missing from a non-empty list. Until then the
+/// worker serves requests at the epoch that it knows, and gateways with cached routes keep sending requests. So a
+/// deletion first raises the shard's epoch and keeps the shard in the lists. A replica releases the shard by reporting
+/// the new epoch, or by still not running the shard long after both the deletion and the worker's last start. (A
+/// worker's first heartbeat never lists running shards.) Once every healthy replica has released the shard, the shard
+/// is removed from all lists at once.</para> <para>The shard needs no tombstone, because any unused id below the next
+/// id is known to be deleted. A worker ignores an empty list, so a worker that lost all its remaining shards at once
+/// would keep them all. To prevent that, the last shard stays in the list, at an epoch that no gateway uses, until the
+/// worker gets another shard (see <see cref="Worker.LastShard"/>).</para>
 /// </remarks>
 internal static class ShardRetirement
 {

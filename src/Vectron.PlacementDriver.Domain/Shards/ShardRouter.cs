@@ -9,8 +9,9 @@ using Vectron.PlacementDriver.Routing;
 namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>
-/// Decides which workers gateways may call for a shard. A gateway picks one of them and tries no other, so a route holds only the replicas
-/// of the best <see cref="RouteGroup"/>. Within that group, workers in maintenance are left out unless all are in maintenance.
+/// Decides which workers gateways may call for a shard. A gateway calls only one worker and does not fail over, so a
+/// route holds only the replicas of the best <see cref="RouteGroup"/>. Within that group, workers in maintenance are
+/// left out unless all are in maintenance.
 /// </summary>
 public static class ShardRouter
 {
@@ -36,8 +37,9 @@ public static class ShardRouter
     }
 
     /// <summary>
-    /// Builds the route of a shard. If its leader is not among the best replicas, the route names one of those instead,
-    /// with the epoch that it knows. This works because any member accepts reads and writes.
+    /// Builds the route of a shard. If the shard's leader is not among the best replicas, the route uses one of the
+    /// best replicas as leader, with the epoch that this replica knows. This works because any member accepts reads and
+    /// writes.
     /// </summary>
     /// <remarks>
     /// Gateways cache routes for half a minute. They refresh earlier only when a worker rejects a route as stale.
@@ -51,7 +53,7 @@ public static class ShardRouter
             .Where(worker => worker is { IsServing: true, MayBeStopped: false } && !shard.IsMarkedOn(worker.Id));
 
         // A route has a single epoch, and a worker rejects any epoch but its own. So all targets must know the same
-        // one.
+        // epoch.
         var targets = replicas.Concat(searchOnly).Where(worker => leader is null || FindKnown(shard, worker) == FindKnown(shard, leader));
         return new ShardStatus(routed, leader, [.. targets], snapshot.FindWorker(shard.LeaderId) is { IsServing: true });
     }
@@ -122,8 +124,8 @@ public static class ShardRouter
     private static bool Runs(Shard shard, Worker worker) =>
         !shard.Bootstrapped || worker.StoppedSince(shard.Id) == 0 || shard.LeaderViewOf(worker.Id) == worker.Id;
 
-    // Returns the previous membership if the worker has not learned of the latest change yet. It will with its next
-    // heartbeat.
+    // Returns the previous membership if the worker has not learned of the latest change yet. The worker learns of the
+    // change with its next heartbeat.
     private static Membership? FindKnown(Shard shard, Worker worker) =>
         shard.Move is { Phase: MovePhase.Adding or MovePhase.Removing, Earlier: [.., var before] } move
         && worker.LastHeartbeatUnixMs < move.PhaseSinceUnixMs

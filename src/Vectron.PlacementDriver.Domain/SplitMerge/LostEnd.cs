@@ -7,12 +7,12 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.SplitMerge;
 
 /// <summary>
-/// Finds splits and merges that an outdated state shows as in progress, although the workers have already completed
-/// them. Their origins are deleted by now, and the successors hold all the vectors.
+/// Finds splits and merges that completed after the backup was taken. The restored state still shows them as in
+/// progress, but the workers have deleted the origins, and the successors hold all the vectors.
 /// </summary>
 /// <remarks>
-/// Workers drop an origin only after the split or merge has completed. They also start all shards of a list together.
-/// So if a worker runs other shards but not the origin, it has dropped the origin.
+/// Workers drop an origin only after the split or merge has completed. Workers also start all shards in their list
+/// together. So if a worker runs other shards but not the origin, it has dropped the origin.
 /// </remarks>
 internal static class LostEnd
 {
@@ -22,7 +22,7 @@ internal static class LostEnd
 
     /// <summary>
     /// Whether a shard is an unfinished successor whose origins are still serving. If such a shard is gone, the split
-    /// or merge was given up and no data is lost.
+    /// or merge was aborted and no data is lost.
     /// </summary>
     public static bool IsSpare(IPlacementState state, Shard shard) => state.FeatureLevel >= FeatureLevels.LostEnds
         && shard.IsForming

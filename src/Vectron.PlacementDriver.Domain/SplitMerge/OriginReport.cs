@@ -2,13 +2,13 @@ using System.Text.Json.Serialization;
 
 namespace Vectron.PlacementDriver.Domain.SplitMerge;
 
-/// <summary>A worker's report of how far a successor has got in copying the vectors of an origin.</summary>
+/// <summary>A successor's progress in copying the vectors of an origin, as reported by a worker.</summary>
 /// <param name="ShardId">The successor.</param>
-/// <param name="OriginId">The shard that it copies from.</param>
+/// <param name="OriginId">The shard that the successor copies from.</param>
 /// <param name="IsFollowing">Whether the successor has caught up with the origin and keeps copying new writes.</param>
 /// <param name="SealedEpoch">
-/// The epoch at which the origin was sealed. It is 0 until the successor has committed every write from before the
-/// seal.
+/// The epoch at which the origin was sealed. The value is 0 until the successor has committed every write from before
+/// the seal.
 /// </param>
 [method: JsonConstructor]
 public readonly record struct OriginReport(ulong ShardId, ulong OriginId, bool IsFollowing, ulong SealedEpoch);

@@ -6,8 +6,9 @@ namespace Vectron.PlacementDriver.Domain.SplitMerge;
 
 /// <summary>Advances splits and merges based on what workers report in heartbeats.</summary>
 /// <remarks>
-/// Only reports from a successor's leader count. A report that the copy is complete must name the epoch of each
-/// origin's current seal, because a report about an earlier, lifted seal proves nothing.
+/// Only reports from a successor's leader count. A report that the copy is complete must include the epoch at which
+/// each origin was last sealed. A report from an earlier seal is outdated, because the origin may have accepted writes
+/// since then.
 /// </remarks>
 internal static class ReshapeEvidence
 {
@@ -56,8 +57,8 @@ internal static class ReshapeEvidence
             }
         }
 
-        // Do not advance if an origin has a marked replica: the successors may have copied from it. The next review
-        // gives up the split or merge.
+        // Do not advance if an origin has a marked replica: the successors may have copied from that replica. The next
+        // review aborts the split or merge.
         if (ready.Length == reshape.Ready.Length || reshape.Origins.Any(id => draft.FindShard(id) is { } origin && CopyMarks.FindReplica(origin) != 0))
         {
             return;

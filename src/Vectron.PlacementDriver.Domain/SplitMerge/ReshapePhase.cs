@@ -5,13 +5,13 @@ public enum ReshapePhase
 {
     /// <summary>
     /// The successors start and copy from their origins, which keep serving. The phase ends when each successor's
-    /// leader reports that it has caught up.
+    /// leader reports that the successor has caught up.
     /// </summary>
     Copying,
 
     /// <summary>
-    /// The origins accept no more writes. The phase ends when each successor's leader reports that it has all the data.
-    /// All routes then switch to the successors at once.
+    /// The origins accept no more writes. The phase ends when each successor's leader reports that the successor has
+    /// all the data. All routes then switch to the successors at once.
     /// </summary>
     Sealing,
 }

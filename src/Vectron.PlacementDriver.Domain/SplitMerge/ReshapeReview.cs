@@ -5,21 +5,21 @@ using Vectron.PlacementDriver.Domain.Messages;
 namespace Vectron.PlacementDriver.Domain.SplitMerge;
 
 /// <summary>
-/// Decides whether to give up a split or merge that is overdue or can no longer succeed. Has no side effects.
+/// Decides whether to abort a split or merge that is overdue or can no longer succeed. Has no side effects.
 /// </summary>
 /// <remarks>
-/// Until a split or merge completes, the origins hold all the data, so giving up only wastes the copies. It is done
-/// early, because a dead replica cannot be repaired during a split or merge. But it is done only while the origins have
-/// leaders: after a restore, the workers may already have completed it and deleted the origins, and then only the
-/// successors hold the vectors.
+/// Until a split or merge completes, the origins hold all the data, so an abort only wastes the copying work. It pays
+/// to abort early, because a dead replica cannot be repaired during a split or merge. However, an abort requires that
+/// every origin has a leader. After a restore, the workers may already have completed the split or merge and deleted
+/// the origins. In that case only the successors hold the vectors.
 /// </remarks>
 public static class ReshapeReview
 {
-    /// <summary>The splits and merges that should be given up now, ascending.</summary>
+    /// <summary>The splits and merges that should be aborted now, ascending.</summary>
     public static ImmutableArray<ulong> FindDue(PlacementSnapshot snapshot, long nowUnixMs) =>
         [.. snapshot.Reshapes.Values.Where(reshape => FindEnd(snapshot, reshape, nowUnixMs) is not null).Select(reshape => reshape.Id)];
 
-    /// <summary>Explains why a split or merge should be given up; null if it should continue.</summary>
+    /// <summary>Explains why a split or merge should be aborted; null if it should continue.</summary>
     public static CodedMessage? FindEnd(IPlacementState state, ShardReshape reshape, long nowUnixMs)
     {
         if (!reshape.Origins.All(id => HasLeader(state, id)))

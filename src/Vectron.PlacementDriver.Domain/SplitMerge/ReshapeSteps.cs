@@ -108,9 +108,9 @@ internal static class ReshapeSteps
     }
 
     /// <summary>
-    /// Retires the successors, which no route uses yet. Nothing more is needed when the collection is deleted. The
-    /// successors keep their list of origins, so that a worker that starts one late does not mistake it for an ordinary
-    /// shard that owns its keys.
+    /// Retires the successors, which no route uses yet. This is the only cleanup needed when the collection is deleted.
+    /// The successors keep their list of origins. Otherwise a worker that starts a successor late would mistake it for
+    /// an ordinary shard.
     /// </summary>
     public static void Dissolve(PlacementDraft draft, ShardReshape reshape)
     {
@@ -158,7 +158,7 @@ internal static class ReshapeSteps
         return shard.Id;
     }
 
-    // A group's first replica tends to become its leader, so the two halves start with different ones.
+    // A group's first replica tends to become its leader, so the two halves list different replicas first.
     private static ImmutableArray<ulong> Rotated(ImmutableArray<ulong> hosts, int by) =>
         [.. hosts.Skip(by % hosts.Length), .. hosts.Take(by % hosts.Length)];
 

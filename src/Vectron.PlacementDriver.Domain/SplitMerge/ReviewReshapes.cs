@@ -4,8 +4,8 @@ using Vectron.PlacementDriver.Domain.Messages;
 namespace Vectron.PlacementDriver.Domain.SplitMerge;
 
 /// <summary>
-/// Gives up the splits and merges that the leader found overdue or unable to succeed. Each is checked again against the
-/// current state, and continues if the problem is gone.
+/// Aborts the splits and merges that the leader found overdue or unable to succeed. Each split or merge is checked
+/// again against the current state, and continues if the problem is gone.
 /// </summary>
 /// <param name="Ids">The splits and merges to review.</param>
 public sealed record ReviewReshapes(ImmutableArray<ulong> Ids) : Command

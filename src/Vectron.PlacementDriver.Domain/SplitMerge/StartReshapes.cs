@@ -7,9 +7,9 @@ using Vectron.PlacementDriver.Domain.Validation;
 namespace Vectron.PlacementDriver.Domain.SplitMerge;
 
 /// <summary>
-/// Starts planned splits and merges. Each is checked again against the current state, and skipped if it is no longer
-/// allowed. The outcome is the number started. If all are skipped, the command is rejected with the first reason:
-/// <see cref="RejectionReason.LimitReached"/> if there are too many shards, otherwise
+/// Starts planned splits and merges. Each plan is checked again against the current state, and skipped if it is no
+/// longer allowed. The outcome is the number of plans that were started. If all plans are skipped, the command is
+/// rejected with the first reason: <see cref="RejectionReason.LimitReached"/> if there are too many shards, otherwise
 /// <see cref="RejectionReason.Outdated"/>. Rejected with <see cref="RejectionReason.FailedPrecondition"/> while the
 /// cluster is frozen.
 /// </summary>

@@ -15,21 +15,21 @@ namespace Vectron.PlacementDriver.Domain.Takeover;
 /// <summary>
 /// Fills an empty cluster with the workers and collections of another driver, so that running workers keep their ids
 /// and their data. Epochs and id counters are raised above anything that the other driver may still assign. Scheduling
-/// is paused; an operator resumes it once the workers have switched over.
+/// is paused; an operator resumes scheduling once the workers have switched over.
 /// </summary>
 /// <remarks>
 /// <para>An import arrives in parts, because messages and log entries are limited in size. The cluster is frozen from
-/// the first part to the last, so no worker acts on half an import. The first part of a new import replaces an
-/// interrupted one.</para> <para>Rejected with <see cref="RejectionReason.FailedPrecondition"/> if the cluster is not
-/// empty, or the part is out of order or contradicts an earlier part. Rejected with
-/// <see cref="RejectionReason.LimitReached"/> if it exceeds the cluster's limits.</para>
+/// the first part to the last, so no worker acts on half an import. The first part of a new import replaces any
+/// interrupted import.</para> <para>Rejected with <see cref="RejectionReason.FailedPrecondition"/> if the cluster is
+/// not empty, or the part is out of order or contradicts an earlier part. Rejected with
+/// <see cref="RejectionReason.LimitReached"/> if the import exceeds the cluster's limits.</para>
 /// </remarks>
 /// <param name="ImportId">Identifies the parts of one import: 32 lower-case hex digits.</param>
 /// <param name="Source">The name of the other driver, for messages.</param>
 /// <param name="Part">The number of this part, from 0.</param>
 /// <param name="Parts">How many parts there are.</param>
 /// <param name="Workers">
-/// The workers of this part. A worker must be in the same part as its shards, or in an earlier one.
+/// The workers of this part. A worker must be in the same part as its shards, or in an earlier part.
 /// </param>
 /// <param name="Rerankers">The rerankers of this part.</param>
 /// <param name="Collections">The collections of this part, each with all its shards.</param>
@@ -51,7 +51,8 @@ public sealed record ImportCluster(
     // A generous estimate for an address, a name or a list of replicas of the usual length.
     private const int BytesPerItem = 512;
 
-    // The other driver does not reveal its assignments epoch, so this one must be above any that it could have reached.
+    // The other driver does not reveal its assignments epoch, so the margin must exceed any value that its epoch could
+    // have reached.
     private const ulong AssignmentsEpochMargin = 1UL << 40;
 
     /// <inheritdoc/>
@@ -167,7 +168,7 @@ public sealed record ImportCluster(
     }
 
     // The other driver starts a shard at epoch 1, adds one for each membership change, and lists new members last. New
-    // members may be empty, so only the ones before them count as complete. A shard's only replica always counts as
+    // members may be empty, so only the original members count as complete. A shard's only replica always counts as
     // complete.
     private static ImmutableArray<ulong>? FindComplete(ImportedShard shard)
     {

@@ -9,8 +9,8 @@ namespace Vectron.PlacementDriver.Domain.Takeover;
 public static class ImportRule
 {
     /// <summary>
-    /// The maximum total of workers, rerankers and shards in one part, so that it fits into one message and one log
-    /// entry.
+    /// The maximum total of workers, rerankers and shards in one part, so that the part fits into one message and one
+    /// log entry.
     /// </summary>
     public const int MaxItems = 10_000;
 
@@ -18,7 +18,8 @@ public static class ImportRule
     public const int MaxParts = 1_000;
 
     /// <summary>
-    /// The highest id that can be imported. Ids are sent as 32 bits, and some must remain for new workers and shards.
+    /// The highest id that can be imported. Ids are sent as 32 bits, and some ids must remain free for new workers and
+    /// shards.
     /// </summary>
     public const ulong HighestId = uint.MaxValue - (2 * ImportCluster.Margin);
 

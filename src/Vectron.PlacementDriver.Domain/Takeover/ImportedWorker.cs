@@ -6,6 +6,6 @@ namespace Vectron.PlacementDriver.Domain.Takeover;
 /// <param name="RaftAddress">host:port of its shard groups. Identifies the worker.</param>
 /// <param name="SearchOnly">Whether it only serves searches and holds no replicas.</param>
 /// <param name="Healthy">
-/// Whether the other driver received a heartbeat from it recently. An unhealthy worker must not hold replicas.
+/// Whether the other driver received a heartbeat from this worker recently. An unhealthy worker must not hold replicas.
 /// </param>
 public sealed record ImportedWorker(ulong Id, string GrpcAddress, string RaftAddress, bool SearchOnly, bool Healthy);

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Domain.Upgrades;
 
-/// <summary>Marks a persisted member that is written to snapshots only from a given feature level on.</summary>
+/// <summary>Marks a persisted member that is written to snapshots only at or above a given feature level.</summary>
 /// <param name="level">The level.</param>
 [AttributeUsage(AttributeTargets.Property)]
 internal sealed class SinceLevelAttribute(int level) : Attribute

@@ -7,13 +7,15 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
-/// Rules for workers that use the <see cref="WorkerProtocol.Basic"/> protocol. They report no running shards, members,
-/// epochs or log indexes. A shard counts as running if they report a leader for it. Membership changes cannot be
-/// verified.
+/// Rules for workers that use the <see cref="WorkerProtocol.Basic"/> protocol. These workers report no running shards,
+/// members, epochs or log indexes. A shard counts as running if the worker reports a leader for the shard. Membership
+/// changes cannot be verified.
 /// </summary>
 internal static class BasicWorkers
 {
-    /// <summary>The protocol of a worker after a heartbeat; null while it has reported too little to tell.</summary>
+    /// <summary>
+    /// The protocol of a worker after a heartbeat; null until the worker has reported enough to identify its protocol.
+    /// </summary>
     public static WorkerProtocol? Detect(IPlacementState state, Worker worker, RecordHeartbeat heartbeat) =>
         state.FeatureLevel < FeatureLevels.BasicWorkers ? null
         : worker.Protocol == WorkerProtocol.Extended || IsExtended(heartbeat) || WasExtended(worker) ? WorkerProtocol.Extended
@@ -28,12 +30,12 @@ internal static class BasicWorkers
     /// Explains why a shard's members must not change. Only the leader reports a change, and the leader may be a basic
     /// worker.
     /// </summary>
-    /// <returns>Null when no basic worker can lead it.</returns>
+    /// <returns>Null when no basic worker can lead the shard.</returns>
     public static CodedMessage? FindObstacle(IPlacementState state, Shard shard) =>
         FindHost(state, shard) is var id and not 0 ? MessageCode.BasicWorkerInShard.With(id, shard.Id) : null;
 
     /// <summary>
-    /// Finds a basic worker that holds a replica that is not dead, or is about to join the shard; 0 for none.
+    /// Finds a basic worker among the shard's replicas or joining the shard, ignoring dead replicas; 0 for none.
     /// </summary>
     public static ulong FindHost(IPlacementState state, Shard shard)
     {

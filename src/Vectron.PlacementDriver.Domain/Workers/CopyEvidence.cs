@@ -120,8 +120,8 @@ internal static class CopyEvidence
     }
 
     /// <summary>
-    /// Whether a complete replica may be cut off from its group: its worker sends heartbeats, but the last one reported
-    /// no leader. Such a replica could get a snapshot without vectors when it reconnects.
+    /// Whether a complete replica may be cut off from its group: its worker sends heartbeats, but the last heartbeat
+    /// reported no leader. Such a replica could get a snapshot without vectors when it reconnects.
     /// </summary>
     public static bool MayBeCutOff(IPlacementState state, Shard shard, Worker worker) =>
         shard.Bootstrapped
@@ -131,8 +131,8 @@ internal static class CopyEvidence
         && FindApplied(state, worker, shard) is not null
         && !GetsVectors(state, shard, worker.Id);
 
-    // A hung replica may fall behind only later, when the others write. So it is checked for as long as it makes no
-    // progress.
+    // A hung replica may fall behind only later, when the other replicas accept writes. So check the hung replica for
+    // as long as it makes no progress.
     private static void JudgeStandstill(PlacementDraft draft, Worker before, Worker worker)
     {
         if (before.HungShards is { } hung)
@@ -140,8 +140,8 @@ internal static class CopyEvidence
             TakeStandstill(draft, worker, hung.Where(StandsStill));
         }
 
-        // A worker that was cut off only from the driver has kept up with its groups. One that was offline or cut off
-        // from them has not.
+        // A worker that only lost contact with the driver has kept up with its Raft groups. A worker that was offline,
+        // or lost contact with its groups, may have fallen behind.
         foreach (var id in worker.Shards)
         {
             if (draft.FindShard(id) is not { } shard)
@@ -173,8 +173,8 @@ internal static class CopyEvidence
         }
     }
 
-    // A worker reports no index until something is written. If it has run the shard since its creation, that means
-    // index 0; otherwise the index is unknown. A basic worker never reports one.
+    // A worker reports no index until something is written. If the worker has run the shard since the shard was
+    // created, a missing index means 0; otherwise the index is unknown. A basic worker never reports an index.
     private static ulong? FindApplied(IPlacementState state, Worker worker, Shard shard) =>
         ReplicaIndexes.Find(worker.Indexes, shard.Id) is var applied and > 0 ? applied
         : !worker.IsBasic && shard.BootstrapMembers.Contains(worker.Id) && IsOlderThan(state, worker, shard) ? 0
@@ -191,8 +191,8 @@ internal static class CopyEvidence
             .Concat(worker.Indexes ?? []).OrderBy(index => index.ShardId),
     ];
 
-    // Skip a joining replica: MoveSteps checks it once it has caught up. Until then it may be empty, and its source may
-    // change.
+    // Skip a joining replica: MoveSteps checks that replica once it has caught up. Until then the replica may be empty,
+    // and the leader that it copies from may change.
     private static void JudgeCopy(PlacementDraft draft, Shard shard, ulong workerId)
     {
         var isJoining = shard.Move is { Phase: MovePhase.Adding or MovePhase.CatchingUp, TargetId: var target } && target == workerId;

@@ -3,9 +3,9 @@ using Vectron.PlacementDriver.Domain.Messages;
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
-/// Declares a worker's data disk permanently lost. Its id is retired: its heartbeats are rejected, its replicas are
-/// replaced, and a worker that registers with its raft address gets a new id. Without this command or a changed
-/// <c>data_incarnation</c>, a wiped disk looks like a restart.
+/// Declares a worker's data disk permanently lost. The worker's id is retired: its heartbeats are rejected, its
+/// replicas are replaced, and a worker that registers with its raft address gets a new id. Without this command or a
+/// changed <c>data_incarnation</c>, a wiped disk looks like a restart.
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker. Has no effect if the disk is already

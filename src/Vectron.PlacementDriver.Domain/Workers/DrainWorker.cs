@@ -6,8 +6,8 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
-/// Moves all replicas off a worker. It serves them until they have left, gets no new ones, and keeps draining through
-/// restarts until <see cref="UndrainWorker"/>.
+/// Moves all replicas off a worker. The worker serves each replica until that replica has moved, and gets no new
+/// replicas. The drain continues across restarts until <see cref="UndrainWorker"/>.
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker, and with

@@ -5,8 +5,9 @@ using Vectron.PlacementDriver.Domain.Messages;
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
-/// Unlists workers that are down and hold no replicas. This happens after the configured silence, or at once if the id
-/// is retired. A forgotten worker gets its previous state back when it sends a heartbeat or registers.
+/// Removes from the worker list all workers that are down and hold no replicas. This happens after the configured
+/// silence, or at once if the id is retired. A forgotten worker gets its previous state back when it sends a heartbeat
+/// or registers.
 /// </summary>
 public sealed record ForgetWorkers(ImmutableArray<SilentWorker> Workers) : Command
 {

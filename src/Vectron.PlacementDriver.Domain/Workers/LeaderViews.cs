@@ -1,12 +1,12 @@
 namespace Vectron.PlacementDriver.Domain.Workers;
 
-/// <summary>The leaders that a heartbeat names, one view per shard.</summary>
+/// <summary>Extracts the shard leaders that a heartbeat reports, one per shard.</summary>
 internal static class LeaderViews
 {
     /// <summary>
-    /// Collects the views, in order of shard id. Sending a shard's membership counts as a claim to lead it, but an
-    /// explicitly reported leader takes precedence, because the worker collects it later. If two reports conflict, the
-    /// higher leader id wins.
+    /// Collects the views, in order of shard id. A worker that reports a shard's members implicitly claims to be its
+    /// leader. An explicit leader report takes precedence, because the worker collects leader reports after membership
+    /// reports. If two reports conflict, the higher leader id wins.
     /// </summary>
     public static List<ShardLeaderReport> Of(RecordHeartbeat heartbeat)
     {

@@ -3,13 +3,11 @@ using Vectron.PlacementDriver.Domain.Settings;
 
 namespace Vectron.PlacementDriver.Domain.Workers;
 
-/// <summary>
-/// Finds workers that have gone silent. Runs on the leader, which knows how long it has been able to receive
-/// heartbeats.
-/// </summary>
+/// <summary>Finds workers that have gone silent. Runs on the leader.</summary>
 /// <remarks>
-/// Silence from before that time proves nothing: the driver itself may have been down, and workers may take minutes to
-/// find it again. So the leader reports a worker only after it has been listening for the whole timeout.
+/// Silence counts only while the leader is able to receive heartbeats. Before that, the driver itself may have been
+/// down, and workers may take minutes to reconnect. So the leader reports a worker only after it has been listening for
+/// the whole timeout.
 /// </remarks>
 public static class LivenessCheck
 {
@@ -39,8 +37,8 @@ public static class LivenessCheck
             worker => !worker.IsDown && nowUnixMs >= worker.MaintenanceUntilUnixMs);
 
     /// <summary>
-    /// Finds the workers that can be unlisted. They are already down, and forgetting one is harmless, so the leader
-    /// only needs to have listened long enough to hear from every live worker.
+    /// Finds the workers that can be removed from the worker list. These workers are already down, and forgetting a
+    /// worker is harmless, so the leader only needs to have listened long enough to hear from every live worker.
     /// </summary>
     /// <inheritdoc cref="FindSilent"/>
     public static ImmutableArray<SilentWorker> FindForgettable(

@@ -7,12 +7,12 @@ namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
 /// Records the replicas that do not serve although their workers send heartbeats. Each list replaces the worker's
-/// previous one, so an empty list means that the worker has recovered.
+/// previous list, so an empty list means that the worker has recovered.
 /// </summary>
 /// <remarks>
 /// Routes use other replicas of these shards, and the worker gets no new replicas. Nothing is moved, because restarting
-/// the worker fixes it. A replica that missed more entries than the log retains no longer counts as complete, even
-/// after it recovers.
+/// the worker fixes the hang. A replica that missed more entries than the log retains no longer counts as complete,
+/// even after it recovers.
 /// </remarks>
 public sealed record MarkHungReplicas(ImmutableArray<HungReplicas> Workers) : Command
 {

@@ -12,8 +12,8 @@ namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
 /// Records a worker's heartbeat with all its reports. Rejected with <see cref="RejectionReason.NotFound"/> if the id is
-/// unknown, removed or retired. A heartbeat that shows a newer state than this one can freeze the cluster, even if it
-/// is rejected.
+/// unknown, removed or retired. A heartbeat that shows a state newer than the driver's can freeze the cluster, even if
+/// it is rejected.
 /// </summary>
 public sealed record RecordHeartbeat(
     ulong WorkerId,
@@ -23,10 +23,10 @@ public sealed record RecordHeartbeat(
     ImmutableArray<ShardMembershipReport> Memberships,
     ImmutableArray<ShardProgressReport> Progress) : Command
 {
-    /// <summary>The load of its replicas; empty when not reported.</summary>
+    /// <summary>The load of the worker's replicas; empty when not reported.</summary>
     public ImmutableArray<ShardLoad> ShardLoads { get; init; } = [];
 
-    /// <summary>The progress of its new shards in copying from their origins.</summary>
+    /// <summary>How far the worker's successor shards have copied from their origins.</summary>
     public ImmutableArray<OriginReport> Origins { get; init; } = [];
 
     /// <inheritdoc/>
@@ -150,8 +150,8 @@ public sealed record RecordHeartbeat(
     }
 
     // Finds a running shard that was never assigned to this worker. Deleted shards and shards that moved away are
-    // expected, because the worker has yet to drop them. An id that a restore skipped is not: it may hold data of a
-    // lost state. A search-only worker may run any existing shard.
+    // expected, because the worker has yet to drop them. A shard whose id a restore skipped is unexpected, because it
+    // may hold data from after the backup. A search-only worker may run any existing shard.
     private ulong FindStrangeShard(PlacementDraft draft, Worker worker)
     {
         ulong strange = 0;

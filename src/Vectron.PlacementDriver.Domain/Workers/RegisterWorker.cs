@@ -7,14 +7,15 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
-/// Registers a worker, or updates the gRPC address, capabilities, resources and location of a known one. The outcome is
-/// its id, which is always the same for the same raft address. The worker is joining until its next heartbeat.
+/// Registers a worker, or updates the gRPC address, capabilities, resources and location of a known worker. The outcome
+/// is the worker's id, which is always the same for the same raft address. The worker is joining until its next
+/// heartbeat.
 /// </summary>
 /// <remarks>
 /// A changed <c>data_incarnation</c> means a different worker, and the old id is retired: see
 /// <see cref="WorkerIdentity"/>. Rejected with <see cref="RejectionReason.LimitReached"/> beyond the maximum number of
-/// workers. Rejected with <see cref="RejectionReason.FailedPrecondition"/> if a worker with replicas returns as
-/// search-only, which would drop them, or if a new id is needed while the cluster is frozen.
+/// workers. Rejected with <see cref="RejectionReason.FailedPrecondition"/> if a worker with replicas registers as
+/// search-only (it would drop its replicas), or if a new id is needed while the cluster is frozen.
 /// </remarks>
 public sealed record RegisterWorker(
     string GrpcAddress,

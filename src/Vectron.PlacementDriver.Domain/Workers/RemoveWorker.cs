@@ -5,12 +5,12 @@ using Vectron.PlacementDriver.Domain.Placement;
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
-/// Removes a worker from the list and refuses its heartbeats until it registers again. With the same raft address it
-/// then gets the same id, because its disk is bound to that id.
+/// Removes a worker from the list and refuses its heartbeats until it registers again. If the worker registers with the
+/// same Raft address, it gets the same id, because its disk is bound to that id.
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker, and with
-/// <see cref="RejectionReason.FailedPrecondition"/> while it holds replicas.
+/// <see cref="RejectionReason.FailedPrecondition"/> while the worker holds replicas.
 /// </remarks>
 public sealed record RemoveWorker(ulong WorkerId) : Command
 {

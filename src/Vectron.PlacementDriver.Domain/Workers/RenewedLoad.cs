@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Domain.Workers;
 /// <param name="WorkerId">The worker.</param>
 public sealed record RenewedLoad(ulong WorkerId)
 {
-    // A rate or size counts as changed when it differs by at least a tenth, and by at least this much.
+    // A rate or size counts as changed when it differs by at least a tenth, and by at least the minimum below.
     private const int Share = 10;
     private const long FewVectors = 100;
     private const long FewMilliQueries = 1_000;
@@ -15,10 +15,12 @@ public sealed record RenewedLoad(ulong WorkerId)
     private const int FewMilliPercent = 1_000;
     private const int FewMilliPercentOfCpu = 10_000;
 
-    /// <summary>Its load; null when unchanged.</summary>
+    /// <summary>The worker's load; null when unchanged.</summary>
     public WorkerLoad? Load { get; init; }
 
-    /// <summary>The loads of its replicas, as in <see cref="Worker.ShardLoads"/>; null when unchanged.</summary>
+    /// <summary>
+    /// The loads of the worker's replicas, as in <see cref="Worker.ShardLoads"/>; null when unchanged.
+    /// </summary>
     public ImmutableArray<ShardLoad>? ShardLoads { get; init; }
 
     /// <summary>The indexes that its replicas have applied, as in <see cref="Worker.Indexes"/>; null when unchanged.</summary>
@@ -46,7 +48,7 @@ public sealed record RenewedLoad(ulong WorkerId)
             : null;
     }
 
-    /// <summary>Its approximate size in a log entry.</summary>
+    /// <summary>Estimates the size of this record in a log entry.</summary>
     public int EstimateBytes()
     {
         // A load with its names, and a 64-bit number with its name.

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
-/// Tracks the log indexes that a worker's replicas have applied. A reported 0 means unknown: a worker reports it until
-/// its first write.
+/// Tracks the log indexes that a worker's replicas have applied. An index of 0 means unknown, because a worker reports
+/// 0 until its first write.
 /// </summary>
 internal static class ReplicaIndexes
 {

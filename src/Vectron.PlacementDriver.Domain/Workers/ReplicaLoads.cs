@@ -11,8 +11,8 @@ internal static class ReplicaLoads
     /// <summary>Merges a report. The cost depends on what the worker reports and hosts.</summary>
     /// <param name="worker">The worker before the heartbeat.</param>
     /// <param name="reported">
-    /// In any order. Reports on shards that the worker does not host are ignored; of two on the same shard, the last one counts. Empty
-    /// when the worker reports no loads, which changes nothing.
+    /// In any order. Reports on shards that the worker does not host are ignored. If a shard is reported twice, the
+    /// last report counts. Empty when the worker reports no loads, which changes nothing.
     /// </param>
     /// <returns>Ascending by shard; the same instance when nothing changed.</returns>
     public static ImmutableArray<ShardLoad> Take(Worker worker, ImmutableArray<ShardLoad> reported)

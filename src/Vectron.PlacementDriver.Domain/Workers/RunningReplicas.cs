@@ -3,12 +3,13 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Workers;
 
-/// <summary>What a heartbeat's list of running shards says about the worker's replicas.</summary>
+/// <summary>Compares the shards that a worker reports as running with the shards that it should host.</summary>
 internal static class RunningReplicas
 {
     /// <summary>
-    /// Clears a worker's stopped shards if it was silent for the down timeout, so that it gets the full time to start
-    /// them again. It may not have been marked down, if it was in maintenance or the driver's leader was too new.
+    /// Clears the list of stopped shards of a worker that was silent for the down timeout, which gives the worker the
+    /// full time to start its shards again. The worker is not always marked down by then: it may have been in
+    /// maintenance, or the driver's leader may have been elected recently.
     /// </summary>
     public static Worker ResetAfterSilence(PlacementDraft draft, Worker worker) =>
         draft.FeatureLevel >= FeatureLevels.FailingWorkers && draft.ClockUnixMs - worker.LastHeartbeatUnixMs >= draft.Settings.DownAfterMs

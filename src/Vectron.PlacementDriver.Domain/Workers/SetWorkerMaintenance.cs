@@ -6,8 +6,8 @@ namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
 /// Starts maintenance for a planned restart. Until the given time, the worker keeps its replicas even if it is silent,
-/// gets no new ones, and is left out of routes where others can serve. This also applies to a worker that is already
-/// down. A time of 0 ends maintenance early.
+/// and gets no new replicas. Routes leave the worker out if other workers can serve the shard. This also applies to a
+/// worker that is already down. A time of 0 ends maintenance early.
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker, with

@@ -6,18 +6,18 @@ namespace Vectron.PlacementDriver.Domain.Workers;
 /// <summary>
 /// Decides whether a heartbeat is steady, which means that it changes only routine data (see
 /// <see cref="Worker.IsSameButForBeat"/>) and needs no log entry. The leader answers steady heartbeats like reads, and
-/// records many of them in one entry (<see cref="RecordSteadyBeats"/>).
+/// records many heartbeats in one entry (<see cref="RecordSteadyBeats"/>).
 /// </summary>
 /// <remarks>
 /// <para>The heartbeat is applied to a draft, so the rules of <see cref="RecordHeartbeat"/> are not repeated
 /// here.</para> <para>Data that affects decisions about other workers must reach the log at once. So a heartbeat is
-/// never steady if the cluster is frozen, or if the worker is starting, silent, held back or in maintenance. The same
-/// holds if one of its shards is moving, splitting, retiring or without a leader, or has a replica that is unproven or
-/// may be cut off.</para>
+/// never steady if the cluster is frozen, or if the worker is starting, silent, held back or in maintenance. A
+/// heartbeat is not steady either if one of the worker's shards is moving, splitting, retiring or without a leader, or
+/// has a replica that is unproven or may be cut off.</para>
 /// </remarks>
 public static class SteadyHeartbeat
 {
-    /// <summary>Checks whether a heartbeat is steady. Costs about as much as applying it.</summary>
+    /// <summary>Checks whether a heartbeat is steady. Costs about as much as applying the heartbeat.</summary>
     /// <param name="state">The state that the answer will show.</param>
     /// <param name="heartbeat">What the worker reports.</param>
     /// <param name="heard">The worker after its last steady heartbeat; null if there was none.</param>

@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
 /// Stops a drain: the worker keeps its remaining replicas and may get new ones. Rejected with
-/// <see cref="RejectionReason.NotFound"/> for an unknown worker. Changes nothing if it is not draining.
+/// <see cref="RejectionReason.NotFound"/> for an unknown worker. Changes nothing if the worker is not draining.
 /// </summary>
 public sealed record UndrainWorker(ulong WorkerId) : Command
 {

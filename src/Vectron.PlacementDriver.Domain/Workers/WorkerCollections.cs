@@ -2,11 +2,12 @@ using System.Collections.Immutable;
 
 namespace Vectron.PlacementDriver.Domain.Workers;
 
-/// <summary>The collections of which a worker holds shards.</summary>
+/// <summary>Finds the collections that have shards on a worker.</summary>
 public static class WorkerCollections
 {
     /// <summary>
-    /// Their names in ordinal order, without deleted ones. The cost depends on what the worker hosts.
+    /// Returns the collection names in ordinal order, without deleted collections. The cost depends on what the worker
+    /// hosts.
     /// </summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="worker">A worker as it is in that state.</param>

@@ -6,13 +6,16 @@ namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>Decides which worker an id belongs to.</summary>
 /// <remarks>
-/// An id is bound to the disk of the worker that got it. A worker fails if it starts on another worker's disk, and
-/// could vote twice if it kept its id on an empty disk. The raft address identifies the disk, unless an operator
-/// declares the disk lost or the <c>data_incarnation</c> changes.
+/// An id is bound to the disk of the worker that it was assigned to. A worker fails if it starts on another worker's
+/// disk, and could vote twice if it kept its id on an empty disk. The raft address identifies the disk, unless an
+/// operator declares the disk lost or the <c>data_incarnation</c> changes.
 /// </remarks>
 internal static class WorkerIdentity
 {
-    /// <summary>Retires an id: its address becomes free, its heartbeats are refused, and its replicas must be replaced.</summary>
+    /// <summary>
+    /// Retires an id: the worker's address becomes free, its heartbeats are rejected, and its replicas must be
+    /// replaced.
+    /// </summary>
     /// <param name="draft">The state.</param>
     /// <param name="worker">The worker, in the form in which it should be stored.</param>
     /// <param name="reason">For the history.</param>
@@ -45,10 +48,10 @@ internal static class WorkerIdentity
     }
 
     /// <summary>
-    /// Finds the known worker that a registration belongs to. That is the owner of its raft address, unless the disk
-    /// has changed. In that case it is the retired worker that had this disk, if any.
+    /// Finds the known worker that a registration belongs to. Normally this is the owner of the Raft address. If the
+    /// disk has changed, it is the retired worker that had this disk, if there is one.
     /// </summary>
-    /// <returns>Null when it needs a new id.</returns>
+    /// <returns>Null if the worker needs a new id.</returns>
     public static Worker? FindKnown(PlacementDraft draft, RegisterWorker registration)
     {
         var known = draft.FindIdentity(registration.RaftAddress);
@@ -57,7 +60,9 @@ internal static class WorkerIdentity
             : draft.FindRetired(registration.RaftAddress, registration.DataIncarnation);
     }
 
-    /// <summary>Retires the worker that had a registering worker's address until now, if it is a different one.</summary>
+    /// <summary>
+    /// Retires the previous owner of the registering worker's Raft address, if that is a different worker.
+    /// </summary>
     public static void RetireFormer(PlacementDraft draft, RegisterWorker registration, Worker now)
     {
         if (draft.FindIdentity(registration.RaftAddress) is { } former && former.Id != now.Id)

@@ -1,14 +1,17 @@
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
-/// Which fields of the protocol a worker uses. If a worker cannot report something, it counts as unknown, not as
-/// failed.
+/// Which fields of the protocol a worker uses. A value that a worker cannot report counts as unknown, not as a failure.
 /// </summary>
 public enum WorkerProtocol
 {
-    /// <summary>It names shard leaders, and has never sent a field beyond the original specification.</summary>
+    /// <summary>
+    /// The worker reports shard leaders, and has never sent a field beyond the original specification.
+    /// </summary>
     Basic,
 
-    /// <summary>It has sent a later field at least once, so an empty list in its heartbeat means "none".</summary>
+    /// <summary>
+    /// The worker has sent a newer field at least once, so an empty list in its heartbeat means "none".
+    /// </summary>
     Extended,
 }

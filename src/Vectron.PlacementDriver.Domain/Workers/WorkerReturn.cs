@@ -3,16 +3,16 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Workers;
 
-/// <summary>What the driver remembers about a worker's last restarts and silences. All times are by the cluster's clock.</summary>
+/// <summary>A worker's recent restarts and periods of silence. All times are by the cluster's clock.</summary>
 /// <param name="Restarts">
 /// The number of consecutive restarts, each within ten minutes of the previous start. Restarts during maintenance do
 /// not count.
 /// </param>
 /// <param name="UnsteadyUntilUnixMs">
-/// It gets no replicas until this time, because it keeps restarting; 0 for none.
+/// The worker gets no replicas until this time, because it keeps restarting; 0 for none.
 /// </param>
 /// <param name="GraceUntilUnixMs">
-/// After a silence, repairs do not rely on it until this time. See <see cref="GracePeriod"/>.
+/// After a silence, repairs do not rely on the worker until this time. See <see cref="GracePeriod"/>.
 /// </param>
 public sealed record WorkerReturn(int Restarts, long UnsteadyUntilUnixMs, long GraceUntilUnixMs)
 {
@@ -21,12 +21,12 @@ public sealed record WorkerReturn(int Restarts, long UnsteadyUntilUnixMs, long G
 
     private static readonly WorkerReturn None = new(0, 0, 0);
 
-    /// <summary>The record after a worker has registered.</summary>
+    /// <summary>Returns the updated record after a registration.</summary>
     /// <param name="state">The state.</param>
     /// <param name="before">The worker before the registration.</param>
     internal static WorkerReturn? AfterRegistration(IPlacementState state, Worker before)
     {
-        // A registration without a heartbeat since the last one may be a retry.
+        // A second registration without a heartbeat in between may be a retry, so it does not count as a restart.
         if (state.FeatureLevel < FeatureLevels.ReturningWorkers || before.State != WorkerState.Ready)
         {
             return before.LastReturn;
@@ -41,14 +41,15 @@ public sealed record WorkerReturn(int Restarts, long UnsteadyUntilUnixMs, long G
         var uptimeMs = state.ClockUnixMs - before.RegisteredUnixMs;
         var restarts = uptimeMs < RestartWindowMs ? Math.Min(last?.Restarts ?? 0, int.MaxValue - 1) + 1 : 1;
 
-        // It must run clearly longer than last time. Otherwise it would count as stable just before each crash.
+        // The worker must stay up much longer than it did last time. Otherwise it would count as stable just before
+        // each crash.
         var settleMs = Math.Max(2 * uptimeMs, Math.Min(state.Settings.SilenceUntilDownMs, RestartWindowMs));
         return (last ?? None) with { Restarts = restarts, UnsteadyUntilUnixMs = restarts >= UnsteadyRestarts ? state.ClockUnixMs + settleMs : 0 };
     }
 
     /// <summary>
-    /// The record after a worker was heard from. Its grace period is as long as its silence, up to the down time, so a worker that often
-    /// misses a few heartbeats delays repairs only briefly.
+    /// Returns the updated record after a heartbeat. The grace period is as long as the preceding silence, up to the
+    /// down timeout. So a worker that often misses a few heartbeats delays repairs only briefly.
     /// </summary>
     /// <param name="state">The state.</param>
     /// <param name="before">The worker before the heartbeat.</param>

@@ -6,9 +6,9 @@ namespace Vectron.PlacementDriver.Domain.Workers;
 /// </summary>
 public enum WorkerState
 {
-    /// <summary>It has registered but not sent a heartbeat yet, and gets no replicas.</summary>
+    /// <summary>The worker has registered but not sent a heartbeat yet, and gets no replicas.</summary>
     Joining,
 
-    /// <summary>Has sent a heartbeat since it registered.</summary>
+    /// <summary>The worker has sent a heartbeat since it registered.</summary>
     Ready,
 }

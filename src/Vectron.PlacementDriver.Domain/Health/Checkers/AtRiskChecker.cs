@@ -2,7 +2,7 @@ using Vectron.PlacementDriver.Domain.Answers;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
-/// <summary>Reports shards that the next failure would stop.</summary>
+/// <summary>Reports shards that would lose their majority if one more replica failed.</summary>
 internal sealed class AtRiskChecker : ShardChecker
 {
     public override string Name => "shards-at-risk";

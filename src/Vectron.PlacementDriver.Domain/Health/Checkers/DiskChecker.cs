@@ -10,7 +10,9 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
-/// <summary>Moves replicas off workers whose disk is above the high-water mark, until it is expected to be below it.</summary>
+/// <summary>
+/// Moves replicas off workers whose disk is above the high-water mark, until the expected usage is below that mark.
+/// </summary>
 /// <remarks>These are balancing moves, so they go only to workers below the low-water mark and never crowd a zone or rack.</remarks>
 internal sealed class DiskChecker : WorkerChecker
 {
@@ -25,7 +27,7 @@ internal sealed class DiskChecker : WorkerChecker
             "add workers and rebalance, or give it a larger disk")
         : null;
 
-    // Large replicas first, so that few have to move. Shards that keep a spare worker go before those that do not.
+    // Large replicas first, so that few have to move. But shards that would lose their last spare worker come last.
     public override IEnumerable<Shard> FindShardsToMove(MovePlanning planning, Worker worker) =>
         IsFull(planning.Snapshot, worker) && worker is { IsServing: true, IsSearchOnly: false, IsDraining: false, IsInMaintenance: false }
             ? WorkerCopies.ShardsOf(planning.Snapshot, worker)

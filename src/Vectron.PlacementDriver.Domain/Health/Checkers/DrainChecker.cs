@@ -9,7 +9,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
-/// <summary>Moves replicas off draining workers. Each one leaves after its replacement has caught up.</summary>
+/// <summary>Moves replicas off draining workers. Each replica leaves after its replacement has caught up.</summary>
 internal sealed class DrainChecker : WorkerChecker
 {
     public override string Name => "worker-draining";

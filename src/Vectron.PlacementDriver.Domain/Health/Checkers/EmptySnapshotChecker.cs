@@ -4,7 +4,9 @@ using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
-/// <summary>Warns of shards whose replicas stay in place because a new one might be empty, see <see cref="CopyRule"/>.</summary>
+/// <summary>
+/// Warns of shards whose replicas stay in place because a new replica might be empty, see <see cref="CopyRule"/>.
+/// </summary>
 internal sealed class EmptySnapshotChecker : ShardChecker
 {
     public override string Name => "copies";

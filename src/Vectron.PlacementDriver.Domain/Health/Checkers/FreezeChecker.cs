@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Domain.Freezing;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
-/// <summary>Reports a frozen cluster. Nothing else can be mended until the freeze ends.</summary>
+/// <summary>Reports a frozen cluster. Nothing else can be fixed until the freeze ends.</summary>
 internal sealed class FreezeChecker : ClusterChecker
 {
     public override string Name => "frozen";

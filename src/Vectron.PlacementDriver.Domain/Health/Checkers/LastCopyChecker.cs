@@ -2,7 +2,9 @@ using Vectron.PlacementDriver.Domain.Answers;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
-/// <summary>Reports shards that should have several complete copies, and have at most one that is live.</summary>
+/// <summary>
+/// Reports shards that should have several complete copies, but have at most one complete copy that is live.
+/// </summary>
 internal sealed class LastCopyChecker : ShardChecker
 {
     public override string Name => "last-copy";

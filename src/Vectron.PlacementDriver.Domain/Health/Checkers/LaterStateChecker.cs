@@ -2,7 +2,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
-/// <summary>Reports workers that know a later state than the driver does.</summary>
+/// <summary>Reports workers that report a state newer than the driver's.</summary>
 internal sealed class LaterStateChecker : WorkerChecker
 {
     public override string Name => "worker-later";

@@ -4,7 +4,10 @@ using Vectron.PlacementDriver.Domain.Validation;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
-/// <summary>Reports collections whose rules fewer workers satisfy than the replication factor. Their dead replicas cannot be replaced.</summary>
+/// <summary>
+/// Reports collections whose rules allow fewer workers than the replication factor. Dead replicas of such a collection
+/// cannot be replaced.
+/// </summary>
 internal sealed class NarrowRuleChecker : ClusterChecker
 {
     public override string Name => "rule-too-narrow";
@@ -13,7 +16,7 @@ internal sealed class NarrowRuleChecker : ClusterChecker
 
     public override bool BlocksMoves => true;
 
-    /// <summary>Describes rules that too few workers satisfy; null if enough do.</summary>
+    /// <summary>Returns a description of the problem if the rules allow too few workers; otherwise null.</summary>
     public static string? Describe(HealthContext context, CollectionPlacement rules, int factor) =>
         context.WorkersFor(rules).Known.Count is var count && count < factor
             ? (count == 0 ? "no worker satisfies" : $"only {Wording.Count(count, "worker")} {(count == 1 ? "satisfies" : "satisfy")}")

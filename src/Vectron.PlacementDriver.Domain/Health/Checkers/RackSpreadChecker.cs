@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
-/// <summary>Spreads shards whose replicas share a rack although another rack could take one.</summary>
+/// <summary>Spreads shards whose replicas share a rack although another rack could take a replica.</summary>
 internal sealed class RackSpreadChecker : SpreadChecker
 {
     public override string Name => "rack-spread";

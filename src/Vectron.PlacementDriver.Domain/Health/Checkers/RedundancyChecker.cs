@@ -8,10 +8,13 @@ using Vectron.PlacementDriver.Domain.Validation;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
-/// <summary>Replaces dead replicas, then adds missing ones. Shards with the fewest live replicas come first.</summary>
+/// <summary>
+/// Replaces dead replicas, then adds missing replicas. Shards with the fewest live replicas come first.
+/// </summary>
 /// <remarks>
-/// If several replicas are dead, all but one are removed first, because no member is added while another is down. A silent worker keeps
-/// its replica if a new one might be empty: its disk may hold a complete copy, and a removed member never returns.
+/// If several replicas are dead, all but one are removed first, because no member is added while another member is
+/// down. A silent worker keeps its replica if a new replica might be empty. The silent worker's disk may hold a
+/// complete copy, and a removed member never returns.
 /// </remarks>
 internal sealed class RedundancyChecker : ShardChecker
 {

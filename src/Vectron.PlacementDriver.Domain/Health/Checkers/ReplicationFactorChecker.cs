@@ -2,7 +2,10 @@ using Vectron.PlacementDriver.Domain.Answers;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
-/// <summary>Reports a cluster with fewer healthy workers than replicas per shard. A new, empty cluster is not degraded by that.</summary>
+/// <summary>
+/// Reports a cluster with fewer healthy workers than replicas per shard. This alone does not count as degraded, because
+/// every new cluster starts that way.
+/// </summary>
 internal sealed class ReplicationFactorChecker : ClusterChecker
 {
     public override string Name => "replication-factor";

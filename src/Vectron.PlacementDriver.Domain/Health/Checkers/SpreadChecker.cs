@@ -10,7 +10,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
-/// <summary>Moves a replica away from the others when the cluster has a place that is further from them.</summary>
+/// <summary>Moves a replica out of a crowded zone or rack if a less crowded zone or rack is available.</summary>
 /// <remarks>
 /// Each move lowers the number of replica pairs that share a zone, or else a rack. Balancing never raises these numbers
 /// (<see cref="SpreadDecider"/>), so nothing moves back.
@@ -46,16 +46,18 @@ internal abstract class SpreadChecker : ShardChecker
                 .Where(shard => FindCrowded(planning.Health, shard).Any())
             : [];
 
-    /// <summary>Whether the workers are in enough different places for this checker to find anything.</summary>
+    /// <summary>Whether the workers span enough zones or racks for this check to apply.</summary>
     protected abstract bool HasChoice(Topology workers);
 
-    /// <summary>Whether too many replicas of a shard share a place.</summary>
+    /// <summary>Whether too many replicas of a shard share a zone or rack.</summary>
     /// <param name="shard">The shard.</param>
-    /// <param name="workers">The workers that satisfy the rules of its collection.</param>
-    /// <param name="together">The number of its replicas in a zone and in a named rack.</param>
+    /// <param name="workers">The workers that satisfy the rules of the shard's collection.</param>
+    /// <param name="together">The number of the shard's replicas in a zone and in a named rack.</param>
     protected abstract bool IsCrowded(Shard shard, Topology workers, (int InZone, int InRack) together);
 
-    /// <summary>A target must have fewer neighbours than this, given those of the source.</summary>
+    /// <summary>
+    /// Given the number of other replicas in the source's zone and rack, returns the exclusive limit for the target.
+    /// </summary>
     protected abstract (int InZone, int InRack) LimitFor((int InZone, int InRack) neighbours);
 
     /// <summary>The reason for moving a replica away from a place.</summary>

@@ -34,8 +34,8 @@ internal sealed class SurplusChecker : ShardChecker
         .Where(shard => shard.Replicas.Length > shard.ReplicationFactor)
         .OrderBy(shard => shard.Replicas.Length);
 
-    // Prefers a replica that may be empty, then one that has to leave anyway, then the one closest to others, then a follower, then the
-    // one on the fullest worker.
+    // Chooses the replica to remove. In order of preference: a replica that may be empty, a replica that must leave
+    // anyway, the replica in the most crowded zone or rack, a follower, and the replica on the fullest worker.
     private static ulong FindSurplus(MovePlanning planning, Shard shard)
     {
         var snapshot = planning.Snapshot;

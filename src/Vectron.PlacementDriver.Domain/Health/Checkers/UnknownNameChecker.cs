@@ -3,14 +3,16 @@ using Vectron.PlacementDriver.Domain.Validation;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
-/// <summary>Warns of rules that name a zone or capability that no worker has. These are usually misspelt.</summary>
+/// <summary>
+/// Warns of rules that name a zone or capability that no worker has. Such names are usually misspelt.
+/// </summary>
 internal sealed class UnknownNameChecker : ClusterChecker
 {
     private const int MaxSuggested = 10;
 
     public override string Name => "rule-unknown-name";
 
-    /// <summary>Describes each unknown zone or capability in some rules.</summary>
+    /// <summary>Describes each unknown zone or capability in the given rules.</summary>
     public static IEnumerable<string> Describe(CollectionPlacement rules, (SortedSet<string> Zones, SortedSet<string> Capabilities) known) =>
         rules.UseZones.Concat(rules.AvoidZones).Where(zone => !known.Zones.Contains(zone))
             .Select(zone => $"no worker is in zone {QuotedText.Of(zone)} ({Suggest("zones", known.Zones)})")

@@ -7,7 +7,9 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
-/// <summary>Spreads shards that have more replicas in one zone than an even spread over the zones needs.</summary>
+/// <summary>
+/// Spreads shards that have more replicas in one zone than they would have if spread evenly over the zones.
+/// </summary>
 internal sealed class ZoneSpreadChecker : SpreadChecker
 {
     public override string Name => "zone-spread";

@@ -7,9 +7,10 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
 /// <summary>Rejects a move that would fill the target's disk, counting the replicas that are already being moved there.</summary>
 /// <remarks>
-/// Balancing must not refill a worker that gave replicas away. It stops at a low-water mark, and earlier if the disk was full before and
-/// one more of its average replicas would fill it again. Otherwise an estimated size never forbids a move. It delays the move until the
-/// earlier ones have finished and the disk shows their real size.
+/// Balancing must not refill a worker whose replicas were moved away to free space. So balancing stops at a low-water
+/// mark. If the disk was full before, balancing also stops when one more replica of average size would fill the disk
+/// again. Apart from that, an estimated size can only delay a move: the move waits until earlier moves have finished
+/// and the disk usage shows their real size.
 /// </remarks>
 internal sealed class DiskSpaceDecider : IDecider
 {
@@ -32,7 +33,7 @@ internal sealed class DiskSpaceDecider : IDecider
         return state.FeatureLevel >= FeatureLevels.MendedPlacement
             && (used >= LimitFor(state, MoveKind.Rebalance) || (worker.DiskWasFull == true && WouldRefill()));
 
-        // It takes one replica at a time, because its disk usage does not show the effect of a move in progress.
+        // The worker gets one replica at a time, because its disk usage does not show the effect of a move in progress.
         bool WouldRefill() => context.InFlight.OfWorker(worker.Id) > 0
             || (!worker.Shards.IsEmpty && used + (used / worker.Shards.Count) >= state.Settings.DiskHighWaterMilliPercent);
     }

@@ -49,8 +49,8 @@ internal sealed class FailedStartDecider : IDecider
                 MoveLimits.SparedAfterFailureMs / 60_000,
                 MoveLimits.NotBalancedAfterFailureMs / 60_000);
 
-    // A cancelled move also blocks the worker for a while, so that it is not planned again at once. But it is not a
-    // failure.
+    // A cancelled move also blocks the worker for a while, so that the same move is not planned again at once. But a
+    // cancellation does not count as a failure.
     private static bool IsBlameless(in PlacementQuestion question) =>
         question.Context.State.FeatureLevel >= FeatureLevels.ManualMoves
         && (question.Worker.StartFailedUnixMs == 0

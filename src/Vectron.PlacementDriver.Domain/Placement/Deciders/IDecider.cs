@@ -3,12 +3,12 @@ using Vectron.PlacementDriver.Domain.Messages;
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
 /// <summary>
-/// One rule for placing a replica on a worker. It has no side effects, so it gives the same answer for creating a
-/// collection, planning a move and explaining a placement.
+/// One rule for placing a replica on a worker. A decider has no side effects, so it gives the same answer for creating
+/// a collection, planning a move and explaining a placement.
 /// </summary>
 public interface IDecider
 {
-    /// <summary>Its name. It never changes, because people search for it.</summary>
+    /// <summary>The decider's name. Never change it, because operators search for it.</summary>
     string Name { get; }
 
     /// <summary>A short description of the rejected workers. It follows a count, as in "3 joining".</summary>

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
 /// <summary>
 /// Keeps balancing from using a shard's last spare worker, if the cluster reserves one. A spare worker is an eligible
-/// worker that was never a member. A repair needs one, because former members cannot rejoin.
+/// worker that was never a member. A repair needs a spare worker, because former members cannot rejoin.
 /// </summary>
 internal sealed class SpareDecider : IDecider
 {

@@ -4,7 +4,9 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
-/// <summary>Keeps balancing from placing replicas closer together than they were. Necessary moves may do so.</summary>
+/// <summary>
+/// Keeps balancing from placing replicas closer together than they were. Other kinds of moves are not restricted.
+/// </summary>
 internal sealed class SpreadDecider : IDecider
 {
     /// <inheritdoc/>

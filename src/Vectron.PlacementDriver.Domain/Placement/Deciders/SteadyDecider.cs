@@ -14,8 +14,8 @@ internal sealed class SteadyDecider : IDecider
     public CodedMessage Short { get; } = MessageCode.WorkersUnsteady.With();
 
     /// <summary>
-    /// Chooses the workers for new shards: those that do not keep restarting, or all if there are too few. A replica on
-    /// such a worker is better than a missing replica, which might be empty when it is added later.
+    /// Chooses the workers for new shards. Workers that keep restarting are left out, unless too few workers would
+    /// remain. In that case it is better to use them than to add a replica later, because that replica might be empty.
     /// </summary>
     public static ImmutableArray<Worker> Prefer(IPlacementState state, ImmutableArray<Worker> workers, int factor) =>
         workers.RemoveAll(worker => worker.IsUnsteadyAt(state.ClockUnixMs)) is var steady && steady.Length >= factor ? steady : workers;
