@@ -4,8 +4,8 @@ using System.Globalization;
 namespace Vectron.PlacementDriver.Shared;
 
 /// <summary>
-/// Parses durations on the command line. They use the format of the driver's flags, and may start with days, as in 7d
-/// or 1d12h. The unit is required.
+/// Parses durations on the command line. The format is the same as for the driver's flags, but also allows days, as in
+/// 7d or 1d12h. The unit is required.
 /// </summary>
 internal static class Durations
 {

@@ -9,16 +9,20 @@ internal static class Terminal
 {
     private const int PipedWidth = 10_000;
 
-    /// <summary>For progress, questions and error messages, so that standard output can be piped.</summary>
+    /// <summary>
+    /// The console for progress, prompts and errors. They go to standard error, so that results can be piped.
+    /// </summary>
     public static IAnsiConsole Errors { get; } = Create(Console.Error, Console.IsErrorRedirected);
 
-    /// <summary>For results. When redirected, it is made wide enough that lines never wrap.</summary>
+    /// <summary>
+    /// The console for results. When output is redirected, the console is made wide enough that lines never wrap.
+    /// </summary>
     public static IAnsiConsole Results { get; } = Create(Console.Out, Console.IsOutputRedirected);
 
     /// <summary>Whether standard error is an interactive terminal, so that progress can be shown.</summary>
     public static bool ShowsProgress => !Console.IsErrorRedirected && Errors.Profile.Capabilities.Interactive;
 
-    /// <summary>Whether the user can also answer prompts.</summary>
+    /// <summary>Whether standard input is a terminal too, so that the user can answer prompts.</summary>
     public static bool IsInteractive => ShowsProgress && !Console.IsInputRedirected;
 
     /// <summary>Creates a console for a writer.</summary>

@@ -2,7 +2,7 @@ namespace Vectron.PlacementDriver.Client;
 
 /// <summary>
 /// How a client identifies itself and verifies the driver. The PEM files are read again for each new connection, so
-/// they may be replaced at any time. With this set, addresses without a scheme mean https.
+/// they may be replaced at any time. When security is configured, addresses without a scheme use https.
 /// </summary>
 public sealed record ClientSecurity
 {
@@ -13,8 +13,8 @@ public sealed record ClientSecurity
     public required string CaFile { get; init; }
 
     /// <summary>
-    /// The client's certificate, whose URI name states its cluster and role; null to present none. Set it together with
-    /// <see cref="KeyFile"/>.
+    /// The client's certificate, whose URI name states its cluster and role; null to connect without a certificate. Set
+    /// this together with <see cref="KeyFile"/>.
     /// </summary>
     public string? CertificateFile { get; init; }
 

@@ -22,7 +22,7 @@ public sealed partial class PlacementDriverAdmin
         BeginRestoreAsync(new BeginRestoreRequest { DryRun = true }, call, cancellationToken);
 
     /// <summary>
-    /// Checks whether a backup of a given version could be restored. The cluster may be too old for it.
+    /// Checks whether a backup of a given version could be restored. The cluster may be too old for that version.
     /// </summary>
     /// <param name="version">The version in the backup's first line.</param>
     /// <param name="call">Options of the call.</param>

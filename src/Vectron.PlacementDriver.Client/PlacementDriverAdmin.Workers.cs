@@ -66,7 +66,9 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Records that copies on a worker lack vectors, so that routes avoid them; sent with an idempotency key.</summary>
+    /// <summary>
+    /// Records that copies on a worker lack vectors, so that routes avoid those copies; sent with an idempotency key.
+    /// </summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<MarkCopiesResponse>> MarkCopiesAsync(
         MarkCopiesRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>

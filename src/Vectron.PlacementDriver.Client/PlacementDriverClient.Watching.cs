@@ -19,7 +19,7 @@ public sealed partial class PlacementDriverClient
     public IAsyncEnumerable<WatchResponse> WatchAsync(WatchRequest request, CancellationToken cancellationToken = default) =>
         new WatchStream(runner.Nodes, options, Time).RunAsync(request, cancellationToken);
 
-    /// <summary>Watches the cluster as complete snapshots, each with its changes since the previous one.</summary>
+    /// <summary>Watches the cluster as complete snapshots, each with the changes since the previous snapshot.</summary>
     /// <inheritdoc cref="WatchAsync(WatchRequest, CancellationToken)"/>
     public IAsyncEnumerable<PictureUpdate> WatchPicturesAsync(
         WatchRequest request, CancellationToken cancellationToken = default) =>

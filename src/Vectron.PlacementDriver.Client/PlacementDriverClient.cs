@@ -8,7 +8,8 @@ namespace Vectron.PlacementDriver.Client;
 /// Calls the placement driver through any of its nodes. If a node does not answer, or returns UNAVAILABLE or INTERNAL,
 /// the call is retried on the next node until it times out. Retries use exponential backoff with jitter. Reads and
 /// heartbeats are always safe to retry, and other writes carry an idempotency key so that they are applied only once.
-/// The client is thread-safe, and all callers share a few connections. Dispose it once.
+/// The client is thread-safe, and all callers share a few connections. Create one client, share it, and dispose it at
+/// shutdown.
 /// </summary>
 /// <exception cref="PlacementDriverException">The driver refused the call, or no node answered in time.</exception>
 /// <exception cref="OperationCanceledException">The caller cancelled.</exception>
@@ -20,7 +21,7 @@ public sealed partial class PlacementDriverClient : IAsyncDisposable
     /// <summary>Creates a client. It connects on the first call.</summary>
     /// <param name="options">The driver's addresses, and the client's timeouts and retries.</param>
     /// <param name="time">The clock for timeouts and backoff; null for the system clock.</param>
-    /// <exception cref="ArgumentException">Some options are invalid; the message names each.</exception>
+    /// <exception cref="ArgumentException">Some options are invalid; the message lists them.</exception>
     public PlacementDriverClient(PlacementDriverClientOptions options, TimeProvider? time = null)
     {
         ClientOptionsValidator.ThrowIfWrong(options);

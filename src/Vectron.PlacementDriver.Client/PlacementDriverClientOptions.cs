@@ -11,7 +11,8 @@ public sealed record PlacementDriverClientOptions
     /// <summary>
     /// The driver's nodes, as <c>host:port</c>, <c>http://host:port</c> or <c>https://host:port</c>. Without a scheme,
     /// https is used if <see cref="Security"/> is set. At least one address is required, and duplicates are not
-    /// allowed. Any node can serve any call, so the client uses the first until it fails, and then the next.
+    /// allowed. Any node can serve any call, so the client uses the first node until it fails, and then moves on to the
+    /// next.
     /// </summary>
     public ImmutableArray<string> Addresses { get; init; } = [];
 
@@ -52,9 +53,9 @@ public sealed record PlacementDriverClientOptions
     /// </summary>
     public ClientSecurity? Security { get; init; }
 
-    /// <summary>Validates options as a new client would, without creating one.</summary>
+    /// <summary>Validates options without creating a client.</summary>
     /// <exception cref="ArgumentException">
-    /// Some options are invalid. The message lists each with its value and the allowed values.
+    /// Some options are invalid. The message lists each invalid option with its value and the allowed values.
     /// </exception>
     public static void Validate(PlacementDriverClientOptions options) => ClientOptionsValidator.ThrowIfWrong(options);
 }

@@ -6,8 +6,8 @@ namespace Vectron.PlacementDriver.Client.Backups;
 internal static class BackupHeader
 {
     /// <summary>
-    /// Reads the version at the start of the first line. Returns 0 if there is none, and leaves it to the cluster to
-    /// report the error.
+    /// Reads the version at the start of the first line. Returns 0 if the version is missing. The cluster then reports
+    /// the error.
     /// </summary>
     public static uint ReadVersion(ReadOnlySpan<byte> start)
     {

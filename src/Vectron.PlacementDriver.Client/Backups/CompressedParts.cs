@@ -75,7 +75,7 @@ internal sealed class CompressedParts : IAsyncDisposable
 
     private async ValueTask CompressAsync(CancellationToken cancellationToken)
     {
-        // Drop the bytes that were already returned, to make room for new ones.
+        // Drop the bytes that were already returned, to make room for new bytes.
         if (taken > 0)
         {
             var rest = compressed.GetBuffer().AsMemory(taken, (int)compressed.Length - taken);

@@ -32,8 +32,8 @@ internal static class CallMetadata
     }
 
     /// <summary>
-    /// Whether the trailers of an UNAVAILABLE response prove that nothing was written. They do if they come from a
-    /// driver node and do not mark the outcome as unknown.
+    /// Whether the trailers of an UNAVAILABLE response prove that nothing was written. This is true if the trailers
+    /// come from a driver node and do not mark the outcome as unknown.
     /// </summary>
     public static bool DeniesWrite(Metadata trailers) =>
         trailers.GetValue(RoleTrailer) is not null && trailers.GetValue(OutcomeTrailer) != UnknownOutcome;

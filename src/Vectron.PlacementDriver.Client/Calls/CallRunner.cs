@@ -4,7 +4,7 @@ using Polly.Retry;
 
 namespace Vectron.PlacementDriver.Client.Calls;
 
-/// <summary>Sends a call to one node after another until one answers or the call times out.</summary>
+/// <summary>Sends a call to one node after another until a node answers or the call times out.</summary>
 internal sealed class CallRunner : IDisposable
 {
     private static readonly ResiliencePropertyKey<PendingCall> PendingKey = new("pending-call");
@@ -24,8 +24,8 @@ internal sealed class CallRunner : IDisposable
         retries = new ResiliencePipelineBuilder { TimeProvider = time }
             .AddRetry(new RetryStrategyOptions
             {
-                // Retries are limited by the call's timeout instead of a count, so that a short election cannot use
-                // them up.
+                // Retries are limited by the call's timeout instead of a count, so that a short election cannot use up
+                // the retries.
                 MaxRetryAttempts = int.MaxValue,
                 BackoffType = DelayBackoffType.Exponential,
                 UseJitter = true,
@@ -89,7 +89,7 @@ internal sealed class CallRunner : IDisposable
         }
     }
 
-    /// <summary>The driver's nodes; the current one is asked first.</summary>
+    /// <summary>The driver's nodes; the current node is asked first.</summary>
     public NodeRing Nodes => nodes;
 
     public void Dispose() => nodes.Dispose();

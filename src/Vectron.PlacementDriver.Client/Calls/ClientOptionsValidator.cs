@@ -8,7 +8,7 @@ internal static class ClientOptionsValidator
     private static readonly TimeSpan ShortestPing = TimeSpan.FromSeconds(1);
 
     /// <exception cref="ArgumentException">
-    /// Some options are invalid. The message lists each with its value and the allowed values.
+    /// Some options are invalid. The message lists each invalid option with its value and the allowed values.
     /// </exception>
     public static void ThrowIfWrong(PlacementDriverClientOptions options)
     {

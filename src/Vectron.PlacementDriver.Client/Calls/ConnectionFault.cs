@@ -4,7 +4,7 @@ using Grpc.Core;
 
 namespace Vectron.PlacementDriver.Client.Calls;
 
-/// <summary>Explains connection failures, and detects those that retrying cannot fix.</summary>
+/// <summary>Explains connection failures, and detects the failures that retrying cannot fix.</summary>
 internal static class ConnectionFault
 {
     // Error codes of HTTP/2: RFC 9113, section 7.

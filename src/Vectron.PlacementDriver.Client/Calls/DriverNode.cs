@@ -71,8 +71,8 @@ internal sealed class DriverNode : IDisposable
 
     public void Dispose() => channel.Dispose();
 
-    // This callback turns off the gRPC channel's own connection management. After failures, that would back off for up
-    // to two minutes, even if the node is already back.
+    // This callback turns off the gRPC channel's own connection management. After failures, the channel would otherwise
+    // back off for up to two minutes, even if the node is already back.
     private static async ValueTask<Stream> ConnectAsync(
         SocketsHttpConnectionContext context, CancellationToken cancellationToken)
     {

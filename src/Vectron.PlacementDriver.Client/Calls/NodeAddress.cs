@@ -3,7 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 namespace Vectron.PlacementDriver.Client.Calls;
 
 /// <summary>
-/// Parses a node address, given as a URI or as host:port. The latter uses TLS only if security is configured.
+/// Parses a node address, given as a URI or as host:port. A plain host:port uses TLS only if security is configured.
 /// </summary>
 internal static class NodeAddress
 {

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace Vectron.PlacementDriver.Client.Calls;
 
-/// <summary>The driver's nodes in order, and the one currently in use.</summary>
+/// <summary>The driver's nodes in order, and the node that is currently in use.</summary>
 /// <param name="addresses">The addresses from the client's options.</param>
 /// <param name="connect">Creates the node for an address.</param>
 internal sealed class NodeRing(IEnumerable<string> addresses, Func<string, DriverNode> connect) : IDisposable
@@ -17,15 +17,15 @@ internal sealed class NodeRing(IEnumerable<string> addresses, Func<string, Drive
     public DriverNode Current => nodes[Volatile.Read(ref position)];
 
     /// <summary>
-    /// Returns the node that a redirect points to. Use it for that call only, because this client may be unable to
-    /// reach it.
+    /// Returns the node that a redirect points to. Use that node only for the redirected call, because this client may
+    /// be unable to reach it.
     /// </summary>
     public DriverNode At(string address) =>
         Array.Find(nodes, node => node.Address.Equals(address, StringComparison.OrdinalIgnoreCase))
         ?? leaders.GetOrAdd(address, unknown => new Lazy<DriverNode>(() => connect(unknown))).Value;
 
     /// <summary>
-    /// Advances to the next node, unless another call has already moved on from the failed one. This way, many calls
+    /// Advances to the next node, unless another call has already moved on from the failed node. This way, many calls
     /// that fail together advance the position only once.
     /// </summary>
     public void MoveOnFrom(DriverNode failed)

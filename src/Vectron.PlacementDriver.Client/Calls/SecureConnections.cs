@@ -25,7 +25,7 @@ internal sealed class SecureConnections(ClientSecurity security, TimeProvider ti
             return Task.CompletedTask;
         }));
 
-    /// <summary>Configures a handler to present the client's certificate and verify the driver's.</summary>
+    /// <summary>Configures a handler to present the client's certificate and verify the driver's certificate.</summary>
     public void Secure(SocketsHttpHandler handler) => handler.SslOptions = new SslClientAuthenticationOptions
     {
         EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
@@ -48,7 +48,7 @@ internal sealed class SecureConnections(ClientSecurity security, TimeProvider ti
         _ = security.TokenFile is null ? "" : ReadOrThrow(Token, $"{security.TokenFile} does not hold a valid token");
     }
 
-    // I/O errors already name the file. Parse errors do not, so they get a prefix that names it.
+    // I/O errors already name the file. Parse errors do not, so add the file name to their message.
     private static T ReadOrThrow<T>(Func<T> read, string otherwise)
     {
         try

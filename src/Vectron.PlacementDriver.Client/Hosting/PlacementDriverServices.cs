@@ -14,7 +14,7 @@ public static class PlacementDriverServices
     /// <summary>Registers one shared <see cref="PlacementDriverClient"/>.</summary>
     /// <param name="services">The program's services.</param>
     /// <param name="options">The driver's addresses and the client's settings.</param>
-    /// <exception cref="ArgumentException">Some options are invalid; the message names each.</exception>
+    /// <exception cref="ArgumentException">Some options are invalid; the message lists them.</exception>
     public static IServiceCollection AddPlacementDriverClient(
         this IServiceCollection services, PlacementDriverClientOptions options)
     {

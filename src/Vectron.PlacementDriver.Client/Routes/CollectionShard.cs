@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Client.Routes;
 /// <param name="LeaderAddress">The shard leader's gRPC address; empty while there is none.</param>
 /// <param name="ReplicaAddresses">
 /// The gRPC addresses that searches may use, including the leader's. Replicas that are silent, incomplete or in
-/// maintenance are omitted if better ones exist.
+/// maintenance are omitted if better replicas exist.
 /// </param>
 public sealed record CollectionShard(
     ulong Id, KeyRange Range, ulong Epoch, string LeaderAddress, ImmutableArray<string> ReplicaAddresses)

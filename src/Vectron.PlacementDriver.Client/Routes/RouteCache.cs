@@ -4,7 +4,7 @@ namespace Vectron.PlacementDriver.Client.Routes;
 
 /// <summary>
 /// The routes of all collections, kept up to date by a background watch, so that a gateway can route without calling
-/// the driver. Thread-safe; dispose it once.
+/// the driver. The cache is thread-safe. Dispose it at shutdown.
 /// </summary>
 public sealed class RouteCache : IAsyncDisposable
 {
@@ -37,7 +37,7 @@ public sealed class RouteCache : IAsyncDisposable
 
     /// <summary>
     /// The time since a node last confirmed that the table includes every acknowledged write. Network delay is not
-    /// included. Null before the first snapshot. It keeps growing while no node is up to date.
+    /// included. Null before the first snapshot. The staleness keeps growing while no node is up to date.
     /// </summary>
     public TimeSpan? Staleness => current is null ? null : client.Time.GetElapsedTime(Volatile.Read(ref confirmedAt));
 
@@ -61,7 +61,9 @@ public sealed class RouteCache : IAsyncDisposable
     /// <exception cref="PlacementDriverException">The driver refused the watch.</exception>
     public Task WaitUntilReadyAsync(CancellationToken cancellationToken = default) => ready.Task.WaitAsync(cancellationToken);
 
-    /// <summary>Completes once the table has reached a revision, for example that of the caller's own write.</summary>
+    /// <summary>
+    /// Completes once the table has reached a revision, for example the revision of the caller's own write.
+    /// </summary>
     /// <param name="revision">A revision of the cluster.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public async Task WaitForRevisionAsync(long revision, CancellationToken cancellationToken = default)

@@ -11,6 +11,6 @@ public sealed class StaleRoutesException : Exception
         Staleness = staleness;
     }
 
-    /// <summary>The time since the last confirmation; null if there never was one.</summary>
+    /// <summary>The time since the last confirmation; null if the routes were never confirmed.</summary>
     public TimeSpan? Staleness { get; }
 }

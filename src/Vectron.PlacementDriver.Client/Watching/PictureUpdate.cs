@@ -3,8 +3,9 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Client.Watching;
 
-/// <summary>A snapshot of the cluster, with the changes since the previous one.</summary>
-/// <param name="Step">Whether this is a new snapshot, changes to the previous one, or a confirmation that nothing is missing.</param>
+/// <summary>A snapshot of the cluster, with the changes since the previous snapshot.</summary>
+/// <param name="Step">The kind of update: a full snapshot, incremental changes, or a confirmation that the snapshot is
+/// up to date.</param>
 /// <param name="Picture">The cluster now.</param>
 /// <param name="Changes">
 /// The changes. They contain the whole state for a new snapshot, and are empty for a confirmation.

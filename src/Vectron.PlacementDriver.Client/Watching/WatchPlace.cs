@@ -10,7 +10,9 @@ internal sealed class WatchPlace(WatchRequest first)
     /// <summary>The request for the next node.</summary>
     public WatchRequest Request { get; private set; } = first.Clone();
 
-    /// <summary>Returns whether a message continues from the previous one. If not, the next request asks for a snapshot.</summary>
+    /// <summary>
+    /// Returns whether a message continues from the previous message. If not, the next request asks for a snapshot.
+    /// </summary>
     public bool Take(WatchResponse response)
     {
         var follows = response.Step switch

@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Client.Watching;
 
-/// <summary>A watch that continues on another node when one fails.</summary>
+/// <summary>A watch that continues on another node when its node fails.</summary>
 internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions options, TimeProvider time)
 {
     // The driver's own default when a request sets no interval.

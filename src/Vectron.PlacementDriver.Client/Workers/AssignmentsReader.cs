@@ -6,7 +6,8 @@ using Vectron.PlacementDriver.Routing;
 namespace Vectron.PlacementDriver.Client.Workers;
 
 /// <summary>
-/// Reads the assignment list in a heartbeat response. Unknown fields are ignored, and missing ones get default values.
+/// Reads the assignment list in a heartbeat response. Unknown fields are ignored, and missing fields get default
+/// values.
 /// </summary>
 internal static class AssignmentsReader
 {

@@ -13,9 +13,9 @@ public sealed record WorkerCallbacks
     public required Func<HeartbeatRequest> Report { get; init; }
 
     /// <summary>
-    /// Applies an assignment list. It should start the new replicas and stop those that are no longer listed. Calls
-    /// never overlap. Each list is complete, non-empty and at least as new as the previous one. If the callback throws,
-    /// the list is delivered again with the next heartbeat.
+    /// Applies an assignment list. It should start the new replicas and stop the replicas that are no longer listed.
+    /// Calls never overlap. Each list is complete, non-empty and at least as new as the previous list. If the callback
+    /// throws, the list is delivered again with the next heartbeat.
     /// </summary>
     public required Func<ImmutableArray<ShardAssignment>, CancellationToken, Task> Apply { get; init; }
 
