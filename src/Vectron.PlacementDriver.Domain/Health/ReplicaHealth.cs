@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// </summary>
 public enum ReplicaHealth
 {
-    /// <summary>The worker is serving, and the replica's last heartbeat reported the replica as running.</summary>
+    /// <summary>The worker is serving, and its last heartbeat reported the replica as running.</summary>
     Live,
 
     /// <summary>The replica runs, but a move has only just added it.</summary>

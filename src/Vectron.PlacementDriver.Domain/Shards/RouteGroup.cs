@@ -15,7 +15,9 @@ internal enum RouteGroup
     /// </summary>
     Restarted,
 
-    /// <summary>The replica may be complete and sends heartbeats, but does not answer calls.</summary>
+    /// <summary>
+    /// The replica may be complete, and its worker sends heartbeats, but the replica does not answer calls.
+    /// </summary>
     Hung,
 
     /// <summary>The replica may be complete, but its worker is silent or does not run it.</summary>

@@ -89,7 +89,7 @@ public sealed record Shard
     /// </summary>
     public bool Retiring { get; init; }
 
-    /// <summary>When the shard began <see cref="Retiring"/>, by the cluster clock; otherwise 0.</summary>
+    /// <summary>When <see cref="Retiring"/> was set, by the cluster clock; otherwise 0.</summary>
     public long RetiringSinceUnixMs { get; init; }
 
     /// <summary>The replicas that know of the deletion and may drop the shard, in the order of their reports.</summary>

@@ -20,13 +20,15 @@ internal sealed partial class BackupFolder(string path, ulong nodeId)
     // The cluster's identity is on the second line of a backup, which ends well within this many bytes.
     private const int StartBytes = 1 << 20;
 
-    /// <summary>When this node took its newest backup of a cluster; null when there is none.</summary>
+    /// <summary>When this node took its newest backup of a cluster; null if there is no backup.</summary>
     public DateTimeOffset? FindNewest(ClusterIdentity cluster) =>
         Directory.Exists(path) ? List(cluster).Max(backup => (DateTimeOffset?)backup.Time) : null;
 
     /// <summary>Writes a backup to a temporary file, verifies it, and then renames it.</summary>
     /// <returns>The path of the backup.</returns>
-    /// <exception cref="IOException">It cannot be written, or the file does not hold what was written.</exception>
+    /// <exception cref="IOException">
+    /// The backup cannot be written, or the file does not hold what was written.
+    /// </exception>
     public string Save(PlacementSnapshot state, DateTimeOffset now)
     {
         var cluster = state.Identity!;
@@ -59,12 +61,13 @@ internal sealed partial class BackupFolder(string path, ulong nodeId)
     }
 
     /// <summary>
-    /// Deletes this node's oldest backups of a cluster. Backups with a higher log index than the new one are kept and
-    /// not counted: the cluster was reset to older data, and they may be the only record of what it lost.
+    /// Deletes this node's oldest backups of a cluster. Backups with a higher log index than the new backup are kept
+    /// and not counted. They show that the cluster was reset to older data, and may be the only record of the lost
+    /// changes.
     /// </summary>
     /// <param name="state">The state that was just saved.</param>
     /// <param name="saved">The backup that was just saved. It is never deleted.</param>
-    /// <param name="keep">How many backups to keep, including the new one.</param>
+    /// <param name="keep">How many backups to keep, including the new backup.</param>
     public void Trim(PlacementSnapshot state, string saved, int keep)
     {
         var cluster = state.Identity!;

@@ -25,7 +25,7 @@ internal sealed partial class BackupSchedule : BackgroundService
     private DateTimeOffset? newest;
     private long? failedAt;
 
-    // The time of the newest backup or, if there is none, the last time that the cluster was seen empty.
+    // The time of the newest backup or, without any backup, the last time that the cluster was seen empty.
     private long ageFromUnixMs;
 
     public BackupSchedule(
@@ -95,8 +95,8 @@ internal sealed partial class BackupSchedule : BackgroundService
         }
     }
 
-    // The schedule continues from the newest file, so that frequent restarts neither skip backups nor push out all the
-    // old ones.
+    // The schedule continues from the newest file, so that frequent restarts neither skip backups nor cause all the old
+    // backups to be deleted.
     private bool IsDue(BackupFolder backups, ClusterIdentity cluster)
     {
         newest ??= backups.FindNewest(cluster);

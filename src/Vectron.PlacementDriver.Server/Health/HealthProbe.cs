@@ -64,8 +64,8 @@ internal static class HealthProbe
         return answer.IsSuccessStatusCode ? ServerExitCode.Ok : ServerExitCode.Unexpected;
     }
 
-    // Only authenticated callers are told why a node is not ready. So the probe presents the node's own certificate if
-    // it can read it, and calls anonymously otherwise.
+    // A node explains why it is not ready only to authenticated callers. So the probe presents the node's own
+    // certificate if that file is readable, and calls anonymously otherwise.
     private static X509Certificate2? FindCertificate(SettingReader reader)
     {
         try

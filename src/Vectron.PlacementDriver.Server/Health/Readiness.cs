@@ -9,7 +9,7 @@ internal sealed class Readiness(IReplica replica, CallGate gate, TimeProvider ti
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// Explains why the node is not ready; null if it is. A node is ready if a linearizable read succeeds.
+    /// Explains why the node is not ready; null if the node is ready. A node is ready if a linearizable read succeeds.
     /// </summary>
     public async Task<Obstacle?> FindObstacleAsync(CancellationToken cancellationToken)
     {

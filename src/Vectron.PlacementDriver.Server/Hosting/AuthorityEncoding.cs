@@ -5,8 +5,9 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 
 /// <summary>
 /// Decodes the <c>:authority</c> header of a request. Proxies put their own names there, such as
-/// <c>outbound|6001||pd.default.svc.cluster.local</c>, and clients of a Unix socket its path. Kestrel would reject them as
-/// invalid hosts, although nothing here uses the header. So every character that a host cannot contain is read as <c>_</c>.
+/// <c>outbound|6001||pd.default.svc.cluster.local</c>, and clients of a Unix socket put the socket's path there.
+/// Kestrel would reject such values as invalid hosts, although nothing here uses the header. So every character that a
+/// host cannot contain is read as <c>_</c>.
 /// </summary>
 internal sealed class AuthorityEncoding : Encoding
 {

@@ -3,8 +3,9 @@ using Vectron.PlacementDriver.Server.Settings;
 namespace Vectron.PlacementDriver.Server.Hosting;
 
 /// <summary>
-/// The first step of a graceful stop: refuses new calls and waits for those in flight, while the replica still runs and the other
-/// nodes can still reach it. Takes at most half of the shutdown timeout; the rest is for handing over leadership.
+/// The first step of a graceful stop: refuses new calls and waits for the calls in flight. Replication keeps running
+/// meanwhile, and the other nodes can still reach this node. Takes at most half of the shutdown timeout; the rest is
+/// for handing over leadership.
 /// </summary>
 internal sealed partial class CallDrain(
     CallGate gate, PlacementDriverOptions options, TimeProvider time, ILogger<CallDrain> logger) : IHostedLifecycleService

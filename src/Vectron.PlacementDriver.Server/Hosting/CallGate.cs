@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Server.Rpc;
 
 namespace Vectron.PlacementDriver.Server.Hosting;
 
-/// <summary>Counts calls in flight and refuses new ones once the node stops.</summary>
+/// <summary>Counts calls in flight and refuses new calls once the node stops.</summary>
 internal sealed class CallGate : IDisposable
 {
     private readonly CancellationTokenSource closing = new();
@@ -11,7 +11,9 @@ internal sealed class CallGate : IDisposable
     private int inFlight;
     private volatile bool closed;
 
-    /// <summary>Cancelled when the gate closes. Streams watch it, because they would never end by themselves.</summary>
+    /// <summary>
+    /// Cancelled when the gate closes. Streams observe this token, because they would never end by themselves.
+    /// </summary>
     public CancellationToken Closing => closing.Token;
 
     /// <summary>Whether calls are refused.</summary>
@@ -20,7 +22,10 @@ internal sealed class CallGate : IDisposable
     /// <summary>Calls in flight.</summary>
     public int InFlight => Volatile.Read(ref inFlight);
 
-    /// <summary>Admits a call; false when it must be refused. Call <see cref="Leave"/> once for each true.</summary>
+    /// <summary>
+    /// Admits a call, or returns false if the call must be refused. Call <see cref="Leave"/> once for each admitted
+    /// call.
+    /// </summary>
     public bool TryEnter()
     {
         // Count first, with a full fence: either this method sees that the gate is closed, or CloseAsync sees the count.
@@ -34,7 +39,7 @@ internal sealed class CallGate : IDisposable
         return false;
     }
 
-    /// <summary>A call has ended.</summary>
+    /// <summary>Records that a call has ended.</summary>
     public void Leave()
     {
         if (Interlocked.Decrement(ref inFlight) == 0 && closed)
@@ -43,7 +48,7 @@ internal sealed class CallGate : IDisposable
         }
     }
 
-    /// <summary>Refuses new calls from now on; the task completes when those in flight have ended.</summary>
+    /// <summary>Refuses new calls from now on; the task completes when the calls in flight have ended.</summary>
     public Task CloseAsync()
     {
         closed = true;

@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Server.Settings;
 
 namespace Vectron.PlacementDriver.Server.Hosting;
 
-/// <summary>The node that a command calls, and the credentials that it presents.</summary>
+/// <summary>The node that a command calls, and the credentials that the command presents.</summary>
 /// <param name="Address">host:port to dial.</param>
 /// <param name="ClusterId">The cluster that the node must belong to; checked only with TLS.</param>
 /// <param name="Authorities">File with the certificates of the CAs that sign nodes' certificates; null for plain text.</param>
@@ -63,7 +63,9 @@ internal sealed record CommandTarget(string Address, ulong ClusterId, string? Au
             });
     }
 
-    /// <summary>The headers of each call. They contain the token, if there is one, which replaces the client certificate.</summary>
+    /// <summary>
+    /// The headers of each call. If a token is configured, the headers contain it, and no client certificate is sent.
+    /// </summary>
     /// <exception cref="CredentialException">The token cannot be read.</exception>
     public Metadata Headers() => ClientTls.ReadToken(TokenFile) is { } token
         ? new Metadata { { "authorization", $"Bearer {token}" } }

@@ -9,10 +9,11 @@ using PlacementService = Vectron.PlacementDriver.Protocol.V1.PlacementService;
 namespace Vectron.PlacementDriver.Server.Hosting;
 
 /// <summary>
-/// Protects useful connections from those that only cause load. A connection that sends many frames besides calls is read more
-/// slowly, and one that floods the node is closed (<see cref="Http2FrameLimiter"/>). When connections from an address flood, or
-/// end early without an answered call, new ones from there wait before they are served, longer each time. Open connections are
-/// not affected, so other clients behind the same address keep working.
+/// Protects the node from connections that cause load without making calls. A connection that sends many control frames
+/// is throttled, and a connection that floods the node is closed (see <see cref="Http2FrameLimiter"/>). If connections
+/// from one address keep flooding the node, or keep ending early without an answered call, new connections from that
+/// address are served with an increasing delay. Open connections are not affected, so other clients behind the same
+/// address keep working.
 /// </summary>
 internal sealed class ConnectionGuard(RefusalLog refusals, TimeProvider time)
 {
@@ -32,7 +33,7 @@ internal sealed class ConnectionGuard(RefusalLog refusals, TimeProvider time)
 
     private readonly ConcurrentDictionary<IPAddress, AddressRecord> records = new();
 
-    /// <summary>Serves a connection, after a delay when earlier ones from its address caused trouble.</summary>
+    /// <summary>Serves a connection, after a delay if earlier connections from the same address misbehaved.</summary>
     /// <param name="connection">A connection that carries HTTP/2 in plain text; TLS is already removed.</param>
     /// <param name="next">The rest of the connection pipeline.</param>
     public async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
@@ -63,8 +64,8 @@ internal sealed class ConnectionGuard(RefusalLog refusals, TimeProvider time)
     }
 
     /// <summary>
-    /// Credits a connection for each answered call. <see cref="RpcInterceptor"/> does this for calls to the placement service,
-    /// because it handles their end anyway.
+    /// Credits a connection for each answered call. <see cref="RpcInterceptor"/> does this for calls to the placement
+    /// service, because the interceptor already runs code at the end of those calls.
     /// </summary>
     public static Task CreditAsync(HttpContext context, RequestDelegate next) =>
         context.Request.Path.StartsWithSegments(PlacementPath, StringComparison.Ordinal) ? next(context) : AwaitAsync(context, next);
@@ -139,7 +140,7 @@ internal sealed class ConnectionGuard(RefusalLog refusals, TimeProvider time)
         }
     }
 
-    // Treats an IPv6 /64 network as one address: a single client usually has a whole one, with 2^64 addresses.
+    // Treats an IPv6 /64 network as one address: a single client usually has a whole /64 network, with 2^64 addresses.
     private static IPAddress AddressOf(EndPoint? endpoint)
     {
         if (endpoint is not IPEndPoint { Address: var address })
@@ -161,7 +162,7 @@ internal sealed class ConnectionGuard(RefusalLog refusals, TimeProvider time)
     {
         private const double ForgottenPerSecond = 1;
 
-        // The node keeps in memory what waiting connections have sent.
+        // Limits memory use: the data that delayed connections send stays buffered.
         private const int MaxWaiting = 16;
 
         private readonly Lock sync = new();

@@ -4,13 +4,13 @@ using Vectron.PlacementDriver.Server.Security;
 namespace Vectron.PlacementDriver.Server.Hosting;
 
 /// <summary>
-/// Closes connections beyond the limit at once. All listeners share the limit, because they share the files that the process may
-/// open, and the log needs some of those for every flush. Clients reach the limit first, so that the other nodes and health
-/// checks still get through.
+/// Closes connections beyond the limit at once. All listeners share the limit, because they share the process's file
+/// descriptors, and the Raft log needs free descriptors for every flush. Clients reach the limit first, so that the
+/// other nodes and health checks still get through.
 /// </summary>
 internal sealed class ConnectionLimit(RefusalLog refusals)
 {
-    // An idle node has about 200 files open. The log, snapshots and calls to other nodes come on top.
+    // An idle node has about 200 files open. The log, snapshots and calls to other nodes need more.
     private const int FilesOfTheNode = 256;
     private const int MinConnections = 16;
     private const int MaxKept = 64;
@@ -26,7 +26,7 @@ internal sealed class ConnectionLimit(RefusalLog refusals)
 
     /// <summary>Serves a connection, or closes it.</summary>
     /// <param name="connection">A connection that was just accepted.</param>
-    /// <param name="kind">The listener that accepted it.</param>
+    /// <param name="kind">The listener that accepted the connection.</param>
     /// <param name="most">The limit for all listeners together.</param>
     /// <param name="next">The rest of the connection pipeline.</param>
     public async Task ServeAsync(ConnectionContext connection, ListenerKind kind, int most, ConnectionDelegate next)

@@ -89,7 +89,7 @@ internal static partial class EntryPoint
         }
     }
 
-    // The exception counts lines from 0, editors from 1.
+    // The exception counts lines from 0, but editors count from 1.
     private static string Describe(Exception failure)
     {
         for (var cause = failure; cause is not null; cause = cause.InnerException)

@@ -1,14 +1,15 @@
 namespace Vectron.PlacementDriver.Server.Hosting;
 
 /// <summary>
-/// Limits the frames besides calls and their bodies that an HTTP/2 connection may send: a rate per second, a burst, and some
-/// more for each answered call and for the bytes sent to the client, which it acknowledges with window updates. Only the reader
-/// of the connection spends; any thread may earn.
+/// Limits how many control frames (all frames except call headers and bodies) an HTTP/2 client may send. The budget has
+/// a rate per second and a burst size. The connection earns extra frames for each answered call, and for the bytes sent
+/// to the client, because the client acknowledges those bytes with window updates. Only the connection's reader may
+/// spend the budget; any thread may add to it.
 /// <para>
-/// A reset costs more, because its call was started for nothing, and because it frees one of the connection's concurrent streams:
-/// with resets, a client could start any number of calls. But clients also reset each call whose deadline passes, hundreds at once
-/// when this node stalls. So a connection may reset as many calls as were recently answered on it. Resetting a call that was read
-/// some time before is free, because that call did occupy its stream.
+/// A stream reset costs more than other frames. It wastes the work on its call, and frees a stream slot, so a client
+/// could use resets to start any number of calls. But well-behaved clients also reset each call whose deadline passes,
+/// and reset hundreds at once when this node stalls. So a connection gets one free reset for each recently answered
+/// call. Resetting a call that has been running for a while is also free, because that call did occupy its stream slot.
 /// </para>
 /// </summary>
 internal sealed class FrameBudget(TimeProvider time)
@@ -25,7 +26,7 @@ internal sealed class FrameBudget(TimeProvider time)
     /// <summary>The most free resets that a connection can save up from answered calls.</summary>
     public const int MaxExcused = 5_000;
 
-    // Two window updates, an answered ping, and one more.
+    // Covers two window updates, a ping acknowledgement and one spare frame.
     private const int PerAnswer = 4;
 
     // Clients send window updates after an eighth of 64 KiB at the earliest.
@@ -55,7 +56,10 @@ internal sealed class FrameBudget(TimeProvider time)
         Interlocked.Add(ref earned, PerAnswer);
     }
 
-    /// <summary>Records the newest call of the connection. Returns the one that was the newest a short deadline ago.</summary>
+    /// <summary>
+    /// Records the newest call of the connection. Returns the stream id of a call that is at least
+    /// <see cref="ShortDeadline"/> old.
+    /// </summary>
     /// <param name="stream">The call's stream id. Stream ids only grow (RFC 9113, section 5.1.1).</param>
     public int Settle(int stream)
     {
@@ -71,7 +75,7 @@ internal sealed class FrameBudget(TimeProvider time)
     public void Sent(int bytes) => Interlocked.Add(ref sent, bytes);
 
     /// <summary>Charges the budget for received frames.</summary>
-    /// <param name="frames">Frames besides calls and their bodies, without resets.</param>
+    /// <param name="frames">The number of control frames, not counting resets.</param>
     /// <param name="resets">Calls that the client reset soon after they began.</param>
     /// <returns>How long to wait before reading more; zero within the budget.</returns>
     public TimeSpan Spend(int frames, int resets = 0)

@@ -4,14 +4,16 @@ using Vectron.PlacementDriver.Server.Settings;
 namespace Vectron.PlacementDriver.Server.Hosting;
 
 /// <summary>
-/// Recognizes the data directory of the Go placement driver, which has the same flag and default. A new, empty cluster there would
-/// give out worker and shard ids that are already in use.
+/// Recognizes the data directory of the Go placement driver, which uses the same flag and default path. Starting a new,
+/// empty cluster in that directory would assign worker and shard ids that are already in use.
 /// </summary>
 internal static class GoDriverData
 {
     private const string NodePrefix = "node-";
 
-    /// <summary>Refuses a data directory that holds the Go driver's data and none of ours. Writes nothing.</summary>
+    /// <summary>
+    /// Refuses a data directory that holds data of the Go driver but no data of this program. Writes nothing.
+    /// </summary>
     /// <exception cref="DataDirectoryException">The directory is the Go driver's.</exception>
     public static void Refuse(PlacementDriverOptions options)
     {
@@ -48,7 +50,7 @@ internal static class GoDriverData
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            // The directory is new, or opening it will report the cause.
+            // The directory is new, or the error will be reported when the node opens the directory.
             return [];
         }
     }

@@ -5,9 +5,9 @@ using System.IO.Pipelines;
 namespace Vectron.PlacementDriver.Server.Hosting;
 
 /// <summary>
-/// Counts the frames that a client sends on an HTTP/2 connection (RFC 9113, section 4.1) as the server reads them. Reading pauses
-/// when the connection's <see cref="FrameBudget"/> is spent, so that a flood waits in the client's own buffers. HEADERS frames
-/// and DATA frames with a body are free, because calls consist of them.
+/// Counts the frames that a client sends on an HTTP/2 connection (RFC 9113, section 4.1) as the server reads them.
+/// Reading pauses when the connection's <see cref="FrameBudget"/> is spent, so that a flood waits in the client's own
+/// buffers. HEADERS frames and DATA frames with a body are free, because they carry the calls.
 /// </summary>
 /// <param name="inner">Where the bytes come from.</param>
 /// <param name="budget">The frames that the connection may send.</param>
@@ -50,7 +50,7 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
         var isRead = inner.TryRead(out result);
         if (isRead)
         {
-            // A synchronous read cannot wait. The next asynchronous one waits instead.
+            // A synchronous read cannot wait. The next asynchronous read waits instead.
             Measure(result);
         }
 

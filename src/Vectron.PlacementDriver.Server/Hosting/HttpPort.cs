@@ -6,8 +6,9 @@ using Vectron.PlacementDriver.Server.Settings;
 namespace Vectron.PlacementDriver.Server.Hosting;
 
 /// <summary>
-/// Decides whether the node serves HTTP. Several nodes on one host share the default port, so only the first one gets it and the
-/// others serve without it. The sockets are opened here and handed to Kestrel, so that no other process can take them in between.
+/// Decides whether the node serves HTTP. Several nodes on one host share the default port, so only the first node gets
+/// that port, and the other nodes run without HTTP. The sockets are opened here and handed to Kestrel, so that no other
+/// process can take the port in between.
 /// </summary>
 internal sealed partial class HttpPort : IDisposable
 {
@@ -28,7 +29,7 @@ internal sealed partial class HttpPort : IDisposable
     /// <summary>The address to serve HTTP on; null for none.</summary>
     public HostPort? Address { get; }
 
-    /// <summary>Opens a listening socket, or hands over the reserved one. The caller disposes it.</summary>
+    /// <summary>Opens a listening socket, or returns the reserved socket. The caller must dispose the socket.</summary>
     /// <exception cref="SocketException">The address cannot be used.</exception>
     public Socket Open(EndPoint endpoint) => reserved.Remove(endpoint, out var socket) ? socket : Listen(endpoint);
 
@@ -43,7 +44,7 @@ internal sealed partial class HttpPort : IDisposable
         reserved.Clear();
     }
 
-    // On Linux two processes can bind the same port. Only listening shows which of them has it.
+    // On Linux two processes can bind the same port. A conflict shows only when the socket starts to listen.
     private static Socket Listen(EndPoint endpoint)
     {
         var socket = SocketTransportOptions.CreateDefaultBoundListenSocket(endpoint);
@@ -75,7 +76,7 @@ internal sealed partial class HttpPort : IDisposable
             }
             catch (SocketException)
             {
-                // The machine does not have this kind of address. Kestrel then uses the other one.
+                // The machine lacks this address family. Kestrel then uses the other family.
             }
         }
 

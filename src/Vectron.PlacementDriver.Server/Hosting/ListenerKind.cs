@@ -1,6 +1,9 @@
 namespace Vectron.PlacementDriver.Server.Hosting;
 
-/// <summary>Identifies a listener, which determines what may be called through it. Each connection carries it as a feature.</summary>
+/// <summary>
+/// Identifies a listener, and so determines which endpoints can be called. Each connection stores its kind as a
+/// feature.
+/// </summary>
 internal enum ListenerKind
 {
     /// <summary><c>-grpc-addr</c>: workers, gateways, operators.</summary>

@@ -163,7 +163,7 @@ internal static class Listeners
         }
     }
 
-    // Only for listening. Addresses that others dial are kept as names.
+    // Only listen addresses are resolved. Advertised addresses keep their host names.
     private static IPAddress[] Resolve(HostPort address)
     {
         if (IPAddress.TryParse(address.Host, out var ip))

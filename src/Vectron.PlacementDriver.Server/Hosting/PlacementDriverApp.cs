@@ -67,7 +67,8 @@ internal static class PlacementDriverApp
             options is { Tls: null, HttpListen.IsLoopback: true } ? [LoopbackHosts.InvokeAsync] : []);
         return app;
 
-        // Each listener has its own routes: an endpoint that is mapped for one cannot be reached through another.
+        // Each listener has its own routes: an endpoint that is mapped for one listener cannot be reached through
+        // another listener.
         void Behind(ListenerKind kind, Action<IEndpointRouteBuilder> map, params Func<HttpContext, RequestDelegate, Task>[] first) =>
             app.MapWhen(context => context.Features.Get<ListenerFeature>()?.ListenerKind == kind, branch =>
             {

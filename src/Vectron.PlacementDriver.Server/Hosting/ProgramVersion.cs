@@ -13,8 +13,8 @@ internal static class ProgramVersion
     private const int BytesOfBuild = 4;
 
     /// <summary>
-    /// For example <c>0.1.0+b4a2793847c7.1f2e3d4c</c>: the release, the source revision when the build knew it, and a hash of
-    /// the compiled code, which also differs for changes that were never committed.
+    /// For example <c>0.1.0+b4a2793847c7.1f2e3d4c</c>: the release, the source revision (if known at build time), and a
+    /// hash of the compiled code, which also differs for changes that were never committed.
     /// </summary>
     public static string Text { get; } = Compose();
 

@@ -15,7 +15,9 @@ internal static class ReadmitCommand
 
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
 
-    /// <summary>Asks the node at <c>-grpc-addr</c>, then the leader if that node names another one.</summary>
+    /// <summary>
+    /// Calls the node at <c>-grpc-addr</c>. If that node is not the leader, calls the leader that it reports.
+    /// </summary>
     public static async Task<ServerExitCode> RunAsync(
         CommandLine commandLine, TimeProvider time, TextWriter output, TextWriter error)
     {

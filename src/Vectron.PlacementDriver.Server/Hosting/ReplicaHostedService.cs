@@ -3,8 +3,8 @@ using Vectron.PlacementDriver.Replication;
 namespace Vectron.PlacementDriver.Server.Hosting;
 
 /// <summary>
-/// Starts the replica once the listeners are up, lets it hand over leadership while they still are, and ends the process when the
-/// log or the state machine breaks.
+/// Starts replication once the listeners are up, and transfers leadership before the listeners stop. Ends the process
+/// if the log or the state machine fails.
 /// </summary>
 internal sealed partial class ReplicaHostedService(ReplicationHost replica, ILoggerFactory loggers) : IHostedLifecycleService
 {

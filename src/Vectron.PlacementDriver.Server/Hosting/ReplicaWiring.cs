@@ -11,8 +11,8 @@ internal static class ReplicaWiring
 {
     /// <summary>Registers the replica, the hosted service that runs it, and the incarnation of its data directory.</summary>
     /// <remarks>
-    /// Hosted services stop in reverse order of registration, and these are registered first. So when the replica hands over
-    /// leadership, calls in flight have ended and the listeners are still up.
+    /// Hosted services stop in reverse order of registration, and these services are registered first. So when the
+    /// replica hands over leadership, calls in flight have ended and the listeners are still up.
     /// </remarks>
     public static void AddReplica(WebApplicationBuilder builder, PlacementDriverOptions options) =>
         builder.Services

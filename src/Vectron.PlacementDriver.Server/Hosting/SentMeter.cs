@@ -3,8 +3,8 @@ using System.IO.Pipelines;
 namespace Vectron.PlacementDriver.Server.Hosting;
 
 /// <summary>
-/// Counts the bytes sent on a connection for its <see cref="FrameBudget"/>: a client that receives much has to send many window
-/// updates.
+/// Counts the bytes sent on a connection for its <see cref="FrameBudget"/>: a client that receives a lot of data has to
+/// send many window updates.
 /// </summary>
 /// <param name="inner">Where the bytes go.</param>
 /// <param name="budget">The frames that the connection may send.</param>

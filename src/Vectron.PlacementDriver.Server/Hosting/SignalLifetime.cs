@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace Vectron.PlacementDriver.Server.Hosting;
 
 /// <summary>
-/// Ends the program on signals: the first SIGTERM, SIGINT or SIGQUIT stops it gracefully, the second at once, with exit code
-/// <see cref="ServerExitCode.Interrupted"/>.
+/// Ends the program on signals: the first SIGTERM, SIGINT or SIGQUIT starts a graceful stop. A second signal ends the
+/// process at once, with exit code <see cref="ServerExitCode.Interrupted"/>.
 /// </summary>
 internal sealed partial class SignalLifetime(IHostApplicationLifetime lifetime, ILogger<SignalLifetime> logger)
     : IHostLifetime, IDisposable

@@ -8,8 +8,8 @@ using Vectron.PlacementDriver.Shared;
 namespace Vectron.PlacementDriver.Server.Offline;
 
 /// <summary>
-/// Subcommands that read the data directory of a stopped node, or a backup: <c>inspect</c>, <c>dump</c>, <c>diff</c> and
-/// <c>salvage</c>. None of them changes what it reads.
+/// Subcommands that read the data directory of a stopped node, or a backup: <c>inspect</c>, <c>dump</c>, <c>diff</c>
+/// and <c>salvage</c>. These commands never modify their input.
 /// </summary>
 internal static class OfflineCommands
 {

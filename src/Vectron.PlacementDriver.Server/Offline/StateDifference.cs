@@ -10,8 +10,8 @@ internal static class StateDifference
     private const string LastLine = "{\"end\"";
 
     /// <summary>
-    /// Serializes both states and returns the lines that differ: first the old ones, prefixed with "- ", then the new
-    /// ones, prefixed with "+ ".
+    /// Serializes both states and returns the lines that differ: first the old lines, prefixed with "- ", then the new
+    /// lines, prefixed with "+ ".
     /// </summary>
     public static IEnumerable<string> Between(PlacementSnapshot before, PlacementSnapshot after)
     {

@@ -7,8 +7,8 @@ using Vectron.PlacementDriver.Server.Settings;
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
 /// <summary>
-/// On the leader: raises the cluster's feature level once every member supports the next one. A member that does not answer holds
-/// the level back, because it may return with its old version.
+/// On the leader: raises the cluster's feature level once every member supports the next level. A member that does not
+/// answer blocks the upgrade, because that member may return with its old version.
 /// </summary>
 internal sealed class FeatureLevelDuty(IReplica replica, PlacementDriverOptions options, TimeProvider time) : IScheduledDuty
 {

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 
 /// <summary>
 /// On the leader: writes the times of heartbeats that needed no log entry of their own. One entry covers many workers,
-/// and is written well before any of them could count as silent.
+/// and is written well before any of those workers could count as silent.
 /// </summary>
 internal sealed class HeartbeatWriter(IReplica replica, TimeProvider time) : IScheduledDuty
 {

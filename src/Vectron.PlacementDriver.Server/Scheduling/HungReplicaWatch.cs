@@ -8,20 +8,21 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 
 /// <summary>
 /// On the leader: finds replicas that do not serve although their workers send heartbeats. A shard's leader is hung if
-/// it stops reporting its members, which it should do every 15 s. A follower is hung if it makes no progress while
-/// other replicas do.
+/// it stops sending the member list that is due every 15 s. A follower is hung if it makes no progress while other
+/// replicas do.
 /// </summary>
 /// <remarks>Observations are kept in memory. A command is proposed only when the result changes.</remarks>
 internal sealed class HungReplicaWatch : IScheduledDuty
 {
-    // Two missed reports. A new leader, and one that is changing its group's members, may send the first one late.
+    // Allows for two missed reports. The first report may be late if the leader is new or is changing its group's
+    // members.
     private const long OverdueMs = 30_000;
     private const long StallMs = 60_000;
 
     // The index of a replica may be written a minute late when nothing else about its worker changes.
     private const long IndexStallMs = 150_000;
 
-    // Each worker is checked twice a minute, so that a million shards cost little.
+    // Each worker is checked twice a minute, which keeps the cost low even with a million shards.
     private const ulong Slices = 30;
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
@@ -111,7 +112,7 @@ internal sealed class HungReplicaWatch : IScheduledDuty
         }
         else
         {
-            // Some worker programs never report members, so check only those that do.
+            // Some worker programs never report members, so check only workers that have sent such a report.
             var last = Math.Max(reports.Find(shardId), worker.RegisteredUnixMs);
             mark = observed.NowUnixMs - last >= OverdueMs && (isKnown || reports.IsReporter(worker.Id)) ? last : null;
         }

@@ -19,7 +19,8 @@ internal sealed class LivenessWatch(IReplica replica, TimeProvider time) : ISche
     /// <inheritdoc/>
     public Command? Next() => observed.Look(Period) ? FindSilent(replica.Current, observed.NowUnixMs, observed.SinceUnixMs) : null;
 
-    // One command per check, and the kinds take turns: a worker that flaps must not hide one that is down.
+    // Each check yields at most one command. The kinds of command take turns, so that a flapping worker cannot delay
+    // the detection of a worker that is down.
     private Command? FindSilent(PlacementSnapshot snapshot, long now, long since)
     {
         for (var i = 0; i < Findings; i++)

@@ -9,12 +9,12 @@ using Vectron.PlacementDriver.Replication;
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
 /// <summary>
-/// On the leader: reviews overdue moves and plans new ones. A new leader first waits long enough to notice silent
+/// On the leader: reviews overdue moves and plans new moves. A new leader first waits long enough to notice silent
 /// workers, so that it does not plan with stale health data.
 /// </summary>
 /// <remarks>
-/// Planning reads one snapshot and runs concurrently with the state machine. Each proposal names the epochs that it is based on,
-/// and is checked again when it is applied.
+/// Planning reads one snapshot and runs concurrently with the state machine. Each proposal includes the epochs that it
+/// is based on, and is checked again when it is applied.
 /// </remarks>
 internal sealed class MoveScheduler(IReplica replica, TimeProvider time) : IScheduledDuty
 {

@@ -6,7 +6,10 @@ using Vectron.PlacementDriver.Server.Settings;
 
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
-/// <summary>Registers this node's addresses in the log, as leader or follower, whenever the registered ones differ.</summary>
+/// <summary>
+/// Registers this node's addresses in the log whenever they differ from the registered addresses. Runs on leaders and
+/// followers.
+/// </summary>
 internal sealed class PeerAnnouncement(IReplica replica, PlacementDriverOptions options, NodeIncarnation incarnation)
     : IScheduledDuty
 {

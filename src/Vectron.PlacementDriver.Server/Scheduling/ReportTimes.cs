@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
 /// <summary>
-/// When the leader of each shard last reported its members. Uses four bytes per shard, because there may be a million.
-/// Thread-safe.
+/// When the leader of each shard last reported its members. Uses four bytes per shard, because there may be a million
+/// shards. Thread-safe.
 /// </summary>
 internal sealed class ReportTimes
 {
@@ -48,7 +48,7 @@ internal sealed class ReportTimes
         }
     }
 
-    /// <summary>When a shard's members were last reported; the start time if they never were.</summary>
+    /// <summary>When a shard's members were last reported; the start time if there was no report.</summary>
     public long Find(ulong shardId)
     {
         lock (sync)

@@ -4,7 +4,8 @@ using Vectron.PlacementDriver.Replication;
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
 /// <summary>
-/// Logs why this node cannot serve. It first logs when that lasts longer than an election, and then periodically.
+/// Logs why this node cannot serve. The first message comes once the outage has lasted longer than an election takes,
+/// and is then repeated periodically.
 /// </summary>
 internal sealed partial class ServingWatch(IReplica replica, TimeProvider time, ILogger<ServingWatch> logger) : IScheduledDuty
 {

@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 
 /// <summary>
 /// Keeps recent states in memory, so that an operator can ask about an earlier placement. The states are immutable and
-/// share their unchanged parts. They are lost when this node restarts.
+/// share their unchanged parts. The archive is lost when this node restarts.
 /// </summary>
 internal sealed class StateArchive(IReplica replica, TimeProvider time) : IScheduledDuty
 {
@@ -20,7 +20,7 @@ internal sealed class StateArchive(IReplica replica, TimeProvider time) : ISched
     private PlacementSnapshot? last;
     private long lastLook;
 
-    /// <summary>Keeps the current state when placement has changed since the last one kept.</summary>
+    /// <summary>Archives the current state if placement has changed since the last archived state.</summary>
     public Command? Next()
     {
         if (last is not null && time.GetElapsedTime(lastLook) < Period)
@@ -33,10 +33,10 @@ internal sealed class StateArchive(IReplica replica, TimeProvider time) : ISched
         return null;
     }
 
-    /// <summary>Finds the newest kept state that is not later than a revision.</summary>
+    /// <summary>Finds the newest archived state at or before a revision.</summary>
     /// <param name="current">The current state.</param>
     /// <param name="revision">At least 1.</param>
-    /// <returns>Null when the revision is older than all kept states, or later than the current one.</returns>
+    /// <returns>Null when the revision is older than all archived states, or newer than the current state.</returns>
     public PlacementSnapshot? Find(PlacementSnapshot current, long revision)
     {
         if (revision >= current.Revision)

@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Server.Security;
 internal sealed class AccessControl(
     Callers callers, RateLimits rates, RefusalLog refusals, AuditLog audit, SecurityMetrics metrics)
 {
-    // Not async, which saves a state machine: nothing runs here after the next handler.
+    // This method is not async, which avoids an async state machine. It has nothing to do after the next handler.
     /// <summary>Calls the next handler, or refuses the call.</summary>
     public Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
@@ -46,7 +46,7 @@ internal sealed class AccessControl(
         return next(context);
     }
 
-    // Only authenticated callers go to the audit log, so that anonymous ones cannot fill it.
+    // Only authenticated callers go to the audit log, so that anonymous callers cannot flood that log.
     private void Tell(HttpContext context, string called, AccessRule? rule, Identity? caller, Status refusal)
     {
         var address = context.Connection.RemoteIpAddress ?? IPAddress.None;

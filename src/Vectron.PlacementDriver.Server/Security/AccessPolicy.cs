@@ -141,7 +141,7 @@ internal static class AccessPolicy
     /// </summary>
     public static AccessRule? OfCall(string method) => Calls.GetValueOrDefault(method);
 
-    /// <summary>Finds the rule for an endpoint; null if it has none.</summary>
+    /// <summary>Finds the rule for an endpoint; null if the endpoint has no rule.</summary>
     public static AccessRule? Of(Endpoint endpoint) => endpoint.Metadata.GetMetadata<GrpcMethodMetadata>() is { } call
         ? OfCall(call.Method.FullName)
         : Paths.GetValueOrDefault((endpoint as RouteEndpoint)?.RoutePattern.RawText ?? "");

@@ -3,7 +3,7 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// <summary>
 /// The result of checking the client certificate during the handshake. Stored as a feature of the connection.
 /// </summary>
-/// <param name="AuthenticationResult">The client's identity, or why it has none.</param>
+/// <param name="AuthenticationResult">The client's identity, or the reason why authentication failed.</param>
 /// <param name="Credentials">The credentials that the certificate was checked against.</param>
 /// <param name="NotAfter">When the certificate expires.</param>
 internal sealed record CallerFeature(AuthenticationResult AuthenticationResult, CredentialSet Credentials, DateTimeOffset NotAfter);

@@ -4,7 +4,9 @@ using Microsoft.AspNetCore.Connections.Features;
 
 namespace Vectron.PlacementDriver.Server.Security;
 
-/// <summary>Identifies the caller: by its bearer token when it has one, else by the connection's certificate.</summary>
+/// <summary>
+/// Identifies the caller: by its bearer token if the call has a token, and otherwise by the connection's certificate.
+/// </summary>
 internal sealed class Callers(Credentials credentials, TimeProvider time)
 {
     private const string Bearer = "Bearer ";

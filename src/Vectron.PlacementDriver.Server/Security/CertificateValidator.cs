@@ -6,9 +6,9 @@ using Vectron.PlacementDriver.Domain.Validation;
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// Validates a certificate and reads its identity. It must be signed by a trusted authority, be currently valid for the
-/// purpose, and name exactly one identity of this cluster. Revocation lists are not checked: use short-lived
-/// certificates, or remove the authority.
+/// Validates a certificate and reads its identity. The certificate must be signed by a trusted authority, be currently
+/// valid for the purpose, and name exactly one identity of this cluster. Revocation lists are not checked: use
+/// short-lived certificates, or remove the authority.
 /// </summary>
 internal static class CertificateValidator
 {
@@ -20,7 +20,7 @@ internal static class CertificateValidator
 
     /// <summary>Checks a certificate.</summary>
     /// <param name="certificate">The certificate that the other side presented.</param>
-    /// <param name="presented">The chain that it came with; null when there is none.</param>
+    /// <param name="presented">The chain that was sent with the certificate; null for none.</param>
     /// <param name="trust">The authorities that this node trusts.</param>
     /// <param name="clusterId">This cluster's number.</param>
     /// <param name="purpose"><see cref="Client"/> or <see cref="Server"/>.</param>

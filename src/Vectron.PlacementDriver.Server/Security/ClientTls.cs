@@ -6,9 +6,9 @@ using Vectron.PlacementDriver.Server.Settings;
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// TLS settings for the subcommands that connect to a node. They identify a node by the identity in its certificate,
-/// not by its host name, because <c>healthcheck</c> connects to localhost and <c>readmit</c> to any address of the
-/// leader.
+/// TLS settings for the subcommands that connect to a node. These commands identify a node by the identity in its
+/// certificate, not by its host name, because <c>healthcheck</c> connects to localhost, and <c>readmit</c> may connect
+/// to any address of the leader.
 /// </summary>
 internal static class ClientTls
 {

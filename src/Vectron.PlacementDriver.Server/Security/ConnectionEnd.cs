@@ -5,8 +5,8 @@ namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
 /// Closes a connection when the client's certificate expires. The client is asked to reconnect a minute before the
-/// expiry, so that no call fails if it has renewed its certificate. Streams that are still open a minute after the
-/// expiry, such as watches, are aborted.
+/// expiry, so that no call fails if the client has renewed its certificate. Streams that are still open a minute after
+/// the expiry, such as watches, are aborted.
 /// </summary>
 internal sealed class ConnectionEnd(TimeProvider time)
 {
@@ -19,8 +19,8 @@ internal sealed class ConnectionEnd(TimeProvider time)
     /// <param name="connection">The connection, after its handshake.</param>
     /// <param name="notAfter">When the client's certificate expires.</param>
     /// <param name="isCutOff">
-    /// Whether to abort open streams too. False between nodes, so that expired certificates do not cost the cluster its
-    /// majority while the connections last.
+    /// Whether to abort open streams too. False between nodes, so that the cluster keeps its majority over existing
+    /// connections even after the certificates expire.
     /// </param>
     public async Task WatchAsync(ConnectionContext connection, DateTimeOffset notAfter, bool isCutOff)
     {
@@ -47,7 +47,7 @@ internal sealed class ConnectionEnd(TimeProvider time)
     {
         for (TimeSpan left; (left = moment - time.GetUtcNow()) > TimeSpan.Zero;)
         {
-            // Rounded up, because timers count whole milliseconds and would not wait for less than one.
+            // Rounded up, because timers count whole milliseconds and would not wait for less than a millisecond.
             var wait = left < LongestWait ? TimeSpan.FromMilliseconds(Math.Ceiling(left.TotalMilliseconds)) : LongestWait;
             await Task.Delay(wait, time, cancellationToken);
         }

@@ -11,7 +11,7 @@ internal sealed class CredentialSet(TlsMaterial tls, TokenList tokens)
     /// <summary>Bearer tokens.</summary>
     public TokenList Tokens { get; } = tokens;
 
-    /// <summary>Completes when newer credentials replace these.</summary>
+    /// <summary>Completes when newer credentials replace this set.</summary>
     public Task Superseded => superseded.Task;
 
     /// <summary>Marks these credentials as replaced.</summary>

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
 /// Holds the current certificate, authorities and tokens. When the files change and are valid, <see cref="Current"/> is
-/// replaced as a whole. If they are invalid, the old credentials stay in use.
+/// replaced as a whole. If the files are invalid, the old credentials stay in use.
 /// </summary>
 internal sealed class Credentials
 {
@@ -44,7 +44,7 @@ internal sealed class Credentials
         : null;
 
     /// <summary>Checks the files again, and loads them if they have changed.</summary>
-    /// <returns>Whether they have changed.</returns>
+    /// <returns>Whether the files have changed.</returns>
     /// <exception cref="CredentialException">
     /// The files cannot be used. Thrown only once for the same content.
     /// </exception>
@@ -84,7 +84,7 @@ internal sealed class Credentials
     }
 
     // A single node calls no other nodes, so a server-only certificate is enough. But a renewed certificate must
-    // support every usage of the previous one, because nodes may have been added since the start.
+    // support every usage of the previous certificate, because nodes may have been added since the start.
     private string? FindMissingUse(TlsMaterial tls, TlsMaterial? former)
     {
         if (FindClientFault(tls) is { } fault && (hasPeers || (former is not null && FindClientFault(former) is null)))

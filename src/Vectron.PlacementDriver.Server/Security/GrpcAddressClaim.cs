@@ -4,17 +4,17 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// Prevents a worker from registering another worker's gRPC address and receiving its requests. A worker's identity
-/// proves its raft address, so the worker whose raft host matches the gRPC host wins. If both or neither match, the
-/// current owner keeps the address as long as it sends heartbeats. After that it is free, because addresses get
-/// reassigned.
+/// Prevents a worker from registering another worker's gRPC address and receiving its requests. A worker's credentials
+/// prove only its Raft address. So if two workers claim a gRPC address, the worker whose Raft address has the same host
+/// wins. If both or neither have that host, the current owner keeps the address as long as it sends heartbeats. After
+/// that the address is free, because networks reassign addresses.
 /// </summary>
 internal static class GrpcAddressClaim
 {
     /// <summary>Finds another worker that has a better claim to the address; null if there is none.</summary>
     /// <param name="state">The cluster's state.</param>
     /// <param name="caller">The identity of the worker that registers.</param>
-    /// <param name="address">The gRPC address that it registers.</param>
+    /// <param name="address">The gRPC address that the worker registers.</param>
     public static Worker? FindOwner(PlacementSnapshot state, Identity caller, string address)
     {
         var isProven = HasSameHost(caller.Name, address);

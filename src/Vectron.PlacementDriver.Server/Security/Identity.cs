@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace Vectron.PlacementDriver.Server.Security;
 
-/// <summary>Who a caller is within this cluster.</summary>
+/// <summary>The role and name of a caller in this cluster.</summary>
 /// <param name="Role">Exactly one of worker, gateway, operator and peer.</param>
 /// <param name="Name">
 /// The raft address of a worker, the gRPC address of a reranker, or the node id of a peer. For other roles, any name
@@ -14,7 +14,7 @@ internal sealed record Identity(Role Role, string Name)
     /// <summary>The form of the name in a certificate, for messages.</summary>
     public const string Form = "vectron://CLUSTER_ID/ROLE/NAME with a role of worker, gateway, operator or peer";
 
-    /// <summary>The prefix of such a name.</summary>
+    /// <summary>The URI scheme of the name in a certificate.</summary>
     public const string Scheme = "vectron://";
 
     // The length of the longest host:port.
@@ -25,7 +25,7 @@ internal sealed record Identity(Role Role, string Name)
     /// <summary>Parses <see cref="Form"/>.</summary>
     /// <param name="uri">A URI of the certificate.</param>
     /// <param name="cluster">The cluster's number.</param>
-    /// <param name="identity">The identity it names.</param>
+    /// <param name="identity">The identity in the URI.</param>
     public static bool TryParse(string uri, out ulong cluster, [NotNullWhen(true)] out Identity? identity)
     {
         cluster = 0;

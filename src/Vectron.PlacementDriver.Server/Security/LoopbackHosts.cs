@@ -4,8 +4,8 @@ namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
 /// Protects a plain-text loopback node from DNS rebinding. In that attack, a web page points its own host name to
-/// 127.0.0.1, so that the browser lets it read from the node. Such requests still carry the page's name in the Host
-/// header, so only requests to localhost or an IP address are served.
+/// 127.0.0.1, so that the browser lets the page read from the node. Such requests still carry the page's name in the
+/// Host header, so only requests to localhost or an IP address are served.
 /// </summary>
 internal static class LoopbackHosts
 {

@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// <summary>
 /// Ensures that a worker only registers and sends heartbeats for itself. A worker's identity is its raft address, which
 /// is permanently bound to its id. So a certificate or token can be issued before the worker has an id, and the driver
-/// needs no extra state to check it.
+/// needs no extra state to check the credential.
 /// </summary>
 internal sealed class OwnWorkerOnly(IReplica replica) : Interceptor
 {
@@ -65,7 +65,7 @@ internal sealed class OwnWorkerOnly(IReplica replica) : Interceptor
         }
     }
 
-    // A worker that is no longer listed keeps its id and may come back with it.
+    // A worker that is no longer listed keeps its id and may come back with that id.
     private static string? WorkerAddress(PlacementSnapshot snapshot, ulong id) =>
         snapshot.Workers.TryGetValue(id, out var worker) ? worker.RaftAddress
         : snapshot.AbsentWorkers.TryGetValue(id, out var absent) ? absent.Worker.RaftAddress

@@ -25,8 +25,9 @@ internal sealed class PeerTls(Credentials credentials, RefusalLog refusals)
             AllowTlsResume = false,
             AllowRenegotiation = false,
             LocalCertificateSelectionCallback = (_, _, _, _, _) => credentials.Current.Tls.Certificate,
-            // Accept any certificate here, and check it right after the handshake, before any data is sent. Rejecting
-            // it here would keep the other side from receiving our certificate, and it could not log what is wrong.
+            // Accept any certificate here, and check it right after the handshake, before any data is sent. If the
+            // certificate were rejected here, the other side would never receive our certificate, and so could not log
+            // what is wrong.
             RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null,
         };
         handler.PlaintextStreamFilter = (context, _) =>

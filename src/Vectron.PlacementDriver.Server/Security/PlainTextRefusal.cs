@@ -24,11 +24,11 @@ internal static class PlainTextRefusal
     private static readonly byte[] OverHttp1 =
         "HTTP/1.1 400 Bad Request\r\nConnection: close\r\nContent-Type: text/plain\r\n\r\nthis address speaks TLS: use https\n"u8.ToArray();
 
-    // An empty SETTINGS frame. A server must send one first (RFC 9113, section 3.4).
+    // An empty SETTINGS frame. A server must send this frame first (RFC 9113, section 3.4).
     private static readonly byte[] Http2Settings = [0, 0, 0, SettingsFrame, 0, 0, 0, 0, 0];
     private static readonly byte[] Http2GoAway = GoAway("this address speaks TLS"u8);
 
-    /// <summary>Passes a connection on, unless the client starts with plain text.</summary>
+    /// <summary>Passes a connection to the next handler, unless the client starts with plain text.</summary>
     /// <param name="connection">A connection whose TLS handshake has not begun.</param>
     /// <param name="limit">How long the client may take to send something, and to read the answer.</param>
     /// <param name="refused">Called when the client speaks plain text.</param>

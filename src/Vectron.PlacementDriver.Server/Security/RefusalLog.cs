@@ -5,8 +5,8 @@ namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
 /// Logs refused connections and calls, at most once a minute for each address and reason. Refused clients keep
-/// retrying, so the number of lines per address is limited and further refusals are only counted. One client can thus
-/// neither flood the log nor crowd out others.
+/// retrying, so the number of lines per address is limited and further refusals are only counted. As a result, one
+/// client cannot flood the log or hide the refusals of other clients.
 /// </summary>
 internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> logger) : IDisposable
 {
@@ -51,7 +51,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
         }
     }
 
-    /// <summary>A connection sent far more frames than it may, and was closed.</summary>
+    /// <summary>A connection sent far more frames than allowed, and was closed.</summary>
     public void Flood(EndPoint? from)
     {
         var address = Address(from);
@@ -62,7 +62,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     }
 
     /// <summary>
-    /// A connection is delayed, because earlier ones from its address ended without completing a call.
+    /// A connection is delayed, because earlier connections from the same address ended without completing a call.
     /// </summary>
     public void Tarpit(EndPoint? from)
     {

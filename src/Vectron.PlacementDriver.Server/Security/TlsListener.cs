@@ -67,7 +67,7 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
         {
             ServerCertificateContext = set.Tls.ServerContext,
             EnabledSslProtocols = Protocols,
-            // Requests a certificate. The callback decides whether it is mandatory.
+            // Requests a certificate. The callback decides whether the certificate is mandatory.
             ClientCertificateRequired = true,
             CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
             // A resumed session would carry an identity that was checked against old credentials.

@@ -10,7 +10,7 @@ internal sealed class TlsMaterial
     private TlsMaterial(X509Certificate2 certificate, X509Certificate2Collection chain, TrustedAuthorities authorities)
     {
         Certificate = certificate;
-        // Offline, so that a certificate cannot make the node fetch something from an address that it names.
+        // Build the chain offline, so that a URL in a certificate cannot trigger a download.
         ServerContext = SslStreamCertificateContext.Create(certificate, chain, offline: true);
         Authorities = authorities;
         CertificateEnd = EndOf(certificate, [.. chain, .. authorities.Intermediates, .. authorities.Roots]);

@@ -9,8 +9,9 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// <c>ROLE NAME SHA256</c>; empty lines and those that begin with # are skipped.
 /// </summary>
 /// <remarks>
-/// An unsalted hash is enough because tokens are long and random. The node cannot verify that, so docs/security.md
-/// explains how to create them. Looking up a hash, unlike comparing tokens, leaks nothing through timing.
+/// An unsalted hash is enough because tokens are long and random. The node cannot check that tokens are random, so
+/// docs/security.md explains how to create good tokens. Looking up a hash, unlike comparing tokens, leaks nothing
+/// through timing.
 /// </remarks>
 internal sealed class TokenList
 {

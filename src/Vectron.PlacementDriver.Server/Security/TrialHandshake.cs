@@ -7,8 +7,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// Tests a certificate with an in-memory TLS handshake. Even if its chain is valid, the TLS library may reject the type
-/// or size of its key.
+/// Tests a certificate with an in-memory TLS handshake. The TLS library may reject the type or size of the key even if
+/// the chain is valid.
 /// </summary>
 internal static class TrialHandshake
 {
@@ -50,7 +50,7 @@ internal static class TrialHandshake
         DisableCertificateDownloads = true,
     };
 
-    // A side that fails closes its pipe, so that the other one does not wait for it.
+    // A side that fails closes its pipe, so that the other side does not wait forever.
     private static async Task<string?> RunAsync(Pipe output, Func<Task> handshake)
     {
         try

@@ -12,14 +12,14 @@ internal sealed class TrustedAuthorities
         Intermediates = intermediates;
     }
 
-    /// <summary>The root certificates. Every chain must end in one of them.</summary>
+    /// <summary>The root certificates. Every chain must end in one of these roots.</summary>
     public X509Certificate2Collection Roots { get; }
 
     /// <summary>The intermediate certificates.</summary>
     public X509Certificate2Collection Intermediates { get; }
 
     /// <summary>Reads a PEM file: self-signed certificates are roots, the others are intermediates.</summary>
-    /// <exception cref="CredentialException">It cannot be read or has no root.</exception>
+    /// <exception cref="CredentialException">The file cannot be read or has no root certificate.</exception>
     public static TrustedAuthorities Load(string path)
     {
         var all = ReadCertificates(path);
@@ -30,7 +30,7 @@ internal sealed class TrustedAuthorities
     }
 
     /// <summary>The certificates of a PEM file, at least one.</summary>
-    /// <exception cref="CredentialException">It cannot be read or has none.</exception>
+    /// <exception cref="CredentialException">The file cannot be read or has no certificate.</exception>
     public static X509Certificate2Collection ReadCertificates(string path)
     {
         var found = new X509Certificate2Collection();

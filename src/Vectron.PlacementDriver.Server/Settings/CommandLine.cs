@@ -9,8 +9,8 @@ namespace Vectron.PlacementDriver.Server.Settings;
 /// take the next argument.
 /// </summary>
 /// <remarks>
-/// Not System.CommandLine: it takes the next token after <c>-flag=</c> and after a switch, splits at a colon too, and
-/// refuses a flag given twice; none of these can be turned off in 2.0.
+/// System.CommandLine is not used, because it consumes the next token after <c>-flag=</c> and after a switch, also
+/// splits at a colon, and rejects a repeated flag. Version 2.0 has no options to turn these behaviours off.
 /// </remarks>
 internal sealed record CommandLine
 {
@@ -25,7 +25,7 @@ internal sealed record CommandLine
     /// <summary>Values by flag.</summary>
     public ImmutableDictionary<string, string> Values { get; private init; } = ImmutableDictionary<string, string>.Empty;
 
-    /// <summary>The arguments after the flags, for commands that take any.</summary>
+    /// <summary>The arguments after the flags, for commands that take operands.</summary>
     public ImmutableArray<string> Operands { get; private init; } = [];
 
     /// <summary>Whether <c>-help</c> was given.</summary>

@@ -3,7 +3,7 @@ namespace Vectron.PlacementDriver.Server.Settings;
 /// <summary>The value given for a setting, not yet validated.</summary>
 internal readonly record struct GivenSetting(Setting Setting, string Text, SettingSource Source)
 {
-    /// <summary>The name under which the operator gave it.</summary>
+    /// <summary>The name of the flag, variable or key that supplied the value.</summary>
     public string Name => Source switch
     {
         SettingSource.Environment => Setting.Variable,
@@ -11,6 +11,6 @@ internal readonly record struct GivenSetting(Setting Setting, string Text, Setti
         _ => "-" + Setting.Flag,
     };
 
-    /// <summary>Whether the operator gave it.</summary>
+    /// <summary>Whether the operator set the value, as opposed to a default.</summary>
     public bool IsExplicit => Source != SettingSource.Default;
 }

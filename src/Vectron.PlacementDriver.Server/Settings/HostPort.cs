@@ -18,11 +18,11 @@ internal sealed record HostPort(string Host, int Port)
     // RFC 1035 section 2.3.4.
     private const int LongestName = 253;
 
-    /// <summary>Whether it is a wildcard, which nobody can dial.</summary>
+    /// <summary>Whether this is a wildcard address, which cannot be dialled.</summary>
     public bool IsWildcard => Host.Length == 0
         || (IPAddress.TryParse(Host, out var address) && (address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any)));
 
-    /// <summary>Whether only this machine can reach it.</summary>
+    /// <summary>Whether only this machine can reach the address.</summary>
     public bool IsLoopback => Host == "localhost" || (IPAddress.TryParse(Host, out var address) && IPAddress.IsLoopback(address));
 
     /// <summary>Reads <see cref="Form"/>; an empty host, as in <c>:6001</c>, means every interface.</summary>

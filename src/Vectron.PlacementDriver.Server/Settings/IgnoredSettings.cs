@@ -3,15 +3,15 @@ using System.Text.RegularExpressions;
 namespace Vectron.PlacementDriver.Server.Settings;
 
 /// <summary>
-/// Finds variables and parts of appsettings.json that look like settings but have no effect. They are warnings, because the
-/// environment and the file may be shared with other programs.
+/// Finds variables and parts of appsettings.json that look like settings but have no effect. These cause only warnings,
+/// because the environment and the file may be shared with other programs.
 /// </summary>
 internal static partial class IgnoredSettings
 {
     // Read by vectron-pd and by Vectron's gateway.
     private static readonly string[] OfOtherPrograms = ["VECTRON_PD_ADDRESS", "VECTRON_PD_WORKER_CACHE_MS"];
 
-    // Ways to begin the name of a variable that was meant for this program. The second is the convention of .NET.
+    // Prefixes that suggest a variable was meant for this program. The second prefix follows the .NET convention.
     private static readonly string[] Prefixes = [Spelling.Letters(NodeSettings.VariablePrefix), Spelling.Letters(NodeSettings.Section)];
 
     /// <summary>A warning for each variable that seems to be meant for this program and is not a setting.</summary>

@@ -6,12 +6,12 @@ internal enum LogThreshold
     /// <summary>Everything, the framework's messages included.</summary>
     Debug,
 
-    /// <summary>What an operator wants to know.</summary>
+    /// <summary>Normal events.</summary>
     Info,
 
-    /// <summary>What an operator should look at.</summary>
+    /// <summary>Problems that may need attention.</summary>
     Warn,
 
-    /// <summary>What went wrong.</summary>
+    /// <summary>Failures.</summary>
     Error,
 }

@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Server.Settings;
 
 /// <summary>One entry of <c>-initial-members</c>.</summary>
 /// <param name="NodeId">At least 1.</param>
-/// <param name="RaftAddress">What the other nodes dial.</param>
+/// <param name="RaftAddress">The address that the other nodes dial.</param>
 internal sealed record Member(ulong NodeId, HostPort RaftAddress)
 {
     /// <summary>The rule that <see cref="TryParse"/> enforces, for messages.</summary>

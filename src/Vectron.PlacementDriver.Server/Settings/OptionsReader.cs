@@ -11,7 +11,7 @@ internal static class OptionsReader
 
     /// <summary>Reads and checks all settings.</summary>
     /// <param name="values">The merged sources.</param>
-    /// <param name="errors">Receives the errors; use the result only when there are none.</param>
+    /// <param name="errors">Receives the errors; use the result only if there are no errors.</param>
     public static PlacementDriverOptions Read(SettingValues values, SettingErrors errors)
     {
         var reader = new SettingReader(values, errors);
@@ -21,7 +21,7 @@ internal static class OptionsReader
         var members = reader.Members(NodeSettings.InitialMembers);
         if (!values[NodeSettings.InitialMembers].IsExplicit && !values[NodeSettings.AdvertiseRaftAddr].IsExplicit && raft.Port != 0)
         {
-            // The default is this node alone, wherever it listens.
+            // By default this node is the only member, on the port of -raft-addr.
             members = [.. members.Select(member => member with { RaftAddress = member.RaftAddress with { Port = raft.Port } })];
         }
 

@@ -18,7 +18,10 @@ internal sealed record PlacementDriverOptions
     /// <summary>The address to serve health and metrics on; null for none.</summary>
     public required HostPort? HttpListen { get; init; }
 
-    /// <summary>Whether <see cref="HttpListen"/> is the default, on localhost. If that is in use, the node serves without it.</summary>
+    /// <summary>
+    /// Whether <see cref="HttpListen"/> is the default, on localhost. If the default address is in use, the node runs
+    /// without HTTP.
+    /// </summary>
     public bool HttpIsOptional { get; init; }
 
     /// <summary>The address that clients are told to dial.</summary>
@@ -27,19 +30,21 @@ internal sealed record PlacementDriverOptions
     /// <summary>The address that the other nodes dial: this node's entry in <see cref="InitialMembers"/>.</summary>
     public required HostPort RaftAdvertised { get; init; }
 
-    /// <summary>At least 1; one of <see cref="InitialMembers"/>.</summary>
+    /// <summary>This node's id: at least 1, and one of <see cref="InitialMembers"/>.</summary>
     public required ulong NodeId { get; init; }
 
-    /// <summary>At least 1.</summary>
+    /// <summary>The cluster's number, at least 1.</summary>
     public required ulong ClusterId { get; init; }
 
-    /// <summary>One, three or five, this node included, in order of id.</summary>
+    /// <summary>The one, three or five initial members, including this node, in order of id.</summary>
     public required ImmutableArray<Member> InitialMembers { get; init; }
 
-    /// <summary>As given; see <see cref="NodeDirectory"/>.</summary>
+    /// <summary>The value of <c>-data-dir</c>; see also <see cref="NodeDirectory"/>.</summary>
     public required string DataDirectory { get; init; }
 
-    /// <summary>This node's certificate and the CAs that it trusts; null for plain text, where everybody may do everything.</summary>
+    /// <summary>
+    /// This node's certificate and the CAs that it trusts; null for plain text, which turns access control off.
+    /// </summary>
     public TlsFiles? Tls { get; init; }
 
     /// <summary>File with the accepted bearer tokens; null for none. Only with <see cref="Tls"/>.</summary>

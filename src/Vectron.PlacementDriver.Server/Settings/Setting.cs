@@ -1,6 +1,8 @@
 namespace Vectron.PlacementDriver.Server.Settings;
 
-/// <summary>One thing an operator can set, under three names: a flag, an environment variable, an appsettings key.</summary>
+/// <summary>
+/// A node setting. Each setting has three names: a flag, an environment variable and an appsettings key.
+/// </summary>
 /// <param name="Flag">Without dashes, for example <c>grpc-addr</c>.</param>
 /// <param name="Default">As an operator would write it; empty when the default depends on other settings.</param>
 /// <param name="Description">One line for <c>-help</c>.</param>
@@ -10,7 +12,7 @@ internal sealed record Setting(string Flag, string Default, string Description, 
     /// <summary>For example <c>VECTRON_PD_GRPC_ADDR</c>.</summary>
     public string Variable { get; } = NodeSettings.VariablePrefix + Flag.Replace('-', '_').ToUpperInvariant();
 
-    /// <summary>The variable of the Go driver that counts when this setting is not given; null for none.</summary>
+    /// <summary>The variable of the Go driver that is used when this setting is not given; null for none.</summary>
     public string? GoVariable { get; init; }
 
     /// <summary>For example <c>GrpcAddr</c>, in the section <c>PlacementDriver</c>.</summary>

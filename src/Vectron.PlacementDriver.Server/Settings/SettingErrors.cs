@@ -3,12 +3,12 @@ using System.Text;
 
 namespace Vectron.PlacementDriver.Server.Settings;
 
-/// <summary>Collects everything that is wrong with the settings, so that one start reports all of it.</summary>
+/// <summary>Collects everything that is wrong with the settings, so that a single start reports all errors.</summary>
 internal sealed class SettingErrors
 {
     private readonly List<string> lines = [];
 
-    /// <summary>What was ignored. These do not stop the start.</summary>
+    /// <summary>Warnings about ignored values. Warnings do not prevent the node from starting.</summary>
     public List<string> Warnings { get; } = [];
 
     /// <summary>Whether anything is wrong.</summary>
@@ -19,7 +19,7 @@ internal sealed class SettingErrors
 
     /// <summary>Adds a wrong value.</summary>
     /// <param name="value">What was given.</param>
-    /// <param name="rule">What is allowed, or what it contradicts.</param>
+    /// <param name="rule">The rule that the value violates.</param>
     public void Add(GivenSetting value, string rule) => lines.Add($"{value.Name} = {Show(value.Text)}: {rule}");
 
     /// <summary>Adds a key that is not a setting.</summary>
@@ -27,8 +27,8 @@ internal sealed class SettingErrors
         $"{NodeSettings.Section}:{key} in appsettings.json: there is no such setting{(Spelling.FindSetting(key) is { } meant ? $"; did you mean {meant.Key}?" : "")}");
 
     /// <summary>
-    /// Quotes a value and makes every character in it visible: an editor or a shell may have left a line break, a quote or a
-    /// byte-order mark, and a terminal would obey a control character.
+    /// Quotes a value and escapes its invisible characters. An editor or a shell may have left a line break, a quote or
+    /// a byte-order mark in the value, and a terminal would interpret control characters.
     /// </summary>
     public static string Show(string value)
     {

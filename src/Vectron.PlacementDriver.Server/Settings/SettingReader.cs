@@ -39,8 +39,8 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
     }
 
     /// <summary>
-    /// The number in the Go driver's variable for a setting that was not given. Null when there is none, or with a warning when it
-    /// is not usable: the Go driver starts with any value.
+    /// Reads the Go driver's variable for a setting that was not given. Returns null if the variable is unset or
+    /// invalid. An invalid value causes only a warning, because the Go driver starts with any value.
     /// </summary>
     public int? GoCount(Setting setting, int least, int most, bool oddOnly = false)
     {
@@ -158,7 +158,7 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
     /// <summary>A path, or null when nothing was given.</summary>
     public string? OptionalPath(Setting setting) => values[setting].Text.Length == 0 ? null : Path(setting);
 
-    /// <summary>The TLS files, or null when none is given. Giving only some of them is an error.</summary>
+    /// <summary>The TLS files, or null if no file is given. Giving only some of the files is an error.</summary>
     public TlsFiles? TlsFiles(Setting certificate, Setting key, Setting authorities)
     {
         Setting[] all = [certificate, key, authorities];

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Server.Settings;
 
-/// <summary>Where a value comes from; a later one overrides an earlier one.</summary>
+/// <summary>Where a value comes from; later sources override earlier sources.</summary>
 internal enum SettingSource
 {
     /// <summary>Built in.</summary>

@@ -21,7 +21,9 @@ internal sealed class SettingValues
     /// <summary>The value of a setting.</summary>
     public GivenSetting this[Setting setting] => values[setting];
 
-    /// <summary>The value of the Go driver's variable for a setting that was not given; null when there is none.</summary>
+    /// <summary>
+    /// The value of the Go driver's variable for a setting that was not given; null if the variable is unset.
+    /// </summary>
     public string? FindGoValue(Setting setting) =>
         !values[setting].IsExplicit && setting.GoVariable is { } name && environment(name)?.Trim() is { Length: > 0 } text ? text : null;
 

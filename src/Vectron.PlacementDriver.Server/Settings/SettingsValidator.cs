@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Vectron.PlacementDriver.Server.Settings;
 
-/// <summary>Finds settings that are valid one by one but contradict each other.</summary>
+/// <summary>Finds settings that are valid individually but contradict each other.</summary>
 internal sealed class SettingsValidator(SettingValues values, SettingErrors errors)
 {
     /// <summary>Reports every contradiction.</summary>
@@ -38,8 +38,8 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
             Add(NodeSettings.ReplicationFactor, "must be odd: an even group needs a larger majority and survives no more failures");
         }
 
-        // These settings apply only to a new cluster: what an existing one was started with must not keep its nodes from starting
-        // again.
+        // These settings apply only to a new cluster. Skip the check for an existing node, so that it can always
+        // restart with its old flags.
         if (!Directory.Exists(options.NodeDirectory))
         {
             CheckOrder(NodeSettings.UnhealthyAfter, options.Seed.UnhealthyAfterMs, NodeSettings.DownAfter, options.Seed.DownAfterMs);

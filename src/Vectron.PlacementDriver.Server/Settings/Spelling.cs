@@ -1,12 +1,13 @@
 namespace Vectron.PlacementDriver.Server.Settings;
 
-/// <summary>Finds the name that somebody probably meant. Case and separators do not count.</summary>
+/// <summary>Suggests the correct name for a misspelt setting. Ignores case and separators.</summary>
 internal static class Spelling
 {
-    // A name that starts with another, such as DataDirectory, is close to it if the shorter one has at least this many letters.
+    // A name also matches if one name is a prefix of the other (such as DataDir and DataDirectory) and the prefix has
+    // at least this many letters.
     private const int ShortestStart = 6;
 
-    /// <summary>The setting whose flag is closest to a name without prefix; null when none is close.</summary>
+    /// <summary>The setting whose flag is closest to a name without prefix; null if no flag is close.</summary>
     public static Setting? FindSetting(string name)
     {
         var given = Letters(name);

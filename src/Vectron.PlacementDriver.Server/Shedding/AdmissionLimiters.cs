@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Server.Shedding;
 
 /// <summary>
-/// Assigns each call of the placement service to a limiter. Reads and writes have one each, because they compete only for the
-/// processor. Operators' calls have no limiter: they are few, and needed most under overload.
+/// Assigns each call of the placement service to a limiter. Reads and writes have separate limiters, because they
+/// compete only for the processor. Operators' calls have no limiter: they are few, and needed most under overload.
 /// </summary>
 internal sealed class AdmissionLimiters
 {
@@ -26,11 +26,11 @@ internal sealed class AdmissionLimiters
     /// <summary>Whether any limiter refuses calls.</summary>
     public bool IsShedding => All[0].IsShedding || All[1].IsShedding;
 
-    /// <summary>The rule of a call by its path, "/package.Service/Method"; null when it has none.</summary>
+    /// <summary>The rule of a call by its path, "/package.Service/Method"; null if the call has no rule.</summary>
     public AdmissionRule? Find(string path) => rules.GetValueOrDefault(path);
 
-    // Bulk calls are those that can safely be retried later. Heartbeats are not: a worker that misses them is declared
-    // down.
+    // Bulk calls are those that can safely be retried later. Heartbeats are not bulk calls, because a worker whose
+    // heartbeats are refused would be declared down.
     private static AdmissionRule RuleOf(string method, AdmissionLimiter reads, AdmissionLimiter writes) => method switch
     {
         nameof(PlacementService.PlacementServiceBase.CreateCollection)
