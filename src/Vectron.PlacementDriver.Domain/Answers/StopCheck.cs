@@ -15,7 +15,7 @@ public static class StopCheck
     /// <summary>Forecasts what stopping the workers would do to their shards.</summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="workerIds">Workers of that state.</param>
-    /// <returns>The forecast. Its cost grows with the number of shards on these workers.</returns>
+    /// <returns>The forecast. The cost of computing it grows with the number of shards on these workers.</returns>
     public static StopForecast Of(PlacementSnapshot snapshot, ImmutableSortedSet<ulong> workerIds)
     {
         var context = new PlacementContext(snapshot, isLimited: false);

@@ -23,10 +23,12 @@ public sealed record StopForecast
     /// <summary>Shards whose lost replicas could not be replaced on other workers, ascending.</summary>
     public required ImmutableArray<ulong> CannotRefill { get; init; }
 
-    /// <summary>Shards whose replicas would stay on these workers, because new ones might be empty, ascending.</summary>
+    /// <summary>
+    /// Shards whose replicas would stay on these workers, because new replicas might be empty, ascending.
+    /// </summary>
     public required ImmutableArray<ulong> KeepsReplicas { get; init; }
 
-    /// <summary>Number of shards whose routes name one of these workers.</summary>
+    /// <summary>Number of shards whose routes include one of these workers.</summary>
     public required int Routed { get; init; }
 
     /// <summary>Number of shards that would lose their quorum if all other workers in maintenance stopped too.</summary>

@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Answers;
 
-/// <summary>Puts a forecast into sentences.</summary>
+/// <summary>Describes a forecast in sentences.</summary>
 internal static class StopSentences
 {
     public static ImmutableArray<string> Of(PlacementSnapshot snapshot, StopForecast forecast, ImmutableArray<Worker> others)

@@ -7,10 +7,10 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Answers;
 
-/// <summary>Says why no move can mend a shard now, and when or how the wait ends.</summary>
+/// <summary>Explains why no move can fix a shard now, and when or how the wait ends.</summary>
 internal static class WaitSentences
 {
-    /// <summary>One or more sentences.</summary>
+    /// <summary>Explains a wait in one or more sentences.</summary>
     public static string Of(PlacementSnapshot snapshot, Wait wait)
     {
         var (shard, id) = (wait.Shard, wait.WorkerId);
@@ -35,7 +35,7 @@ internal static class WaitSentences
         };
     }
 
-    /// <summary>Says what a shard that has never had a leader waits for.</summary>
+    /// <summary>Explains the wait of a shard that has never had a leader.</summary>
     public static string OfUnled(PlacementSnapshot snapshot, Shard shard) =>
         "Its members cannot change before it has elected a leader. "
         + Wording.AsSentence(ShardFounding.FindObstacle(snapshot, shard) ?? "most initial members are dead or never started it, so a new shard will replace it");

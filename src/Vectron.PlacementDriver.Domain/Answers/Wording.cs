@@ -21,7 +21,7 @@ internal static class Wording
     /// <summary>The shards followed by a verb in the singular or the plural: "shard 3 has".</summary>
     public static string Shards(IReadOnlyCollection<ulong> ids, string singular, string plural) => $"{Shards(ids)} {(ids.Count == 1 ? singular : plural)}";
 
-    /// <summary>A clause as a sentence, with a capital letter and a full stop.</summary>
+    /// <summary>Turns a clause into a sentence, with a capital letter and a full stop.</summary>
     public static string AsSentence(string clause) => $"{char.ToUpperInvariant(clause[0])}{clause[1..]}.";
 
     /// <summary>A time of the cluster's clock, in UTC.</summary>

@@ -37,7 +37,7 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
     /// </summary>
     public static CodedMessage OfText(string text) => text.Length == 0 ? Empty : new(text);
 
-    /// <summary>Whether it says that a move, a split or a merge was completed.</summary>
+    /// <summary>Whether the message says that a move, a split or a merge was completed.</summary>
     internal bool SaysCompleted => Code is null
         ? Level1Messages.SaysCompleted(Text)
         : Code is MessageCode.MoveCompleted or MessageCode.ReshapeCompleted;

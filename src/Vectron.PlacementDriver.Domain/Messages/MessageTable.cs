@@ -9,7 +9,9 @@ internal sealed class MessageTable
     private readonly ImmutableArray<string?> templates;
     private readonly Func<string, string> quote;
 
-    /// <summary>Creates a table of templates. "{0}" is the first argument, and "{0:q}" is the same in quotes.</summary>
+    /// <summary>
+    /// Creates a table of templates. "{0}" is the first argument, and "{0:q}" is that argument in quotes.
+    /// </summary>
     public MessageTable(Func<string, string> quote, ReadOnlySpan<(MessageCode Code, string Template)> templates)
     {
         var byCode = new string?[Enum.GetValues<MessageCode>().Length];
@@ -22,7 +24,7 @@ internal sealed class MessageTable
         this.quote = quote;
     }
 
-    /// <summary>Finds the template of a code; null when the table has none.</summary>
+    /// <summary>Finds the template of a code; null if the table has no template for the code.</summary>
     public string? Find(MessageCode code) => templates[(int)code];
 
     /// <summary>How many arguments a code's template needs.</summary>

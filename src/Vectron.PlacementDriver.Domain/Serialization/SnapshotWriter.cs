@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
 /// <param name="output">Receives the lines.</param>
 /// <param name="level">The feature level whose format is used.</param>
 /// <param name="withMessages">
-/// False leaves out everything that only people read, for <see cref="StateHash"/>. The result cannot be read back.
+/// False leaves out all human-readable text, for <see cref="StateHash"/>. The result cannot be read back.
 /// </param>
 internal sealed class SnapshotWriter(Stream output, int level, bool withMessages) : IDisposable
 {

@@ -6,7 +6,9 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
 /// The hash that nodes compare to find out whether their states are equal. Hashes of different versions are not
 /// comparable.
 /// </summary>
-/// <param name="Version">What the hash covers: 1 for the whole snapshot, 2 for everything except what only people read.</param>
+/// <param name="Version">
+/// What the hash covers: 1 for the whole snapshot, 2 for everything except human-readable text.
+/// </param>
 /// <param name="Hash">SHA-256, lower-case hex.</param>
 public readonly record struct StateHash(int Version, string Hash)
 {

@@ -36,7 +36,8 @@ internal static class LogSetup
 
         if (level > LogEventLevel.Debug)
         {
-            // If the web server may log requests at any level, each call costs an activity and a log scope that nobody sees.
+            // While this category is enabled at any level, the web server creates an activity and a log scope for each
+            // call, even if nothing is logged.
             logging.MinimumLevel.Override("Microsoft.AspNetCore.Hosting.Diagnostics", LevelAlias.Off);
             logging.Filter.ByExcluding(IsAbandonedCall);
         }
@@ -56,8 +57,9 @@ internal static class LogSetup
         }
     }
 
-    // The gRPC library logs an error when a client gives up a call before its request has arrived. It also does when the deadline
-    // ends the response just as the answer is written, so that the web server refuses the write.
+    // The gRPC library logs an error when a client cancels a call before the request has arrived. The library also logs
+    // an error when the deadline ends a response just before the answer is written, because the web server then refuses
+    // the write.
     private static bool IsAbandonedCall(LogEvent entry) =>
         entry.Exception is IOException or InvalidOperationException { Source: "Microsoft.AspNetCore.Server.Kestrel.Core" }
         && entry.Properties.GetValueOrDefault("SourceContext") is ScalarValue { Value: "Grpc.AspNetCore.Server.ServerCallHandler" };

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 
 /// <summary>
-/// Recent problems on this node that only an operator can fix. <c>vectron-pd doctor</c> and the page show them, whichever node
-/// they ask.
+/// Recent problems on this node that only an operator can fix. <c>vectron-pd doctor</c> and the page show these
+/// notices, no matter which node they connect to.
 /// </summary>
 internal sealed class OperatorNotices(TimeProvider time)
 {
@@ -25,8 +25,8 @@ internal sealed class OperatorNotices(TimeProvider time)
         }
     }
 
-    /// <summary>Adds a notice. If it is already known, its hour starts again.</summary>
-    /// <returns>Whether it is new.</returns>
+    /// <summary>Adds a notice, which expires after an hour. Adding the same notice again restarts that hour.</summary>
+    /// <returns>Whether the notice is new.</returns>
     public bool Add(string text)
     {
         lock (sync)

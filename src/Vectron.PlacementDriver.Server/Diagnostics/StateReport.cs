@@ -11,7 +11,7 @@ internal sealed class StateReport(IReplica replica)
     private PlacementSnapshot? hashed;
     private string hash = "";
 
-    /// <summary>This node and its state, now.</summary>
+    /// <summary>Describes this node and its current state.</summary>
     public StateDescription Take()
     {
         var snapshot = replica.Current;

@@ -13,14 +13,14 @@ namespace Vectron.PlacementDriver.Server.Diagnostics;
 /// <summary>Sends metrics and traces to an OpenTelemetry collector, if one is configured.</summary>
 internal static class TelemetryExport
 {
-    // The activity sources of .NET's own clients. Each call between nodes creates a span in both, and the HTTP client sends the
-    // trace context.
+    // The activity sources of .NET's own clients. Each call between nodes creates a span in both sources, and the HTTP
+    // client sends the trace context.
     private const string GrpcCalls = "Grpc.Net.Client";
     private const string HttpRequests = "System.Net.Http";
 
     /// <summary>
-    /// Adds the environment variables that OpenTelemetry specifies (<c>OTEL_…</c>): intervals, headers, resource attributes. Its
-    /// library reads them from the program's configuration.
+    /// Adds the environment variables that OpenTelemetry specifies (<c>OTEL_…</c>): intervals, headers, resource
+    /// attributes. The OpenTelemetry library reads these variables from the program's configuration.
     /// </summary>
     public static IConfigurationBuilder AddTelemetryVariables(this IConfigurationBuilder configuration) =>
         configuration.AddInMemoryCollection(Environment.GetEnvironmentVariables()
@@ -28,7 +28,10 @@ internal static class TelemetryExport
             .Select(variable => KeyValuePair.Create((string)variable.Key, (string?)variable.Value))
             .Where(variable => variable.Key.StartsWith("OTEL_", StringComparison.Ordinal)));
 
-    /// <summary>Adds the export that <c>-otlp-endpoint</c> configures. Without it nothing listens, and traces cost nothing.</summary>
+    /// <summary>
+    /// Adds the export that <c>-otlp-endpoint</c> configures. Without that flag, no trace listener is registered, so
+    /// tracing costs nothing.
+    /// </summary>
     public static IOpenTelemetryBuilder AddExport(this IOpenTelemetryBuilder telemetry, PlacementDriverOptions options)
     {
         // OTEL_SERVICE_NAME and OTEL_RESOURCE_ATTRIBUTES are read last, so the operator's values win.

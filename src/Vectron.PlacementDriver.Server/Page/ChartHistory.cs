@@ -59,7 +59,8 @@ internal sealed class ChartHistory(IReplica replica, TimeProvider time) : IHoste
                 queries = state.Workers.Values.Sum(worker => worker.Load.MilliQueriesPerSecond / Thousandths);
             }
 
-            // The first state that a node loads holds the cluster's whole past, not the changes of one second.
+            // The first state that a node loads contains the cluster's whole history, so its changes do not count
+            // towards the rate.
             var changes = sampled.Revision == 0 ? 0 : Math.Max(0, state.Revision - sampled.Revision);
             samples.Enqueue(new ChartSample(++sequence, time.GetUtcNow().ToUnixTimeMilliseconds(), changes / elapsed.TotalSeconds, queries));
             if (samples.Count > Kept)

@@ -31,7 +31,7 @@ internal sealed class JournalKeeper(Journal journal, IReplica replica, TimeProvi
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
         {
-            // The node stops.
+            // The node is stopping.
         }
     }
 }

@@ -4,7 +4,8 @@ using Vectron.PlacementDriver.Replication;
 namespace Vectron.PlacementDriver.Server.Page;
 
 /// <summary>
-/// The status of the members, shared by all browsers. It is refreshed every two seconds, and only while somebody watches.
+/// The status of the members, shared by all browsers. The status is refreshed every two seconds while a browser has the
+/// page open.
 /// </summary>
 internal sealed class MemberWatch(IReplica replica, TimeProvider time)
 {
@@ -15,7 +16,10 @@ internal sealed class MemberWatch(IReplica replica, TimeProvider time)
     private ImmutableArray<MemberReport> known = [];
     private long asked;
 
-    /// <summary>Returns the last known reports. Waits only for the very first ones; a running survey provides the next.</summary>
+    /// <summary>
+    /// Returns the last known reports. Only the first call waits for the members to answer. After that, the reports are
+    /// refreshed in the background.
+    /// </summary>
     public async ValueTask<ImmutableArray<MemberReport>> GetAsync(CancellationToken cancellationToken)
     {
         Task<ImmutableArray<MemberReport>> survey;

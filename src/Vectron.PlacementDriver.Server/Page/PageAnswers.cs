@@ -5,7 +5,9 @@ using Vectron.PlacementDriver.Replication;
 
 namespace Vectron.PlacementDriver.Server.Page;
 
-/// <summary>Answers the requests of the page besides its feed, from this node's own state and without asking the leader.</summary>
+/// <summary>
+/// Answers the page's API requests, except for the feed. Uses this node's own state, without asking the leader.
+/// </summary>
 internal sealed class PageAnswers(IReplica replica, TimeProvider time)
 {
     // Browsers share an answer for this long: finding all moves that a large state needs takes a while.
@@ -15,7 +17,9 @@ internal sealed class PageAnswers(IReplica replica, TimeProvider time)
     private PageProgress? progress;
     private long progressAt;
 
-    /// <summary>Explains a shard; with <c>?worker=ID</c> also why it is on that worker or not.</summary>
+    /// <summary>
+    /// Explains a shard. With <c>?worker=ID</c>, also explains why the shard is or is not on that worker.
+    /// </summary>
     public Task ExplainAsync(HttpContext context)
     {
         var state = replica.Current;

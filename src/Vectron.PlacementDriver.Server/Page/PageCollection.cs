@@ -3,11 +3,11 @@ using Vectron.PlacementDriver.Domain.Collections;
 namespace Vectron.PlacementDriver.Server.Page;
 
 /// <summary>A collection, as the page shows it.</summary>
-/// <param name="Name">Its name.</param>
+/// <param name="Name">The collection's name.</param>
 /// <param name="Dimension">Components of each vector.</param>
 /// <param name="Distance">The distance metric, in lower case.</param>
 /// <param name="Factor">Replicas that each shard should have.</param>
-/// <param name="Created">When it was created, Unix milliseconds of the cluster's clock.</param>
+/// <param name="Created">The creation time, in Unix milliseconds by the cluster clock.</param>
 internal sealed record PageCollection(string Name, int Dimension, string Distance, int Factor, long Created)
 {
     /// <summary>Describes a collection.</summary>

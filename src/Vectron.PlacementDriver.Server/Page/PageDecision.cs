@@ -3,9 +3,9 @@ using Vectron.PlacementDriver.Domain.Placement.Deciders;
 namespace Vectron.PlacementDriver.Server.Page;
 
 /// <summary>What one decider says about a shard on a worker.</summary>
-/// <param name="Decider">Its name.</param>
+/// <param name="Decider">The decider's name.</param>
 /// <param name="Verdict">yes, throttle or no.</param>
-/// <param name="Sentence">Why.</param>
+/// <param name="Sentence">The reason for the verdict.</param>
 internal sealed record PageDecision(string Decider, string Verdict, string Sentence)
 {
     /// <summary>Describes a decision.</summary>

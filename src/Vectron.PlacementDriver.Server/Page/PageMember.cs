@@ -5,20 +5,20 @@ using Vectron.PlacementDriver.Server.Diagnostics;
 namespace Vectron.PlacementDriver.Server.Page;
 
 /// <summary>A node of the cluster, as the page shows it.</summary>
-/// <param name="Id">Its id.</param>
-/// <param name="GrpcAddress">Where clients reach it; empty while it has not announced its address.</param>
-/// <param name="RaftAddress">Where the other nodes reach it.</param>
-/// <param name="Version">The version of its program.</param>
-/// <param name="MaxFeatureLevel">The highest feature level that it supports; 0 when it does not answer.</param>
-/// <param name="Problem">Why nothing else is known about it; empty when it answers.</param>
-/// <param name="Role">leader, follower, candidate or stopped; empty when it does not answer.</param>
-/// <param name="Term">Its Raft term.</param>
-/// <param name="LastIndex">The last entry in its log.</param>
-/// <param name="AppliedIndex">The last log entry applied to its state.</param>
-/// <param name="WaitingFor">Why it does not serve; empty when it does.</param>
-/// <param name="DiskFree">Free bytes on the disk of its data directory.</param>
+/// <param name="Id">The node's id.</param>
+/// <param name="GrpcAddress">The address for clients; empty until the node has announced it.</param>
+/// <param name="RaftAddress">The address for the other nodes.</param>
+/// <param name="Version">The version of the node's program.</param>
+/// <param name="MaxFeatureLevel">The highest feature level that the node supports; 0 when it does not answer.</param>
+/// <param name="Problem">Why the node's status is unknown; empty if the node answers.</param>
+/// <param name="Role">leader, follower, candidate or stopped; empty when the node does not answer.</param>
+/// <param name="Term">The node's Raft term.</param>
+/// <param name="LastIndex">The last entry in the node's log.</param>
+/// <param name="AppliedIndex">The last log entry applied to the node's state.</param>
+/// <param name="WaitingFor">Why the node cannot serve; empty if the node is serving.</param>
+/// <param name="DiskFree">Free bytes on the disk of the node's data directory.</param>
 /// <param name="DiskTotal">The size of that disk, in bytes.</param>
-/// <param name="Notices">Its recent notices about problems that an operator has to fix.</param>
+/// <param name="Notices">The node's recent notices about problems that an operator has to fix.</param>
 internal sealed record PageMember(
     ulong Id,
     string GrpcAddress,

@@ -6,20 +6,22 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Server.Page;
 
 /// <summary>A move in progress, as the page shows it.</summary>
-/// <param name="Kind">Why replicas change.</param>
-/// <param name="Phase">Its current phase.</param>
-/// <param name="From">The worker whose replica leaves; 0 when none does.</param>
-/// <param name="To">The worker that gets a replica; 0 when none does.</param>
-/// <param name="Began">When it began, Unix milliseconds of the cluster's clock.</param>
-/// <param name="Since">When its phase began, likewise.</param>
+/// <param name="Kind">The kind of move.</param>
+/// <param name="Phase">The move's current phase.</param>
+/// <param name="From">The worker whose replica leaves; 0 if the move only adds a replica.</param>
+/// <param name="To">The worker that gets a replica; 0 if the move only removes a replica.</param>
+/// <param name="Began">When the move began, in Unix milliseconds by the cluster clock.</param>
+/// <param name="Since">When the current phase began, by the same clock.</param>
 /// <param name="Attempts">How often the current phase has timed out.</param>
-/// <param name="Behind">Log entries of the shard's group that the target lacked at its last heartbeat; 0 when not known.</param>
-/// <param name="Waits">What it waits for, in words.</param>
-/// <param name="Reason">Why it was begun, in words.</param>
+/// <param name="Behind">
+/// Log entries of the shard's group that the target lacked at the move's last heartbeat; 0 when not known.
+/// </param>
+/// <param name="Waits">What the move waits for, in words.</param>
+/// <param name="Reason">Why the move was started, in words.</param>
 internal sealed record PageMove(
     string Kind, string Phase, ulong From, ulong To, long Began, long Since, int Attempts, ulong Behind, string Waits, string Reason)
 {
-    /// <summary>Describes the move of a shard; null when it has none.</summary>
+    /// <summary>Describes the move of a shard; null if the shard is not moving.</summary>
     public static PageMove? Of(PlacementSnapshot state, Shard shard) => shard.Move is not { } move ? null : new PageMove(
         MoveName.Of(move.Kind),
         MoveName.Of(move.Phase),

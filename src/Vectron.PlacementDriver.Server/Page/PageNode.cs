@@ -1,15 +1,15 @@
 namespace Vectron.PlacementDriver.Server.Page;
 
 /// <summary>The node that serves the page, as the page shows it.</summary>
-/// <param name="Id">Its id.</param>
+/// <param name="Id">The node's id.</param>
 /// <param name="Role">leader, follower, candidate or stopped.</param>
-/// <param name="Term">Its Raft term.</param>
-/// <param name="Leader">The leader it knows; 0 for none.</param>
-/// <param name="LastIndex">The last entry in its log.</param>
+/// <param name="Term">The node's Raft term.</param>
+/// <param name="Leader">The leader that the node knows; 0 for none.</param>
+/// <param name="LastIndex">The last entry in the node's log.</param>
 /// <param name="CommitIndex">The last entry known to be committed.</param>
-/// <param name="AppliedIndex">The last log entry applied to its state.</param>
-/// <param name="WaitingFor">Why it does not serve; empty when it does.</param>
-/// <param name="Version">The version of its program.</param>
+/// <param name="AppliedIndex">The last log entry applied to the node's state.</param>
+/// <param name="WaitingFor">Why the node cannot serve; empty if the node is serving.</param>
+/// <param name="Version">The version of the node's program.</param>
 internal sealed record PageNode(
     ulong Id,
     string Role,

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <param name="Moving">Moves in progress.</param>
 /// <param name="Wanted">Moves that the state needs and that have not started.</param>
 /// <param name="Completed">Moves completed in the last ten minutes.</param>
-/// <param name="Sentences">The same in words, with an estimate of what is left.</param>
+/// <param name="Sentences">The progress in words, with an estimate of what is left.</param>
 internal sealed record PageProgress(
     long Revision, int Moving, int Wanted, int Completed, IReadOnlyList<string> Sentences)
 {

@@ -4,16 +4,16 @@ using Vectron.PlacementDriver.Domain;
 namespace Vectron.PlacementDriver.Server.Page;
 
 /// <summary>
-/// Finds the differences between two sorted maps of immutable values. States share unchanged values, so comparing references is
-/// enough: one walk, without comparing a single field.
+/// Finds the differences between two sorted maps of immutable values. States share unchanged values, so a single pass
+/// that compares references is enough.
 /// </summary>
 internal static class SnapshotChanges
 {
-    /// <summary>Finds new and changed values, and the ids of removed ones, both in order of the ids.</summary>
+    /// <summary>Finds new and changed values, and the ids of removed values, both in order of the ids.</summary>
     public static (List<T> Changed, List<ulong> Removed) Between<T>(IdDictionary<T> before, IdDictionary<T> after)
         where T : class => ReferenceEquals(before, after) ? ([], []) : Between(before, after, Comparer<ulong>.Default);
 
-    /// <summary>Finds new and changed values, and the keys of removed ones, both in order of the keys.</summary>
+    /// <summary>Finds new and changed values, and the keys of removed values, both in order of the keys.</summary>
     public static (List<TValue> Changed, List<TKey> Removed) Between<TKey, TValue>(
         ImmutableSortedDictionary<TKey, TValue> before, ImmutableSortedDictionary<TKey, TValue> after)
         where TKey : notnull

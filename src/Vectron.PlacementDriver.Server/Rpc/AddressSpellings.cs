@@ -13,7 +13,9 @@ internal sealed class AddressSpellings
 
     public AddressSpellings(IReplica replica) => replica.Observe(Update);
 
-    /// <summary>Returns the address in the letter case that the cluster has stored; null if no worker has it.</summary>
+    /// <summary>
+    /// Returns the address in the letter case that the cluster has stored; null if no worker has the address.
+    /// </summary>
     public string? Find(PlacementSnapshot state, string address)
     {
         if (state.WorkerIdsByRaftAddress.ContainsKey(address))
@@ -31,7 +33,7 @@ internal sealed class AddressSpellings
     {
         lock (sync)
         {
-            // Rebuild the index occasionally to drop unused addresses. Until then, Find filters them out.
+            // Rebuild the index occasionally to drop unused addresses. Until then, Find filters out unused addresses.
             if (changes is null || spellings.Count > (2 * state.WorkerIdsByRaftAddress.Count) + MaxOutdated)
             {
                 spellings.Clear();

@@ -9,10 +9,10 @@ namespace Vectron.PlacementDriver.Server.Rpc;
 /// <summary>The answer to DescribeCopies.</summary>
 internal static class CopyDescriptions
 {
-    // A page ends with the shard that reaches this number. Fits easily into a message of 4 MiB.
+    // A page ends after the shard that brings it to this many copies. Such a page fits easily into a 4 MiB message.
     private const int CopiesPerPage = 3_000;
 
-    /// <summary>One page.</summary>
+    /// <summary>Builds one page of the response.</summary>
     public static DescribeCopiesResponse Page(PlacementSnapshot snapshot, DescribeCopiesRequest request)
     {
         var response = new DescribeCopiesResponse { Revision = snapshot.Revision };

@@ -4,8 +4,8 @@ using Contract = Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Server.Rpc;
 
 /// <summary>
-/// The service that workers, gateways and operators call. Each method validates and maps the request, asks the replica and
-/// maps the answer. One file per subject.
+/// The service that workers, gateways and operators call. Each method validates and maps the request, reads or proposes
+/// through the replication layer, and maps the result. The class is split into one file per subject.
 /// </summary>
 internal sealed partial class PlacementService(
     ReplicaCalls calls, IReplica replica, AssignmentCache assignments, RerankerRoundRobin rerankers, WorkerAddresses addresses, TimeProvider time, ILogger<PlacementService> logger)

@@ -24,7 +24,7 @@ internal sealed class RequestCheck
         }
     }
 
-    /// <summary>Returns the command, or throws INVALID_ARGUMENT if it or any field is invalid.</summary>
+    /// <summary>Returns the command, or throws INVALID_ARGUMENT if the command or any field is invalid.</summary>
     public T Pass<T>(T command)
         where T : Command
     {

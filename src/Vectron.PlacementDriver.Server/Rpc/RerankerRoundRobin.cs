@@ -10,7 +10,7 @@ internal sealed class RerankerRoundRobin
     private ulong last;
 
     /// <summary>Returns the healthy reranker with the next higher id, wrapping around after the highest.</summary>
-    /// <returns>Null when none is healthy.</returns>
+    /// <returns>Null if no reranker is healthy.</returns>
     public Reranker? Next(PlacementSnapshot snapshot)
     {
         lock (sync)

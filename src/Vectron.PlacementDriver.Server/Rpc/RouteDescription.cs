@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Server.Rpc;
 
-/// <summary>Describes where a vector is.</summary>
+/// <summary>Builds the response to GetWorker.</summary>
 internal static class RouteDescription
 {
     // How long a gateway may keep a route without asking again.

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Server.Rpc;
 /// <summary>Request metadata and response trailers.</summary>
 internal static class RpcMetadata
 {
-    /// <summary>Request: how fresh a read must be, <see cref="Local"/> or <see cref="Linearizable"/>.</summary>
+    /// <summary>Request header: how fresh a read must be, <see cref="Local"/> or <see cref="Linearizable"/>.</summary>
     public const string Consistency = "consistency";
 
     /// <summary>The read uses this node's own state, which may lag behind.</summary>
@@ -15,7 +15,9 @@ internal static class RpcMetadata
     /// <summary>The read sees every write acknowledged before the call. This is the default.</summary>
     public const string Linearizable = "linearizable";
 
-    /// <summary>Request: identifies one intended write, 1 to 128 printable ASCII characters without spaces.</summary>
+    /// <summary>
+    /// Request header: identifies one intended write, 1 to 128 printable ASCII characters without spaces.
+    /// </summary>
     public const string IdempotencyKey = "idempotency-key";
 
     /// <summary>Trailer: the log index of the state that the response is based on.</summary>
@@ -45,7 +47,8 @@ internal static class RpcMetadata
     /// <summary>The caller's idempotency key, or null.</summary>
     public static string? Key(ServerCallContext call) => Single(call, IdempotencyKey);
 
-    // ServerCallContext.RequestHeaders would copy every header of every call to find one that is rarely there.
+    // Avoid ServerCallContext.RequestHeaders: it copies all headers of the call, and the header needed here is rarely
+    // present.
     private static string? Single(ServerCallContext call, string name) =>
         !call.GetHttpContext().Request.Headers.TryGetValue(name, out var values) ? null
         : values.Count == 1 ? values[0]

@@ -30,11 +30,14 @@ internal static class SettingDescription
         return described;
     }
 
-    /// <summary>The answer to a change that created a revision; empty when the history no longer has it.</summary>
+    /// <summary>
+    /// Builds the response for the change that created a revision. The list of changes is empty if the history no
+    /// longer has that revision.
+    /// </summary>
     public static UpdateSettingsResponse Of(long revision, IEnumerable<SettingsRevision> history) =>
         Of(revision, history.Where(entry => entry.Revision == revision).SelectMany(entry => entry.Changes));
 
-    /// <summary>The answer to a change.</summary>
+    /// <summary>Builds the response for a list of changes.</summary>
     public static UpdateSettingsResponse Of(long revision, IEnumerable<SettingChange> changes)
     {
         var response = new UpdateSettingsResponse { Revision = revision };

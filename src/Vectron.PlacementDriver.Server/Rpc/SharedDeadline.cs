@@ -1,7 +1,8 @@
 namespace Vectron.PlacementDriver.Server.Rpc;
 
 /// <summary>
-/// Provides a deadline for calls that have none. All calls that begin within the same second share one timer.
+/// Provides a deadline for calls that arrive without a deadline. All calls that begin within the same second share one
+/// timer.
 /// </summary>
 /// <param name="after">How long calls may take. The deadline may fire up to a second early.</param>
 /// <param name="time">The clock.</param>

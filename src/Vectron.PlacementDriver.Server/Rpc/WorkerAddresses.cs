@@ -6,8 +6,9 @@ namespace Vectron.PlacementDriver.Server.Rpc;
 
 /// <summary>
 /// Checks the addresses with which workers register. A worker is identified by its raft address, ignoring case. If two
-/// workers share one, for example because a configuration was copied, they look like a single worker that keeps
-/// changing its gRPC address, and routes alternate between them. This class detects that and warns the operator.
+/// workers share a Raft address, for example because a configuration was copied, they look like a single worker that
+/// keeps changing its gRPC address, and routes alternate between the two workers. This class detects that situation and
+/// warns the operator.
 /// </summary>
 internal sealed partial class WorkerAddresses(AddressSpellings spellings, OperatorNotices notices, TimeProvider time, ILogger<WorkerAddresses> logger)
 {
