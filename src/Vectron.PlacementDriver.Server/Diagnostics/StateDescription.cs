@@ -9,10 +9,10 @@ namespace Vectron.PlacementDriver.Server.Diagnostics;
 /// <param name="CommitIndex">The last entry that the node knows to be committed.</param>
 /// <param name="AppliedIndex">The last log entry applied to the node's state.</param>
 /// <param name="StateIndex">The last applied entry that contained commands. The hash belongs to the state at this index.</param>
-/// <param name="Revision">The state's revision: the number of changes that the node reflects.</param>
+/// <param name="Revision">The state's revision: the number of changes applied to the state.</param>
 /// <param name="ClockUnixMs">The cluster's clock.</param>
-/// <param name="ClusterNumber">The cluster's number; 0 before the node's first command.</param>
-/// <param name="ClusterUid">The cluster's random id; empty before the node's first command.</param>
+/// <param name="ClusterNumber">The cluster's number; 0 before the cluster's first command.</param>
+/// <param name="ClusterUid">The cluster's random id; empty before the cluster's first command.</param>
 /// <param name="AssignmentsEpoch">The number of changes to the workers' assignments.</param>
 /// <param name="Workers">Registered workers.</param>
 /// <param name="Collections">Collections.</param>

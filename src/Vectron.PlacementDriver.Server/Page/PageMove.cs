@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <param name="Since">When the current phase began, by the same clock.</param>
 /// <param name="Attempts">How often the current phase has timed out.</param>
 /// <param name="Behind">
-/// Log entries of the shard's group that the target lacked at the move's last heartbeat; 0 when not known.
+/// Log entries of the shard's group that the target lacked at its last heartbeat; 0 when not known.
 /// </param>
 /// <param name="Waits">What the move waits for, in words.</param>
 /// <param name="Reason">Why the move was started, in words.</param>
