@@ -49,7 +49,7 @@ public sealed class BackupFileTests
 
     [Fact]
     public void Check_TwoBackupsInOneFile_ReportsTrailingData() =>
-        FluentActions.Invoking(() => Read($"{WithEnd(Header)}\n{WithEnd(Header)}")).Should().Throw<InvalidDataException>().WithMessage("*goes on after its last line");
+        FluentActions.Invoking(() => Read($"{WithEnd(Header)}\n{WithEnd(Header)}")).Should().Throw<InvalidDataException>().WithMessage("*has data after its checksum");
 
     [Fact]
     public void Check_OfACompressedBackup_SaysThatItMustBeDecompressed()
@@ -67,9 +67,9 @@ public sealed class BackupFileTests
     [Theory]
     [InlineData("is not a backup", """{"format":"notes"}""")]
     [InlineData("line 1", """{"format":5,"version":1}""")]
-    [InlineData("of another version", """{"format":"vectron placement driver snapshot"}""")]
-    [InlineData("of another version", """{"format":"vectron placement driver snapshot","version":0}""")]
-    [InlineData("of another version", """{"format":"vectron placement driver snapshot","version":99}""")]
+    [InlineData("unsupported format version", """{"format":"vectron placement driver snapshot"}""")]
+    [InlineData("unsupported format version", """{"format":"vectron placement driver snapshot","version":0}""")]
+    [InlineData("unsupported format version", """{"format":"vectron placement driver snapshot","version":99}""")]
     [InlineData("line 1", """{"format":"vectron placement driver snapshot","version":"1"}""")]
     [InlineData("line 2", Header, "5")]
     [InlineData("line 2", Header, "[]")]

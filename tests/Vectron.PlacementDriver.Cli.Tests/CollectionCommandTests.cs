@@ -74,7 +74,7 @@ public sealed class CollectionCommandTests
             },
             () => "the workers release the deleted shards");
 
-        (await creating).Output.Trim().Should().Be("notes is created, and every shard of it has a leader");
+        (await creating).Output.Trim().Should().Be("notes is created, and all its shards have a leader");
         (await creating).Errors.Should().Contain("shards of notes without a leader: 0 left");
         timedOut.ExitCode.Should().Be(8, timedOut.ToString());
         timedOut.Output.Trim().Should().StartWith("notes is deleted; its workers are removing its shards; ").And.EndWith("; the change continues");

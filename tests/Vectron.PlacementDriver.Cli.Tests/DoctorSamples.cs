@@ -3,7 +3,10 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary>A healthy driver and healthy workers for the checks of <c>doctor</c>, each with at most one named change.</summary>
+/// <summary>
+/// Sample input for the checks of <c>doctor</c>: a healthy driver and healthy workers, each with at most one named
+/// change.
+/// </summary>
 internal static class DoctorSamples
 {
     private const long GiB = 1L << 30;
@@ -23,7 +26,7 @@ internal static class DoctorSamples
             case "down": last.Problem = "no answer"; break;
             case "directory": (last.Problem, last.ProblemKind) = ("runs on another data directory", NodeProblem.OtherDirectory); break;
 
-            // A node of the first release answered.
+            // Nodes of the first release describe the problem only in text, without a kind.
             case "directory-in-words": last.Problem = "this is node 3 (a1), the caller, node 1, knows it as a2: its data directory is not the one that was admitted"; break;
             case "refused-in-words": last.Problem = "node 3 was refused: its certificate is not signed by an authority of -tls-ca"; break;
             case "refused": last.ProblemKind = NodeProblem.Certificate; last.Problem = "node 3 was refused: the certificate 'CN=n3' (serial 01) is valid from 2025-01-01 00:00:00Z to 2025-12-31 00:00:00Z only"; break;
@@ -34,7 +37,7 @@ internal static class DoctorSamples
             case "clock-behind": last.ClockOffsetMs = -2_100; break;
             case "clock-within": last.ClockOffsetMs = 2_000; break;
 
-            // No clock can be told more exactly than the answer took.
+            // A clock offset cannot be measured more precisely than the round-trip time.
             case "clock-unsure": (last.ClockOffsetMs, last.RoundTripUs) = (3_000, 3_000_000); break;
             case "disk-low": last.DiskFreeBytes = 5 * GiB; break;
             case "disk-full": last.DiskFreeBytes = GiB - 1; break;
@@ -88,36 +91,16 @@ internal static class DoctorSamples
             Settings = { ["replication_factor"] = 3 },
         };
         state.Workers.AddRange(Enumerable.Range(1, 4).Select(Worker));
-        var (last, shard) = (state.Workers[3], state.Shards[0]);
+        var last = state.Workers[3];
         switch (change)
         {
             case "": break;
-            case "down": (last.Healthy, last.Serving, last.Replicas) = (false, false, 7); break;
-            case "down-empty": (last.Healthy, last.Serving, last.Replicas) = (false, false, 0); break;
-            case "retired": (last.Healthy, last.Serving, last.Replicas, last.State) = (false, false, 7, "retired"); break;
-            case "drained": (last.State, last.Replicas) = ("draining", 0); break;
-            case "draining": (last.State, last.Replicas) = ("draining", 1); break;
-            case "joining": last.Serving = false; break;
-            case "strange": last.StrangeShardId = 99; break;
-            case "later": (last.StrangeShardId, last.ShowsLaterState) = (99, true); break;
-            case "hung": last.HungShards.AddRange([1, 2, 3, 4, 5, 6]); break;
-            case "disk": last.Load.DiskMilliPercent = 85_001; break;
-            case "disk-enough": last.Load.DiskMilliPercent = 85_000; break;
             case "loopback": last.GrpcAddress = "127.0.0.1:1"; break;
             case "loopback-raft": last.RaftAddress = "localhost:2"; break;
             case "same-address": last.GrpcAddress = "w3:1"; break;
 
             // A worker with a new disk gets a new id at its old address.
             case "replaced": (last.GrpcAddress, last.Healthy, last.Serving, last.State) = ("w3:1", false, false, "retired"); break;
-            case "factor": state.Collections[0].ReplicationFactor = 5; break;
-            case "factor-setting": state.Settings["replication_factor"] = 5; break;
-            case "search-only": last.SearchOnly = true; break;
-            case "leaderless": shard.LeaderId = 0; break;
-            case "leader-down": state.Workers[0].Serving = false; break;
-            case "replica-down": state.Workers[1].Serving = false; break;
-
-            // A shard that goes away needs no leader and no majority.
-            case "retiring": (shard.Retiring, shard.LeaderId) = (true, 0); break;
             case "one-machine":
                 foreach (var worker in state.Workers)
                 {

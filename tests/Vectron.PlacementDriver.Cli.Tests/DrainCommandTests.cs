@@ -18,7 +18,7 @@ public sealed class DrainCommandTests
             Move = new MoveView { Kind = "drain", Phase = "removing", SourceWorkerId = 1, TargetWorkerId = 4 },
         };
 
-        DrainCommand.HeldBy(Picture(shard, held: 1), 1).Should().Be(1, "its removal from the list would still be refused");
+        DrainCommand.HeldBy(Picture(shard, held: 1), 1).Should().Be(1, "removing the worker would still be refused");
         shard.Move = null;
         DrainCommand.HeldBy(Picture(shard, held: 0), 1).Should().Be(0);
     }
@@ -27,18 +27,30 @@ public sealed class DrainCommandTests
     public void HeldBy_AWorkerThatIsGone_CountsNone() => DrainCommand.HeldBy(ClusterPicture.Empty, 1).Should().Be(0);
 
     [Fact]
-    public void TakenBack_OnceTheWorkerIsNoMoreDraining_SaysSo()
+    public void DetectUndrain_OnceTheWorkerStopsDraining_SaysSo()
     {
-        var end = DrainCommand.TakenBack(1);
+        var end = DrainCommand.DetectUndrain(1);
 
-        end(In("ready")).Should().BeNull("the picture may be older than the drain, or of a driver that never says it");
+        end(In("ready")).Should().BeNull("the picture may predate the drain, or come from a driver that never reports draining");
         end(In("draining")).Should().BeNull();
-        end(In("in maintenance")).Should().BeNull("it may drain all the same");
-        end(ClusterPicture.Empty).Should().BeNull("it was removed: nothing is left");
+        end(In("in maintenance")).Should().BeNull("a worker in maintenance may still be draining");
+        end(ClusterPicture.Empty).Should().BeNull("the worker was removed, so it holds no replicas");
         end(In("ready")).Should().Contain("worker 1 is no longer draining").And.Contain("3 replicas stay");
 
         static ClusterPicture In(string state) => ClusterPicture.Empty.With(
             new StateView { Workers = { new WorkerView { WorkerId = 1, Replicas = 3, State = state } } });
+    }
+
+    [Fact]
+    public void DetectUndrain_OfAWorkerThatIsDown_SaysSo()
+    {
+        var end = DrainCommand.DetectUndrain(1);
+
+        end(Down(draining: true)).Should().BeNull();
+        end(Down(draining: false)).Should().Contain("worker 1 is no longer draining");
+
+        static ClusterPicture Down(bool draining) => ClusterPicture.Empty.With(
+            new StateView { Workers = { new WorkerView { WorkerId = 1, State = "down", Health = "down", Draining = draining } } });
     }
 
     private static ClusterPicture Picture(ShardView shard, int held) => ClusterPicture.Empty.With(

@@ -113,7 +113,7 @@ public sealed class ImportCommandTests(ClusterFixture scene)
         var run = await RunAsync(cluster.Nodes[0], "import", cluster.Nodes[0].Addresses.Grpc, "--dry-run");
 
         run.ExitCode.Should().Be((int)ExitCode.WrongUsage, run.ToString());
-        run.Errors.Should().Contain("is a node of the cluster that is to take over");
+        run.Errors.Should().Contain("is a node of the new cluster");
     }
 
     [Fact]

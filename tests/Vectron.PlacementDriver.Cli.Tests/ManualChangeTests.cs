@@ -44,9 +44,9 @@ public sealed class ManualChangeTests
 
         await scene.GoldenAsync("moves-start-dry-run", "moves", "start", "1", "--from", "1", "--to", "4", "--dry-run");
         await scene.GoldenAsync("moves-start", "moves", "start", "1", "--from", "1", "--to", "4");
-        await scene.GoldenAsync("moves-start-json", "moves", "start", "2", "--from", "1", "--to", "4", "-o", "json");
         (await scene.RunAsync("moves", "cancel", "1", "--dry-run")).Output.Should().Contain("an operator cancelled it");
         await scene.GoldenAsync("moves-cancel", "moves", "cancel", "1");
+        await scene.GoldenAsync("moves-start-json", "moves", "start", "2", "--from", "1", "--to", "4", "-o", "json");
         await scene.GoldenAsync("moves-cancel-json", "moves", "cancel", "2", "-o", "json");
         await scene.GoldenAsync("moves-cancel-dry-run", "moves", "cancel", "2", "--dry-run");
 

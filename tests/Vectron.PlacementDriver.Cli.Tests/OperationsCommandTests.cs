@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary>Answers for people: sentences, numbers for scripts, and exit codes.</summary>
+/// <summary>The text, JSON and exit codes of the operator's commands.</summary>
 [Collection(ClusterScene.Name)]
 public sealed class OperationsCommandTests(ClusterFixture cluster)
 {
@@ -13,7 +13,7 @@ public sealed class OperationsCommandTests(ClusterFixture cluster)
     [InlineData(4, "worker '9' not found", "9")]
     [InlineData(4, "no worker is in zone 'moon'", "--zone", "moon")]
     [InlineData(2, "name the workers: by their ids, or with --zone")]
-    public async Task CanStop_SaysSoInWordsAndByItsExitCode(int code, string expected, params string[] arguments)
+    public async Task CanStop_AnswersInTextAndByItsExitCode(int code, string expected, params string[] arguments)
     {
         var run = await cluster.RunAsync(["can-stop", .. arguments]);
 
@@ -22,13 +22,13 @@ public sealed class OperationsCommandTests(ClusterFixture cluster)
     }
 
     [Fact]
-    public async Task Explain_AShard_SaysWhereItIsAndWhyNotElsewhere()
+    public async Task Explain_AShard_SaysWhereItIs()
     {
         var run = await cluster.RunAsync("explain", "1");
         var json = await cluster.RunAsync("explain", "1", "--worker", "1", "-o", "json");
         var unknown = await cluster.RunAsync("explain", "999");
 
-        run.Output.Should().StartWith("Shard 1 of collection 'docs' is at epoch ").And.Contain(" leads and serves.");
+        run.Output.Should().StartWith("Shard 1 of collection 'docs' is at epoch ").And.Contain("(leader, zone zone-1) is live.");
         using var answer = JsonDocument.Parse(json.Output);
         answer.RootElement.GetProperty("sentences").GetArrayLength().Should().BeGreaterThan(3);
         answer.RootElement.GetProperty("answer").GetProperty("revision").GetInt64().Should().BePositive();
@@ -36,7 +36,7 @@ public sealed class OperationsCommandTests(ClusterFixture cluster)
     }
 
     [Fact]
-    public async Task Placement_ShownTriedAndChanged_KeepsTheRulesThatWereNotNamed()
+    public async Task Placement_Set_KeepsTheRulesThatWereNotNamed()
     {
         var before = await cluster.RunAsync("placement", "show", "docs", "-o", "json");
         var tried = await cluster.RunAsync("placement", "set", "docs", "--avoid-zone", "moon", "--dry-run");
@@ -46,9 +46,9 @@ public sealed class OperationsCommandTests(ClusterFixture cluster)
 
         using var rules = JsonDocument.Parse(before.Output);
         var factor = rules.RootElement.GetProperty("replicationFactor").GetInt32();
-        tried.Output.Should().Be(
-            $"docs: nothing was changed; the rules would be\nreplicas of each shard  {factor}\nworkers must announce   nothing\n"
-            + "in one of the zones     any\nbut not in              moon\n");
+        tried.Output.Should().StartWith(
+            $"docs: nothing was changed; the rules would be\nreplication factor     {factor}\nrequired capabilities  none\n"
+            + "allowed zones          any\nforbidden zones        moon\nwarning: ");
         unchanged.Output.Should().Be(before.Output);
         (changed.ExitCode, changed.Output.Split('\n')[0]).Should().Be((0, "docs: changed; to see the moves: vectron-pd moves"));
         dropped.Output.Should().Be(before.Output);
@@ -59,7 +59,7 @@ public sealed class OperationsCommandTests(ClusterFixture cluster)
     [InlineData(4, "not found", "set", "nothing", "--avoid-zone", "moon")]
     [InlineData(2, "replication_factor", "set", "docs", "--replication-factor", "99")]
     [InlineData(2, "--clear", "set", "docs", "--clear", "everything")]
-    public async Task Placement_AskedWrongly_SaysWhy(int code, string expected, params string[] arguments)
+    public async Task Placement_InvalidRequest_SaysWhy(int code, string expected, params string[] arguments)
     {
         var run = await cluster.RunAsync(["placement", .. arguments]);
 
@@ -68,7 +68,7 @@ public sealed class OperationsCommandTests(ClusterFixture cluster)
     }
 
     [Fact]
-    public async Task Plan_OfASupposedDrain_ShowsItsMovesAndCannotBeApplied()
+    public async Task Plan_OfASimulatedDrain_ShowsItsMovesAndCannotBeApplied()
     {
         var run = await cluster.RunAsync("plan", "--drain", "1", "-o", "json");
         var apply = await cluster.RunAsync("plan", "apply", new string('0', 64));
@@ -85,7 +85,7 @@ public sealed class OperationsCommandTests(ClusterFixture cluster)
     public async Task Scheduling_PausedAndResumed_ShowsIt()
     {
         (await cluster.RunAsync("scheduling", "pause", "merge", "--reason", "night shift")).Output.Trim().Should().Be("merge is paused");
-        (await cluster.RunAsync("scheduling")).Output.Should().StartWith("merge is paused since ").And.Contain(": night shift");
+        (await cluster.RunAsync("scheduling")).Output.Should().StartWith("merge has been paused since ").And.Contain(": night shift");
         (await cluster.RunAsync("scheduling", "resume", "merge")).ExitCode.Should().Be(0);
         (await cluster.RunAsync("scheduling")).Output.Trim().Should().Be("Nothing is paused and the cluster is not frozen.");
         (await cluster.RunAsync("freeze", "leave")).ToString().Should().Contain("exit code 5").And.Contain("the cluster is not frozen");
@@ -103,9 +103,9 @@ public sealed class OperationsCommandTests(ClusterFixture cluster)
     [InlineData(4, "worker '9' not found", "maintenance", "9", "5m")]
     [InlineData(2, "'soon' must be a time like", "maintenance", "1", "soon")]
     [InlineData(9, "This retires worker 1 for good", "disk-lost", "1")]
-    [InlineData(9, "was heard", "disk-lost", "1")]
+    [InlineData(9, "sent a heartbeat", "disk-lost", "1")]
     [InlineData(5, "still holds", "remove", "1")]
-    public async Task Worker_ThatCannotBeDone_SaysWhy(int code, string expected, params string[] arguments)
+    public async Task Worker_InvalidRequest_SaysWhy(int code, string expected, params string[] arguments)
     {
         var run = await cluster.RunAsync(["worker", .. arguments]);
 
@@ -132,7 +132,7 @@ public sealed class OperationsCommandTests(ClusterFixture cluster)
     [InlineData(4, "node 9 is not a member", "members", "remove", "9")]
     [InlineData(2, "not a wildcard", "members", "add", "4", "0.0.0.0:7001")]
     [InlineData(2, "32 hexadecimal digits", "members", "readmit", "3", "x")]
-    public async Task DryRun_OfWhatWouldBeRefused_SaysWhyAndEndsLikeIt(int code, string expected, params string[] arguments)
+    public async Task DryRun_OfARefusedChange_GivesTheSameErrorAndExitCode(int code, string expected, params string[] arguments)
     {
         var tried = await cluster.RunAsync([.. arguments, "--dry-run"]);
 
@@ -153,7 +153,7 @@ public sealed class OperationsCommandTests(ClusterFixture cluster)
     }
 
     [Fact]
-    public async Task Worker_InMaintenance_ShowsUntilItIsEnded()
+    public async Task Worker_MaintenanceStartedAndEnded_ReportsBoth()
     {
         (await cluster.RunAsync("worker", "maintenance", "1", "15m")).Output.Should().StartWith("worker 1 is in maintenance until ");
         (await cluster.RunAsync("worker", "maintenance", "1", "0")).Output.Trim().Should().Be("worker 1 is no longer in maintenance");

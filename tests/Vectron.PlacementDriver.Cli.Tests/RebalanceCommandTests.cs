@@ -30,7 +30,7 @@ public sealed class RebalanceCommandTests
             Shards = { new ShardView { ShardId = 1, Move = new MoveView { Kind = "rebalance" } } },
         });
 
-        RebalanceCommand.DescribeRound(started: false, moving).Should().Be("a round of balancing was under way already");
+        RebalanceCommand.DescribeRound(started: false, moving).Should().Be("a round of balancing was already in progress");
         RebalanceCommand.DescribeRound(started: false, ClusterPicture.Empty).Should().BeNull();
         RebalanceCommand.DescribeRound(started: true, ClusterPicture.Empty).Should().Be("a round of balancing has started");
     }

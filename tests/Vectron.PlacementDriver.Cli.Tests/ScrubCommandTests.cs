@@ -27,7 +27,7 @@ public sealed class ScrubCommandTests
 
         (await scene.RoutedAsync()).Should().Equal(1, 2);
         (await scene.RunAsync("doctor")).Output.Should().Contain("2 shards (1, 2) lack vectors on worker 3");
-        (await scene.RunAsync("shards", "--problems")).Output.Should().Contain("copy on 3 lacks vectors");
+        (await scene.RunAsync("shards", "--problems")).Output.Should().Contain("incomplete copy on worker 3");
         var refused = await scene.RunAsync("worker", "confirm", "3", "--yes", "--rate", "100000");
         (refused.ExitCode, refused.Errors.Contains("worker 3 is not confirmed: shard 1 on worker 3 lacks", StringComparison.Ordinal)).Should().Be((5, true), refused.ToString());
 
@@ -104,7 +104,7 @@ public sealed class ScrubCommandTests
         var run = await scene.RunAsync("scrub", "docs");
 
         run.ExitCode.Should().Be(7);
-        run.Output.Should().Contain("In 2 shards every replica lacks something");
+        run.Output.Should().Contain("In 2 shards every replica lacks vectors");
         (await scene.RoutedAsync()).Should().Equal(1, 2, 3);
     }
 

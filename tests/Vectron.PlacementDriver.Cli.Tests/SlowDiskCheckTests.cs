@@ -13,6 +13,6 @@ public sealed class SlowDiskCheckTests
         var findings = NodeChecks.Run(new GetClusterStatusResponse { LeaderNodeId = 1, Nodes = { node } });
 
         findings.Should().ContainSingle(finding => finding.What == "the disk of node 1 at n1:7001 is slow: recent writes to the log took up to 260 ms")
-            .Which.Severity.Should().Be(Severity.Warning);
+            .Which.Severity.Should().Be(DoctorSeverity.Warning);
     }
 }

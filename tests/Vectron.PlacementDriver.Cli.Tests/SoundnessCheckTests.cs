@@ -17,7 +17,7 @@ public sealed class SoundnessCheckTests
     [InlineData("no-replica", "has no replicas, or two on one worker")]
     [InlineData("replica-twice", "has no replicas, or two on one worker")]
     [InlineData("worker-unknown", "which does not exist")]
-    [InlineData("leader-elsewhere", "which is none of its replicas")]
+    [InlineData("leader-elsewhere", "which is not one of its replicas")]
     public void Run_OfADamagedState_NamesTheDamage(string damage, string expected) => SoundnessChecks.Run(Picture(1, state =>
     {
         var last = state.Shards[1];

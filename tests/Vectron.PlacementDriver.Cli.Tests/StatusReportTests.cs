@@ -6,32 +6,48 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 public sealed class StatusReportTests
 {
     [Fact]
-    public void Of_AFrozenCluster_SaysSoBeforeAllElse()
+    public void Of_Findings_ListsThoseThatDegradeAsProblemsAndTheOthersAsWarnings()
     {
-        var report = StatusReport.Of(new GetClusterStatusResponse
+        var report = StatusReport.Of(Answer(new ClusterHealth
         {
-            Frozen = "it was restored from a backup",
-            Counts = new ClusterCounts { Workers = 3, HealthyWorkers = 1 },
-            Nodes = { new NodeStatus { NodeId = 2, Member = true, Problem = "does not answer" } },
-        });
+            Degraded = true,
+            Findings = { new HealthFinding { Problem = "worker 4 is silent", Degrades = true }, new HealthFinding { Problem = "no spare worker" } },
+        }));
 
         report.Health.Should().Be("degraded");
-        report.Problems.Should().HaveCount(3);
-        report.Problems[0].Should().Contain("frozen").And.Contain("it was restored from a backup");
+        report.Problems.Should().Equal("worker 4 is silent");
+        report.Warnings.Should().Equal("no spare worker");
     }
 
     [Fact]
-    public void Of_WorkersThatHangAndCopiesThatMightBeEmpty_IsNotHealthy()
+    public void Of_OnlyWarnings_IsHealthy()
     {
-        var report = StatusReport.Of(new GetClusterStatusResponse
-        {
-            Counts = new ClusterCounts { Workers = 3, HealthyWorkers = 3, Shards = 16, ImpairedWorkers = 1, DoubtfulShards = 2 },
-        });
+        var report = StatusReport.Of(Answer(new ClusterHealth { Findings = { new HealthFinding { Problem = "no spare worker" } } }));
+
+        (report.Health, report.Problems.Length, report.Warnings.Length).Should().Be(("healthy", 0, 1));
+    }
+
+    [Fact]
+    public void Of_AnOlderNode_SaysThatTheHealthIsUnknown()
+    {
+        var report = StatusReport.Of(Answer(health: null));
+
+        (report.Health, report.ExitCode).Should().Be(("unknown", ExitCode.Done));
+        report.Warnings.Should().ContainSingle().Which.Should().Contain("too old");
+    }
+
+    [Fact]
+    public void Of_AFrozenClusterOfOlderNodes_IsDegraded()
+    {
+        var answer = Answer(health: null);
+        answer.Frozen = "it was restored from a backup";
+        answer.Nodes.Add(new NodeStatus { NodeId = 2, Member = true, Problem = "does not answer" });
+
+        var report = StatusReport.Of(answer);
 
         report.Health.Should().Be("degraded");
         report.Problems.Should().HaveCount(2);
-        report.Problems[0].Should().StartWith("1 workers send heartbeats, but do not serve").And.EndWith("see workers");
-        report.Problems[1].Should().StartWith("2 shards have a replica that might lack vectors").And.EndWith("see doctor");
+        report.Problems[0].Should().Contain("frozen").And.Contain("it was restored from a backup");
     }
 
     [Fact]
@@ -46,11 +62,13 @@ public sealed class StatusReportTests
     }
 
     [Fact]
-    public void Of_AnAnswerOfTheFirstRelease_HasLevel1AndNoLevelsOfNodes()
+    public void Of_AResponseOfTheFirstRelease_HasLevel1AndNoPerNodeLevels()
     {
         var answer = new GetClusterStatusResponse { Counts = new ClusterCounts(), Nodes = { new NodeStatus { NodeId = 1, Member = true } } };
 
         StatusReport.Of(answer).FeatureLevel.Should().Be(1);
         MembersReport.Of(answer).Nodes[0].MaxFeatureLevel.Should().BeNull();
     }
+
+    private static GetClusterStatusResponse Answer(ClusterHealth? health) => new() { Counts = new ClusterCounts(), Health = health };
 }

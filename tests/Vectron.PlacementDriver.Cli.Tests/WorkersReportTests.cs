@@ -13,6 +13,7 @@ public sealed class WorkersReportTests
         var state = new StateView { Workers = { Worker(1), Worker(2), Worker(3), Worker(4) } };
         state.Workers[1].HungShards.AddRange([4UL, 5, 6, 7, 8, 9]);
         state.Workers[3].ShowsLaterState = true;
+        (state.Workers[1].Health, state.Workers[3].Health, state.Workers[0].Draining) = ("impaired", "impaired", true);
 
         var report = WorkersReport.Of(
             ClusterPicture.Empty.With(state), new GetSchedulingResponse { WorkersWithTooLongLists = { 3 } });
@@ -24,17 +25,29 @@ public sealed class WorkersReportTests
         console.Profile.Width = 400;
         report.Render(console);
         var lines = output.ToString().Split('\n');
-        lines.Count(line => line.Contains(" healthy ", StringComparison.Ordinal)).Should().Be(1);
-        lines.Where(line => line.Contains(" impaired ", StringComparison.Ordinal)).Should().HaveCount(3).And.OnlyContain(line => line.Length <= 100);
+        lines.Count(line => line.Contains(" up, draining ", StringComparison.Ordinal)).Should().Be(1);
+        lines.Where(line => line.Contains(" impaired ", StringComparison.Ordinal)).Should().HaveCount(2).And.OnlyContain(line => line.Length <= 100);
         lines.Should().ContainMatch("worker 2: does not serve 6 of its shards: 4, 5, 6, 7, 8, …")
             .And.ContainMatch("worker 3: *longer than 4 MiB*")
-            .And.ContainMatch("worker 4: *has not reached, so it is told nothing");
+            .And.ContainMatch("worker 4: *a newer state than the driver has, so it gets empty lists");
+    }
+
+    [Fact]
+    public void Of_AnOlderNode_DoesNotGuessTheHealth()
+    {
+        var worker = Worker(1);
+        (worker.Health, worker.State) = ("", "ready");
+
+        var report = WorkersReport.Of(ClusterPicture.Empty.With(new StateView { Workers = { worker } }), new GetSchedulingResponse());
+
+        (report.Workers[0].Health, report.Workers[0].State, report.Workers[0].Healthy).Should().Be(("unknown", "ready", true));
     }
 
     private static WorkerView Worker(int id) => new()
     {
         WorkerId = (ulong)id,
         RaftAddress = $"w{id}:9191",
+        Health = "up",
         Healthy = true,
         Serving = true,
         Load = new WorkerLoadView(),

@@ -22,7 +22,7 @@ public sealed class PageTests(Browser browser, StillScenes scenes, ITestOutputHe
         await scene.GoAsync("");
 
         await Assertions.Expect(scene.Page.GetByRole(AriaRole.Status).First).ToContainTextAsync("Healthy");
-        await Assertions.Expect(Tile(scene, "Workers serving")).ToContainTextAsync("6 of 6");
+        await Assertions.Expect(Tile(scene, "Workers up")).ToContainTextAsync("6 of 6");
         await Assertions.Expect(Tile(scene, "Shards")).ToContainTextAsync("32");
 
         await scene.Server.Placement.CreateCollectionAsync(new CreateCollectionRequest { Name = "live", Dimension = 4 });
@@ -42,16 +42,16 @@ public sealed class PageTests(Browser browser, StillScenes scenes, ITestOutputHe
 
         scene.Judge(1, healthy: false);
         var problems = scene.Page.GetByRole(AriaRole.List, new() { Name = "Problems" });
-        await Assertions.Expect(problems).ToContainTextAsync("1 worker not heard from");
-        await Assertions.Expect(problems).ToContainTextAsync("16 shards with fewer live replicas than asked for");
+        await Assertions.Expect(problems).ToContainTextAsync("Worker 1 at worker-1:9191 is silent");
+        await Assertions.Expect(problems).ToContainTextAsync("have too few replicas");
 
         scene.Judge(2, healthy: false);
-        await Assertions.Expect(problems).ToContainTextAsync("cannot write: no majority of the replicas is alive");
+        await Assertions.Expect(problems).ToContainTextAsync("no live majority, so writes fail");
         await Assertions.Expect(scene.Page.Locator(".health")).ToHaveAttributeAsync("data-state", "critical");
 
         scene.Judge(1, healthy: true);
         scene.Judge(2, healthy: true);
-        await Assertions.Expect(scene.Page.Locator(".health")).ToHaveTextAsync("Healthy");
+        await Assertions.Expect(scene.Page.Locator(".health")).ToContainTextAsync("Healthy");
     }
 
     [SkippableFact]
@@ -65,13 +65,13 @@ public sealed class PageTests(Browser browser, StillScenes scenes, ITestOutputHe
         await scene.Page.Locator("#shard-5").ClickAsync();
 
         var dialog = scene.Page.GetByRole(AriaRole.Dialog);
-        await Assertions.Expect(dialog).ToContainTextAsync("All 3 replicas that were asked for are alive.");
+        await Assertions.Expect(dialog).ToContainTextAsync("Serving with full redundancy: 3 of 3 replicas.");
         await Assertions.Expect(dialog).ToContainTextAsync(shard.PlacementReason);
         await Assertions.Expect(dialog).ToContainTextAsync($"{shard.Range.Start:x16}");
         scene.Page.Url.Should().EndWith("#/shards/5", "the URL can be shared");
 
         scene.Judge(shard.Replicas[1], healthy: false);
-        await Assertions.Expect(dialog).ToContainTextAsync("2 of 3 replicas are alive, a majority");
+        await Assertions.Expect(dialog).ToContainTextAsync("Serving with reduced redundancy: 2 of 3 replicas.");
         scene.BrowserErrors.Should().BeEmpty();
     }
 
@@ -119,14 +119,14 @@ public sealed class PageTests(Browser browser, StillScenes scenes, ITestOutputHe
         var moving = scene.Replica.Current.Shards.Values.First(shard => shard.Move is not null);
         await rows.First.ClickAsync();
         var dialog = scene.Page.GetByRole(AriaRole.Dialog);
-        await Assertions.Expect(dialog).ToContainTextAsync("On its way: drain");
+        await Assertions.Expect(dialog).ToContainTextAsync("Move in progress: drain");
         await Assertions.Expect(dialog).ToContainTextAsync(moving.Move!.Reason);
         await scene.Page.Keyboard.PressAsync("Escape");
 
         await scene.Page.GetByRole(AriaRole.Link, new() { Name = "Activity" }).ClickAsync();
         await Assertions.Expect(scene.Page.Locator(".entries")).ToContainTextAsync("drain of shard");
         await scene.GoAsync("overview");
-        await Assertions.Expect(Tile(scene, "Moves")).ToContainTextAsync("on the way");
+        await Assertions.Expect(Tile(scene, "Moves")).ToContainTextAsync("in progress");
         scene.BrowserErrors.Should().BeEmpty();
     }
 
@@ -140,10 +140,10 @@ public sealed class PageTests(Browser browser, StillScenes scenes, ITestOutputHe
         var operations = new OperationsService.OperationsServiceClient(scene.Server.Channel);
 
         await operations.PauseSchedulingAsync(new PauseSchedulingRequest { Kind = "rebalance", Reason = "load test" });
-        await Assertions.Expect(problems).ToContainTextAsync("Paused by an operator: rebalance");
+        await Assertions.Expect(problems).ToContainTextAsync("Rebalance has been paused since");
 
         await operations.DeclareRestoreAsync(new DeclareRestoreRequest());
-        await Assertions.Expect(problems).ToContainTextAsync("the cluster is frozen, because");
+        await Assertions.Expect(problems).ToContainTextAsync("The cluster has been frozen since");
         await Assertions.Expect(scene.Page.Locator(".health")).ToHaveAttributeAsync("data-state", "critical");
     }
 

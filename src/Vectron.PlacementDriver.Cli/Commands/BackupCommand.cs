@@ -20,7 +20,7 @@ internal static class BackupCommand
         {
             if (session.Need(file) == BackupFile.Standard)
             {
-                CommandOutput.ShowAside(await PassOnAsync(session, cancellationToken), session.Json);
+                CommandOutput.ShowAside(await WriteToStandardOutputAsync(session, cancellationToken), session.Json);
             }
             else
             {
@@ -42,7 +42,7 @@ internal static class BackupCommand
     {
         if (File.Exists(path))
         {
-            throw new UsageException($"{path} exists: a backup never replaces another");
+            throw new UsageException($"{path} exists, and backups never overwrite a file");
         }
 
         if (Directory.Exists(path) || !Directory.Exists(Path.GetDirectoryName(Path.GetFullPath(path))))
@@ -85,7 +85,7 @@ internal static class BackupCommand
     }
 
     // Checks the backup while it is written, because standard output cannot be read back.
-    private static async Task<Report> PassOnAsync(Session session, CancellationToken cancellationToken)
+    private static async Task<Report> WriteToStandardOutputAsync(Session session, CancellationToken cancellationToken)
     {
         if (!Console.IsOutputRedirected)
         {

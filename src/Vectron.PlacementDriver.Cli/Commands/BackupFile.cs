@@ -53,7 +53,7 @@ internal static class BackupFile
                     RequireEnd(end, number, Convert.ToHexStringLower(hash.GetHashAndReset()), name);
                     return !lines.MoveNext()
                         ? summary with { Sha256 = end.GetProperty("sha256").GetString()! }
-                        : throw new InvalidDataException($"{name} is damaged: it goes on after its last line");
+                        : throw new InvalidDataException($"{name} is damaged: it has data after its checksum");
                 }
 
                 hash.AppendData(line);
@@ -67,7 +67,7 @@ internal static class BackupFile
             }
         }
 
-        throw new InvalidDataException($"{name} is cut short: its last line, with the checksum, is missing");
+        throw new InvalidDataException($"{name} is truncated: its last line, with the checksum, is missing");
     }
 
     private static JsonDocument Parse(byte[] line, string name, long number)
@@ -91,7 +91,7 @@ internal static class BackupFile
 
         return header.TryGetProperty("version", out var version) && version.GetInt32() is > 0 and <= Version
             ? version.GetInt32()
-            : throw new InvalidDataException($"{name} is of another version of the format than this program reads, {Version}: use the program that wrote it, or a newer one");
+            : throw new InvalidDataException($"{name} has an unsupported format version (this program reads up to {Version}): use the program that wrote it, or a newer one");
     }
 
     // Finds duplicates and missing shards, which a restore would reject only after everything was sent.
@@ -116,7 +116,7 @@ internal static class BackupFile
     {
         if (end.GetProperty("lines").GetInt64() != number - 1)
         {
-            throw new InvalidDataException($"{name} is damaged: it counts {end.GetProperty("lines").GetInt64()} lines, there are {number - 1}");
+            throw new InvalidDataException($"{name} is damaged: it should have {end.GetProperty("lines").GetInt64()} lines, but has {number - 1}");
         }
 
         if (end.GetProperty("sha256").GetString() != sha256)

@@ -38,14 +38,14 @@ internal static class BackupLines
                     throw new InvalidDataException($"{name}: a line is longer than {LongestLine} bytes: this is not a backup");
                 }
             }
-            else if (Take(line) is { Length: > 1 } whole)
+            else if (FinishLine(line) is { Length: > 1 } whole)
             {
                 yield return whole;
             }
         }
     }
 
-    private static byte[] Take(MemoryStream line)
+    private static byte[] FinishLine(MemoryStream line)
     {
         var text = line.GetBuffer().AsSpan(0, (int)line.Length).Trim("\r\n"u8);
         byte[] whole = [.. text.StartsWith(Encoding.UTF8.Preamble) ? text[Encoding.UTF8.Preamble.Length..] : text, (byte)'\n'];

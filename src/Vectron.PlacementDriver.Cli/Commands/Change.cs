@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.CommandLine;
+using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client;
@@ -34,6 +35,9 @@ internal sealed record Change
 
     /// <summary>What else a dry run reports: the risks of the change, and what could not be tried.</summary>
     public Func<Session, CancellationToken, Task<ImmutableArray<string>>>? Dangers { get; init; }
+
+    /// <summary>Whether to try the change first and print the driver's warnings about it.</summary>
+    public bool ShowsWarnings { get; init; }
 
     /// <summary>Whether the change continues after the response, so that it can be waited for.</summary>
     public bool TakesTime { get; init; }
@@ -73,7 +77,7 @@ internal sealed record Change
     {
         if (session.Get(DryRun))
         {
-            return Tell(session, await TryAsync(session, cancellationToken), ExitCode.Done);
+            return Show(session, await TryAsync(session, cancellationToken), ExitCode.Done);
         }
 
         if (Destroys is not null && await Destroys(session, cancellationToken) is { } cost)
@@ -89,6 +93,11 @@ internal sealed record Change
         var messages = new List<string>();
         foreach (var request in await Wanted(session, cancellationToken))
         {
+            if (ShowsWarnings)
+            {
+                await ShowWarningsAsync(session, request, cancellationToken);
+            }
+
             var done = await Carry(session, request, cancellationToken);
             if (done is { Left: null, Poll: null } || !session.Get(Waiting.Wait))
             {
@@ -96,7 +105,7 @@ internal sealed record Change
             }
             else if (await Waiting.UntilNothingIsLeftAsync(session, done, cancellationToken) is var end && end.Code != ExitCode.Done)
             {
-                return Tell(session, new MessageReport(end.Message), end.Code);
+                return Show(session, new MessageReport(end.Message), end.Code);
             }
             else
             {
@@ -104,7 +113,7 @@ internal sealed record Change
             }
         }
 
-        return Tell(session, new MessageReport(messages.Count == 0 ? Nothing : string.Join("; ", messages)), ExitCode.Done);
+        return Show(session, new MessageReport(messages.Count == 0 ? Nothing : string.Join("; ", messages)), ExitCode.Done);
     }
 
     private async Task<DryRunReport> TryAsync(Session session, CancellationToken cancellationToken)
@@ -118,7 +127,23 @@ internal sealed record Change
         return DryRunReport.Of(answers, Dangers is null ? [] : await Dangers(session, cancellationToken));
     }
 
-    private static ExitCode Tell(Session session, Report report, ExitCode code)
+    // The responses of PlacementService have no field for warnings, so a dry run provides them.
+    private static async Task ShowWarningsAsync(Session session, DryRunRequest request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            foreach (var warning in (await TryAsync(session, new DryRunRequest(request) { SkipPlan = true }, cancellationToken)).Warnings)
+            {
+                CommandOutput.Complain($"warning: {warning}");
+            }
+        }
+        catch (PlacementDriverException refused) when (refused.StatusCode is not (StatusCode.Unavailable or StatusCode.DeadlineExceeded))
+        {
+            // The real call reports a refusal itself, and may succeed: a gateway may create collections but not make dry runs.
+        }
+    }
+
+    private static ExitCode Show(Session session, Report report, ExitCode code)
     {
         CommandOutput.Show(report, session.Json);
         return code;
@@ -139,5 +164,8 @@ internal sealed record Change
 
         /// <summary>Says why the rest will never finish, judging by a cluster state; returns null while the change continues.</summary>
         public Func<ClusterPicture, string?>? Ended { get; init; }
+
+        /// <summary>Asks the driver why the change makes no progress; null if it cannot say.</summary>
+        public Func<CancellationToken, Task<IEnumerable<string>>>? WaitsFor { get; init; }
     }
 }

@@ -13,15 +13,15 @@ internal static class CollectionsCommand
     {
         CreateCollectionCommand.Build(),
         Delete(),
-        Protect("protect", "Refuses every deletion of a collection, also by gateways", isProtected: true),
+        Protect("protect", "Protects a collection from deletion, including by gateways", isProtected: true),
         Protect("unprotect", "Allows a protected collection to be deleted again", isProtected: false),
     }.Reports(
         async (session, cancellationToken) =>
-            CollectionsReport.Of(await Pictures.TakeAsync(session, cancellationToken)));
+            CollectionsReport.Of(await Pictures.TakeWithHealthAsync(session, cancellationToken)));
 
     private static Command Protect(string verb, string description, bool isProtected)
     {
-        var name = new Argument<string>("name") { Description = "Its name" };
+        var name = new Argument<string>("name") { Description = "Name of the collection" };
         return new Change
         {
             Wanted = Change.One(session => new DryRunRequest
@@ -38,7 +38,7 @@ internal static class CollectionsCommand
 
     private static Command Delete()
     {
-        var name = new Argument<string>("name") { Description = "Its name" };
+        var name = new Argument<string>("name") { Description = "Name of the collection" };
         return new Change
         {
             Wanted = Change.One(session => new DryRunRequest { DeleteCollection = new DeleteCollectionRequest { Name = session.Need(name) } }),

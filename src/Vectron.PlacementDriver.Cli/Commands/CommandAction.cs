@@ -49,7 +49,7 @@ internal static class CommandAction
         }
     }
 
-    // A TLS listener ends a plain-text connection with an error code, and that of the first release without one.
+    // A TLS listener ends a plain-text connection with an error code. The first release sent no code.
     private static string HintIn(Exception failure) => failure.InnerException is not RpcException { Status.DebugException: HttpRequestException http } ? ""
         : http.InnerException is HttpProtocolException { ErrorCode: InadequateSecurity } ? ": give --ca"
         : http.HttpRequestError is HttpRequestError.InvalidResponse or HttpRequestError.ResponseEnded ? "; if the driver runs with TLS, give --ca"
@@ -72,7 +72,7 @@ internal static class CommandAction
     private static string Describe(PlacementDriverException failure) => CodeOf(failure) switch
     {
         ExitCode.Unreachable => failure.MayHaveHappened
-            ? $"{failure.Message}; it may have been carried out all the same: check before you retry"
+            ? $"{failure.Message}; it may still have been applied: check before you retry"
             : failure.Message,
         _ when failure.StatusCode == StatusCode.Unimplemented => $"{failure.Node} does not know this call: it runs another version, or this is not its gRPC address; nothing was changed",
         _ => failure.Detail.Length > 0 ? failure.Detail : failure.Message,

@@ -65,12 +65,12 @@ internal static class ConfirmCommand
 
     private static async Task<Report> ConfirmAsync(Session session, ConfirmCopiesRequest request, string finding, CancellationToken cancellationToken)
     {
-        Confirmation.Require(session, $"{finding}. Once confirmed, gateways search these copies, and the driver may give up others in reliance on them.");
+        Confirmation.Require(session, $"{finding}. Once confirmed, gateways search these copies, and the driver may remove other copies.");
         var answer = await session.Admin.ConfirmCopiesAsync(request, null, cancellationToken);
         return new MessageReport($"the {answer.Value.Confirmed} copies on worker {request.WorkerId} count as complete. {finding}");
     }
 
-    // Search-only workers are no witnesses for anybody, so one that is away must not stand in the way.
+    // Other copies are never compared with a search-only worker, so an unreachable one must not block the confirmation.
     private static ImmutableArray<ShardCopies> WithoutOtherSearchOnly(CopyListing listing, ulong worker) =>
     [
         .. listing.Shards.Select(shard =>

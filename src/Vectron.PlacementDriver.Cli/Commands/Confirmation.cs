@@ -46,7 +46,7 @@ internal static class Confirmation
         }
     }
 
-    /// <summary>Warns of a risk, and asks on a terminal. Scripts go on.</summary>
+    /// <summary>Warns of a risk, and asks on a terminal. Scripts continue.</summary>
     /// <param name="session">Its command must have the option <see cref="Yes"/>.</param>
     /// <param name="risk">What can go wrong.</param>
     /// <param name="asks">False to only warn.</param>

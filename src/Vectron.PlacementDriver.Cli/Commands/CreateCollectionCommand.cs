@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 /// <summary><c>collections create NAME</c>: creates a collection, with the cluster's settings or its own.</summary>
 internal static class CreateCollectionCommand
 {
-    private static readonly Argument<string> Name = new("name") { Description = "Its name, 1 to 255 bytes" };
+    private static readonly Argument<string> Name = new("name") { Description = "Name of the collection, 1 to 255 bytes" };
     private static readonly Option<int> Dimension = new("--dimension") { Description = "Components of each vector, 1 to 65536", Required = true };
     private static readonly Option<string> Distance = new("--distance") { Description = "cosine, euclidean or dot", DefaultValueFactory = _ => "cosine" };
     private static readonly Option<int?> Shards = new("--shards") { Description = "Number of shards, 1 to 4096 (default: shards_per_collection)" };
@@ -25,10 +25,10 @@ internal static class CreateCollectionCommand
             command.Options.Add(option);
         }
 
-        return new Change { Wanted = Change.One(ToRequest), Carry = CarryAsync, TakesTime = true }.By(command);
+        return new Change { Wanted = Change.One(ToRequest), Carry = CarryAsync, ShowsWarnings = true, TakesTime = true }.By(command);
     }
 
-    // Without options of its own it is the call that every version of the driver knows.
+    // Without custom options, use the call that every version of the driver supports.
     private static DryRunRequest ToRequest(Session session) => Custom.All(option => session.Parsed.GetResult(option) is null or { Implicit: true })
         ? new() { CreateCollection = new CreateCollectionRequest { Name = session.Need(Name), Dimension = session.Get(Dimension), Distance = session.Get(Distance) } }
         : new()
@@ -65,6 +65,6 @@ internal static class CreateCollectionCommand
             $"{created} is created; to see its shards: vectron-pd shards {created}",
             $"shards of {created} without a leader",
             picture => picture.Shards.Values.Count(shard => shard.Collection == created && !shard.Retiring && shard.LeaderId == 0),
-            $"{created} is created, and every shard of it has a leader");
+            $"{created} is created, and all its shards have a leader");
     }
 }

@@ -2,11 +2,10 @@ using System.CommandLine;
 using Vectron.PlacementDriver.Cli.Diagnosis;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client;
-using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary><c>doctor</c>: what is set up wrongly, and what to do.</summary>
+/// <summary><c>doctor</c>: finds problems and says how to fix them.</summary>
 internal static class DoctorCommand
 {
     private static readonly PlacementCallOptions Local = new() { Consistency = Consistency.Local };
@@ -22,11 +21,9 @@ internal static class DoctorCommand
                 GlobalOptions.SecurityOf(session.Parsed)?.CertificateFile, status.ClockUnixMs));
             if (status.LeaderNodeId != 0)
             {
-                var picture = await session.Client.GetPictureAsync(new WatchRequest(), null, cancellationToken);
-                var scheduling = await session.Admin.GetSchedulingAsync(new GetSchedulingRequest(), null, cancellationToken);
-                // A freeze comes first, because nothing else can be fixed while the cluster is frozen.
-                findings = SchedulingChecks.Run(scheduling.Value).Concat(CopyChecks.Run(scheduling.Value, picture))
-                    .Concat(findings).Concat(WorkerChecks.Run(picture));
+                var picture = await Pictures.TakeAsync(session, cancellationToken);
+                var current = (await session.Admin.GetClusterStatusAsync(null, cancellationToken)).Value;
+                findings = ReportedHealth.FindingsOf(current.Health).Concat(findings).Concat(WorkerAddressChecks.Run(picture));
             }
 
             return new DoctorReport([.. findings.OrderByDescending(finding => finding.Severity)]);

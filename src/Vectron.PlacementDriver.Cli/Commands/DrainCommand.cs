@@ -10,6 +10,8 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 /// <summary><c>worker drain ID</c>: moves every replica off a worker.</summary>
 internal static class DrainCommand
 {
+    private const int MaxExplained = 3;
+
     /// <summary>The command.</summary>
     public static Command Build()
     {
@@ -24,7 +26,7 @@ internal static class DrainCommand
                 var replicas = ReplicasOn(await Pictures.TakeAsync(session, cancellationToken), id);
                 if (session.Get(Waiting.Wait))
                 {
-                    await TellPauseAsync(session, cancellationToken);
+                    await ReportPauseAsync(session, cancellationToken);
                 }
 
                 var worker = ulong.Parse(id, CultureInfo.InvariantCulture);
@@ -34,29 +36,44 @@ internal static class DrainCommand
                     picture => HeldBy(picture, worker),
                     $"worker {id} no longer holds replicas: it may be stopped and removed")
                 {
-                    Ended = TakenBack(worker),
+                    Ended = DetectUndrain(worker),
+                    WaitsFor = token => ExplainWaitAsync(session, worker, token),
                 };
             },
+            ShowsWarnings = true,
             TakesTime = true,
         }.By(new Command(
-            "drain", "Moves every replica off a worker, which serves them until then; needs no confirmation, because undrain reverts it") { worker });
+            "drain", "Moves every replica off a worker, which serves them until then. It can never hold these shards again under its id") { worker });
     }
 
     // Explains to a waiting operator why nothing moves.
-    private static async Task TellPauseAsync(Session session, CancellationToken cancellationToken)
+    private static async Task ReportPauseAsync(Session session, CancellationToken cancellationToken)
     {
         var scheduling = await session.Admin.GetSchedulingAsync(new GetSchedulingRequest(), null, cancellationToken);
         if (scheduling.Value.Pauses.FirstOrDefault(paused => paused.Kind == "drain") is { } pause)
         {
-            CommandOutput.Note($"draining is paused since {Sheet.Time(pause.SinceUnixMs)}{(pause.Reason.Length > 0 ? $" ({pause.Reason})" : "")}: nothing moves until you run scheduling resume drain");
+            CommandOutput.Note($"draining has been paused since {Sheet.Time(pause.SinceUnixMs)}{(pause.Reason.Length > 0 ? $" ({pause.Reason})" : "")}: nothing moves until you run scheduling resume drain");
         }
     }
 
-    /// <summary>
-    /// Detects that somebody undid a drain: the worker was seen draining, and is ready or joining again. Drivers of earlier versions
-    /// never report a worker as draining.
-    /// </summary>
-    internal static Func<ClusterPicture, string?> TakenBack(ulong worker)
+    // What the worker's moves wait for. If it has none, the driver's findings about it say why.
+    private static async Task<IEnumerable<string>> ExplainWaitAsync(Session session, ulong worker, CancellationToken cancellationToken)
+    {
+        var progress = (await session.Admin.GetProgressAsync(new GetProgressRequest(), null, cancellationToken)).Value;
+        if (progress.Moves.Where(move => move.SourceWorkerId == worker).Take(MaxExplained).ToArray() is [_, ..] moves)
+        {
+            return moves.Select(move => $"shard {move.ShardId} waits: {move.WaitsFor}");
+        }
+
+        var health = (await session.Admin.GetClusterStatusAsync(null, cancellationToken)).Value.Health;
+        var findings = health?.Findings.Where(finding => finding.WorkerIds.Contains(worker)).ToArray() ?? [];
+        var outlooks = findings.Select(finding => finding.Outlook).Where(outlook => outlook.Length > 0).ToArray();
+        return findings.Where(finding => finding.Degrades).Select(finding => $"{finding.Problem}; {finding.Advice}")
+            .Concat(outlooks.Length > 0 ? outlooks : progress.Sentences);
+    }
+
+    /// <summary>Detects that somebody cancelled the drain. Older drivers report draining only in the worker's state, or not at all.</summary>
+    internal static Func<ClusterPicture, string?> DetectUndrain(ulong worker)
     {
         var seen = false;
         return picture =>
@@ -66,8 +83,8 @@ internal static class DrainCommand
                 return null;
             }
 
-            seen |= view.State == "draining";
-            return seen && (view.State is "ready" or "joining")
+            seen |= view.Draining || view.State == "draining";
+            return seen && (view.Health.Length > 0 ? !view.Draining : view.State is "ready" or "joining")
                 ? $"worker {worker} is no longer draining: somebody cancelled it, and {view.Replicas} replicas stay"
                 : null;
         };

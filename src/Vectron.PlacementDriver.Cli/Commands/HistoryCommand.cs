@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary><c>history</c>: what happened lately, and why.</summary>
+/// <summary><c>history</c>: what happened recently, and why.</summary>
 internal static class HistoryCommand
 {
     /// <summary>The command.</summary>
@@ -15,7 +15,7 @@ internal static class HistoryCommand
         var collection = new Option<string>("--collection") { Description = "Only about this collection" };
         var subject = new Option<string>("--subject") { Description = "Only one of worker, collection, move, scheduling, cluster" };
         var after = new Option<long>("--after") { Description = "Only after this revision" };
-        var limit = new Option<int?>("--limit") { Description = "Maximum number of entries, the newest first; up to 1000, by default 100" };
+        var limit = new Option<int?>("--limit") { Description = "Show the newest N entries, up to 1000 (default: 100)" };
         return new Command("history", "Shows what happened to workers, collections and shards, and why")
         {
             worker, shard, collection, subject, after, limit,

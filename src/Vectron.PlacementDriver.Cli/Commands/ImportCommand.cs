@@ -78,7 +78,7 @@ internal static class ImportCommand
             if (first.FindDifference(again) is { } difference)
             {
                 differences.Add(address == addresses[0]
-                    ? $"{address} changed while it was read, a move or a creation is in progress: {difference}"
+                    ? $"{address} changed while it was read, so a move or a creation is in progress: {difference}"
                     : $"{addresses[0]} and {address} return different states, so name only the leader: {difference}");
             }
         }
@@ -95,7 +95,7 @@ internal static class ImportCommand
             var here = await session.Admin.GetClusterStatusAsync(call, cancellationToken);
             if (here.Value.ClusterUid == uid)
             {
-                throw new UsageException($"{source} is a node of the cluster that is to take over: from must be the old driver");
+                throw new UsageException($"{source} is a node of the new cluster: from must be the old driver");
             }
         }
     }

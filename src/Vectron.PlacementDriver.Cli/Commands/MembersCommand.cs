@@ -32,7 +32,7 @@ internal static class MembersCommand
         {
             Wanted = Change.One(session => ToRemove(session.Need(id))),
             Destroys = (session, _) => Task.FromResult<string?>(
-                $"Node {session.Need(id)} will no longer be a member, and its data directory will be of no use."),
+                $"Node {session.Need(id)} will no longer be a member, and its data directory will be unusable."),
             Carry = CarryAsync,
         }.By(new Command("remove", "Removes a node, running or dead; refused when the others would have no majority") { id });
     }
@@ -77,7 +77,7 @@ internal static class MembersCommand
         if (!members.Any(member => member.NodeId == old))
         {
             throw new NotFoundException(
-                $"node {old} is not a member, and nothing was changed: {string.Join(", ", members.Select(member => member.NodeId))} are");
+                $"node {old} is not a member, and nothing was changed; the members are {string.Join(", ", members.Select(member => member.NodeId))}");
         }
 
         var present = members.FirstOrDefault(member => member.NodeId == id);
@@ -86,7 +86,7 @@ internal static class MembersCommand
         if (present is not null && !isHalfDone)
         {
             throw new UsageException(
-                $"node {id} is a member already, and nothing was changed: a replacement needs a new id; to readmit a node that lost its directory, use members readmit, and to remove one, members remove");
+                $"node {id} is already a member, and nothing was changed: a replacement needs a new id; to readmit a node that lost its directory, use members readmit, and to remove one, members remove");
         }
     }
 
@@ -106,29 +106,29 @@ internal static class MembersCommand
 
     private static async Task<Change.Done> CarryAsync(Session session, DryRunRequest change, CancellationToken cancellationToken)
     {
-        var patience = await PatienceAsync(session, cancellationToken);
+        var limit = await LongCallOptionsAsync(session, cancellationToken);
         switch (change.ChangeCase)
         {
             case DryRunRequest.ChangeOneofCase.AddMember:
-                var added = await session.Admin.AddMemberAsync(change.AddMember, patience, cancellationToken);
-                await WaitUntilItKnowsAsync(session, change.AddMember.NodeId, cancellationToken);
+                var added = await session.Admin.AddMemberAsync(change.AddMember, limit, cancellationToken);
+                await WaitUntilItServesAsync(session, change.AddMember.NodeId, cancellationToken);
                 return new Change.Done(added.Value.Message);
             case DryRunRequest.ChangeOneofCase.RemoveMember:
-                var removed = await session.Admin.RemoveMemberAsync(change.RemoveMember, patience, cancellationToken);
+                var removed = await session.Admin.RemoveMemberAsync(change.RemoveMember, limit, cancellationToken);
                 return new Change.Done(removed.Value.Message);
             case DryRunRequest.ChangeOneofCase.TransferLeadership:
                 return await LeaderCommand.TransferAsync(session, change, cancellationToken);
             default:
                 var request = change.ReadmitMember;
-                await session.Admin.ReadmitMemberAsync(request, patience, cancellationToken);
-                await WaitUntilItKnowsAsync(session, request.NodeId, cancellationToken);
+                await session.Admin.ReadmitMemberAsync(request, limit, cancellationToken);
+                await WaitUntilItServesAsync(session, request.NodeId, cancellationToken);
                 return new Change.Done($"node {request.NodeId} is a member with incarnation {request.Incarnation}");
         }
     }
 
     // A node learns of its admission a moment after the commit, and calls itself "not a member" until then. The change is done either
     // way, so this gives up without an error.
-    private static async Task WaitUntilItKnowsAsync(Session session, ulong nodeId, CancellationToken cancellationToken)
+    private static async Task WaitUntilItServesAsync(Session session, ulong nodeId, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(session.Timeout);
@@ -153,12 +153,12 @@ internal static class MembersCommand
 
     // Bringing a new node up to date may take a while. So the call gets more time, unless the operator sets a timeout, and is not
     // retried meanwhile. Without a leader there is nothing to wait for: the operator learns why within the usual timeout.
-    private static async Task<PlacementCallOptions> PatienceAsync(Session session, CancellationToken cancellationToken)
+    private static async Task<PlacementCallOptions> LongCallOptionsAsync(Session session, CancellationToken cancellationToken)
     {
         var local = new PlacementCallOptions { Consistency = Consistency.Local };
         var status = (await session.Admin.GetClusterStatusAsync(local, cancellationToken)).Value;
-        var patience = status.LeaderNodeId == 0 ? session.Timeout : session.TimeoutOr(DefaultTimeout);
-        return new PlacementCallOptions { Timeout = patience, AttemptTimeout = patience };
+        var limit = status.LeaderNodeId == 0 ? session.Timeout : session.TimeoutOr(DefaultTimeout);
+        return new PlacementCallOptions { Timeout = limit, AttemptTimeout = limit };
     }
 
     private static Argument<ulong> NodeId(string name, string description) => new(name) { Description = description };

@@ -6,19 +6,19 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary><c>moves</c>: lists the moves in progress, starts one by hand, or cancels one.</summary>
+/// <summary><c>moves</c>: lists the moves in progress, starts one manually, or cancels one.</summary>
 internal static class MovesCommand
 {
     /// <summary>The commands.</summary>
-    public static Command Build() => new Command("moves", "Lists the moves in progress: phase, what each waits for, an estimate") { Start(), Cancel() }.Reports(
+    public static Command Build() => new Command("moves", "Lists the moves in progress: their phase, what they wait for, and the time left") { Start(), Cancel() }.Reports(
         async (session, cancellationToken) => MovesReport.Of((await session.Admin.GetProgressAsync(
             new GetProgressRequest(), null, cancellationToken)).Value));
 
     private static Command Start()
     {
         var shard = Shard();
-        var from = new Option<ulong>("--from") { Description = "The worker that gives the replica up", Required = true };
-        var to = new Option<ulong>("--to") { Description = "The worker that gets it", Required = true };
+        var from = new Option<ulong>("--from") { Description = "The source worker", Required = true };
+        var to = new Option<ulong>("--to") { Description = "The target worker", Required = true };
         return new Change
         {
             Wanted = Change.One(session => new DryRunRequest

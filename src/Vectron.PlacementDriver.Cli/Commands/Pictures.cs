@@ -1,3 +1,5 @@
+using Vectron.PlacementDriver.Cli.Diagnosis;
+using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
@@ -9,4 +11,19 @@ internal static class Pictures
     /// <summary>Fetches the whole state.</summary>
     public static Task<ClusterPicture> TakeAsync(Session session, CancellationToken cancellationToken) =>
         session.Client.GetPictureAsync(new WatchRequest(), null, cancellationToken);
+
+    /// <summary>Fetches the whole state with the health of each shard. Warns if the node is too old to report that.</summary>
+    public static async Task<ClusterPicture> TakeWithHealthAsync(Session session, CancellationToken cancellationToken)
+    {
+        var picture = await session.Client.GetPictureAsync(new WatchRequest { ShardHealth = true }, null, cancellationToken);
+        if (LacksHealth(picture))
+        {
+            CommandOutput.Complain($"warning: {ReportedHealth.TooOld}: {ReportedHealth.Upgrade}");
+        }
+
+        return picture;
+    }
+
+    /// <summary>Whether a node that is too old to report health sent the state.</summary>
+    public static bool LacksHealth(ClusterPicture picture) => picture.Workers.Values.FirstOrDefault() is { Health: "" };
 }

@@ -16,7 +16,7 @@ internal static class PlacementCommand
     public static Command Build()
     {
         var collection = new Argument<string>("collection") { Description = "Name of the collection" };
-        return new Command("placement", "Shows or changes how many replicas a collection has, and on which workers they may be")
+        return new Command("placement", "Shows or changes how many replicas a collection has, and which workers may hold them")
         {
             Set(),
             new Command("show", "Shows the rules of a collection") { collection }.Reports(async (session, cancellationToken) =>
@@ -40,7 +40,7 @@ internal static class PlacementCommand
                 result.AddError($"--clear is '{rule}', must be {Required}, {Used} or {Avoided}");
             }
         });
-        var force = new Option<bool>("--force") { Description = "Allow an even replication factor" };
+        var force = new Option<bool>("--force") { Description = "Allow an even replication factor, and rules that fewer workers satisfy than the factor" };
         return new Command("set", "Changes the given rules only. Replicas then move, one at a time for each shard")
         {
             collection, factor, required, used, avoided, clear, force, Change.DryRun,
@@ -53,15 +53,15 @@ internal static class PlacementCommand
             Replace(rules.RequiredCapabilities, session.Get(required), dropped.Contains(Required));
             Replace(rules.UseZones, session.Get(used), dropped.Contains(Used));
             Replace(rules.AvoidZones, session.Get(avoided), dropped.Contains(Avoided));
-            var request = new SetPlacementRequest { Collection = name, Rules = rules, Force = session.Get(force) };
+            var request = new SetPlacementRequest { Collection = name, Rules = rules, Force = session.Get(force), RequireEnoughWorkers = !session.Get(force) };
             if (session.Get(Change.DryRun))
             {
-                await Change.TryAsync(session, new DryRunRequest { SetPlacement = request }, cancellationToken);
-                return PlacementReport.Of(name, "nothing was changed; the rules would be", rules);
+                var tried = await Change.TryAsync(session, new DryRunRequest { SetPlacement = request, SkipPlan = true }, cancellationToken);
+                return PlacementReport.Of(name, "nothing was changed; the rules would be", rules) with { Warnings = [.. tried.Warnings] };
             }
 
-            await session.Admin.SetPlacementAsync(request, null, cancellationToken);
-            return PlacementReport.Of(name, "changed; to see the moves: vectron-pd moves", rules);
+            var changed = (await session.Admin.SetPlacementAsync(request, null, cancellationToken)).Value;
+            return PlacementReport.Of(name, "changed; to see the moves: vectron-pd moves", rules) with { Warnings = [.. changed.Warnings] };
         });
     }
 

@@ -5,13 +5,13 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary><c>plan</c>: shows what would move. <c>plan apply</c>: begins these moves.</summary>
+/// <summary><c>plan</c>: shows what would move. <c>plan apply</c>: starts these moves.</summary>
 internal static class PlanCommand
 {
     /// <summary>The commands.</summary>
     public static Command Build()
     {
-        var whole = new Option<bool>("--whole") { Description = "Show all moves, not only those that may begin now" };
+        var whole = new Option<bool>("--whole") { Description = "Show all moves, not only those that can start now" };
         var draining = new Option<string[]>("--drain") { Description = "Assume that this worker is draining; may be repeated" };
         var down = new Option<string[]>("--down") { Description = "Assume that this worker is gone for good; may be repeated" };
         return new Command("plan", "Shows what the driver would move") { whole, draining, down, Apply() }.Reports(
@@ -42,17 +42,17 @@ internal static class PlanCommand
                 var answer = await session.Admin.ApplyPlanAsync(change.ApplyPlan, null, cancellationToken);
                 var begun = answer.Value.Begun switch
                 {
-                    0 => "nothing has to move",
-                    1 => "1 move has begun",
-                    var moves => string.Create(CultureInfo.InvariantCulture, $"{moves} moves have begun"),
+                    0 => "no moves are needed",
+                    1 => "1 move has started",
+                    var moves => string.Create(CultureInfo.InvariantCulture, $"{moves} moves have started"),
                 };
                 return answer.Value.Begun == 0 ? new Change.Done(begun) : new Change.Done(
                     begun,
                     "moves of the plan",
                     picture => picture.Shards.Values.Count(shard => shard.Move is not null && planned.Contains(shard.ShardId)),
-                    $"{begun}, and all have ended");
+                    $"{begun}, and all have finished");
             },
             TakesTime = true,
-        }.By(new Command("apply", "Begins the moves of a plan, if it is still the current one") { hash });
+        }.By(new Command("apply", "Starts the moves of a plan, if it is still the current one") { hash });
     }
 }

@@ -27,11 +27,11 @@ internal static class RebalanceCommand
                 : new Change.Done(Explain(answer.Value));
         },
         TakesTime = true,
-    }.By(new Command(Kind, "Starts a round of balancing where one can be carried out safely"));
+    }.By(new Command(Kind, "Starts a round of balancing that makes only safe moves"));
 
-    /// <summary>Describes the round of balancing that is on its way; null when there is none. The driver also starts rounds by itself.</summary>
+    /// <summary>Describes the round of balancing in progress; null when there is none. The driver also starts rounds by itself.</summary>
     internal static string? DescribeRound(bool started, ClusterPicture picture) =>
-        started ? "a round of balancing has started" : CountMoves(picture) > 0 ? "a round of balancing was under way already" : null;
+        started ? "a round of balancing has started" : CountMoves(picture) > 0 ? "a round of balancing was already in progress" : null;
 
     private static int CountMoves(ClusterPicture picture) => picture.Shards.Values.Count(shard => shard.Move?.Kind == Kind);
 

@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 internal static class RestoreCommand
 {
     private static readonly Argument<string> Source = new("file") { Description = "Backup file; '-' is standard input, which needs --yes" };
-    private static readonly Option<string> Reason = new("--reason") { Description = "Reason for the history" };
+    private static readonly Option<string> Reason = new("--reason") { Description = "Reason to record in the history" };
 
     /// <summary>The command.</summary>
     public static Command Build() => new Command(
@@ -82,7 +82,7 @@ internal static class RestoreCommand
             bar.Value = value;
             if (value >= bytes)
             {
-                bar.Description = "the nodes restore it";
+                bar.Description = "restoring";
             }
         }
     }

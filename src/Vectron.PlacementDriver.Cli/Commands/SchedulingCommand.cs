@@ -4,11 +4,11 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary><c>scheduling</c>: what the driver may do by itself, and <c>freeze</c>: when it must do nothing.</summary>
+/// <summary><c>scheduling</c>: pauses and resumes automatic moves. <c>freeze</c>: stops all changes.</summary>
 internal static class SchedulingCommand
 {
     /// <summary>The commands about pauses.</summary>
-    public static Command Build() => new Command("scheduling", "Shows what the driver does by itself, and pauses or resumes it") { Pause(), Resume() }
+    public static Command Build() => new Command("scheduling", "Shows, pauses or resumes automatic scheduling") { Pause(), Resume() }
         .Reports(async (session, cancellationToken) => SchedulingReport.Of(await AskAsync(session, cancellationToken)));
 
     /// <summary>The commands about freezes.</summary>
@@ -72,7 +72,7 @@ internal static class SchedulingCommand
 
     private static Command Leave()
     {
-        var force = new Option<bool>("--force") { Description = "End it in spite of the obstacles; data that only lost or unknown members hold may be deleted" };
+        var force = new Option<bool>("--force") { Description = "End it despite the obstacles; data that only lost or unknown members hold may be deleted" };
         return new Change
         {
             Wanted = Change.One(session => new DryRunRequest { LeaveFreeze = new LeaveFreezeRequest { Force = session.Get(force) } }),
@@ -100,7 +100,7 @@ internal static class SchedulingCommand
     {
         var loss = freeze.Obstacles.Count == 0
             ? ""
-            : $" What only the others hold may be lost: {string.Join("; ", freeze.Obstacles)}.";
+            : $" Data that only lost or unknown members hold may be deleted: {string.Join("; ", freeze.Obstacles)}.";
         var adopted = freeze.DivergingShardIds.Count == 0
             ? ""
             : $" {freeze.DivergingShardIds.Count} shards adopt the members that their leaders report.";
@@ -116,5 +116,5 @@ internal static class SchedulingCommand
         return kind;
     }
 
-    private static Option<string> Reason() => new("--reason") { Description = "Reason for the history" };
+    private static Option<string> Reason() => new("--reason") { Description = "Reason to record in the history" };
 }

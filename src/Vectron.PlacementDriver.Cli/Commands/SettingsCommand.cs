@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Completions;
 using System.Globalization;
-using Vectron.PlacementDriver.Cli.Diagnosis;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client;
@@ -13,6 +12,9 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 /// <summary><c>settings get|set|history</c>: the settings behind the driver's decisions, the same on all nodes.</summary>
 internal static class SettingsCommand
 {
+    private const string TrustWarning =
+        "trust_replicas=1 can lose data: the driver sends searches to replicas that may be empty, and gives up complete copies for them.";
+
     /// <summary>The commands.</summary>
     public static Command Build() =>
         new("settings", "Shows and changes the cluster's settings while it runs") { Get(), Set(), History() };
@@ -36,7 +38,7 @@ internal static class SettingsCommand
             Arity = ArgumentArity.OneOrMore,
         };
         values.CompletionSources.Add(context => Names(context).Select(name => name + "="));
-        return new Command("set", "Changes settings, all or none") { values, Change.DryRun, Confirmation.Yes }.Reports(
+        return new Command("set", "Changes settings atomically") { values, Change.DryRun, Confirmation.Yes }.Reports(
             async (session, cancellationToken) => await SetAsync(
                 session, session.Need(values), session.Get(Change.DryRun), cancellationToken));
     }
@@ -84,9 +86,9 @@ internal static class SettingsCommand
             }
         }
 
-        if (request.Values.GetValueOrDefault(CopyChecks.TrustSetting) == 1)
+        if (request.Values.GetValueOrDefault("trust_replicas") == 1)
         {
-            Confirmation.Warn(session, CopyChecks.TrustWarning + ".", asks: !dryRun);
+            Confirmation.Warn(session, TrustWarning, asks: !dryRun);
         }
 
         var answer = await session.Admin.UpdateSettingsAsync(request, null, cancellationToken);

@@ -11,15 +11,15 @@ internal static class ShardsCommand
     {
         var collection = new Argument<string?>("collection")
         {
-            Description = "Only this collection's",
+            Description = "Only the shards of this collection",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        var worker = new Option<ulong?>("--worker") { Description = "Only those with a replica on this worker" };
-        var problems = new Option<bool>("--problems") { Description = "Only those with a problem" };
-        return new Command("shards", "Lists the shards: key ranges, leaders, replicas") { collection, worker, problems }.Reports(
+        var worker = new Option<ulong?>("--worker") { Description = "Only shards with a replica on this worker" };
+        var problems = new Option<bool>("--problems") { Description = "Only shards with a problem" };
+        return new Command("shards", "Lists the shards: key ranges, leaders, replicas, health") { collection, worker, problems }.Reports(
             async (session, cancellationToken) =>
             {
-                var picture = await Pictures.TakeAsync(session, cancellationToken);
+                var picture = await Pictures.TakeWithHealthAsync(session, cancellationToken);
                 return session.Get(collection) is { } name && !picture.Collections.ContainsKey(name)
                     ? throw new NotFoundException($"collection '{name}' not found")
                     : ShardsReport.Of(picture, session.Get(collection), session.Get(worker), session.Get(problems));

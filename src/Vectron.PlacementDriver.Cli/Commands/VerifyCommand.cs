@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 /// <summary><c>verify</c>: checks from outside that the state is sound and the same on every node.</summary>
 internal static class VerifyCommand
 {
-    // While workers send heartbeats, it takes luck to read the same revision from all nodes.
+    // While workers send heartbeats, nodes rarely return the same revision at the first attempt.
     private const int Attempts = 5;
 
     /// <summary>The command. Exit code 7 when something is not sound.</summary>
@@ -40,7 +40,7 @@ internal static class VerifyCommand
                 [.. findings.OrderByDescending(finding => finding.Severity)]);
         });
 
-    private static async Task<(List<(NodeStatus Node, ClusterPicture Picture)> Pictures, List<Finding> Silent)> TakeAllAsync(
+    private static async Task<(List<(NodeStatus Node, ClusterPicture Picture)> Pictures, List<DoctorFinding> Silent)> TakeAllAsync(
         Session session, GetClusterStatusResponse status, CancellationToken cancellationToken)
     {
         var clients = status.Nodes.Where(node => node.Member && node.GrpcAddress.Length > 0).Select(node => (node, session.ClientOf(node.GrpcAddress))).ToArray();
@@ -65,7 +65,7 @@ internal static class VerifyCommand
         }
     }
 
-    private static async Task<(NodeStatus Node, ClusterPicture? Picture, Finding? Problem)> TakeAsync(
+    private static async Task<(NodeStatus Node, ClusterPicture? Picture, DoctorFinding? Problem)> TakeAsync(
         NodeStatus node, PlacementDriverClient client, CancellationToken cancellationToken)
     {
         try
@@ -76,9 +76,9 @@ internal static class VerifyCommand
         {
             var why = failure.Detail.Length > 0 ? failure.Detail : failure.Message;
 
-            // A node that is down serves nothing. One that answers the other nodes may serve anything.
-            return (node, null, new Finding(
-                node.Problem.Length == 0 ? Severity.Error : Severity.Warning,
+            // A node that is down does no harm. One that is up but cannot be compared may serve a wrong state.
+            return (node, null, new DoctorFinding(
+                node.Problem.Length == 0 ? DoctorSeverity.Error : DoctorSeverity.Warning,
                 "node-silent",
                 $"{NameOf(node)} was not compared: {why}",
                 node.WaitingFor.Length > 0

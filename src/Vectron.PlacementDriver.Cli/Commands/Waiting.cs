@@ -45,39 +45,46 @@ internal static class Waiting
             throw;
         }
 
-        void Report(Action<int> tell, int now)
+        Task<(ExitCode Code, string Message)> FollowAsync(Action<int> show)
         {
-            if (now != left)
+            return done.Poll is { } poll ? poll(Report, limit.Token) : WatchAsync(session, done, Report, limit.Token);
+
+            void Report(int now)
             {
-                tell(left = now);
+                if (now != left)
+                {
+                    show(left = now);
+                }
+            }
+        }
+    }
+
+    private static async Task<(ExitCode Code, string Message)> WatchAsync(
+        Session session, Change.Done done, Action<int> report, CancellationToken cancellationToken)
+    {
+        var notes = done.WaitsFor is null ? null : new StallNotes(done.WaitsFor, TimeProvider.System);
+        await foreach (var update in session.Client.WatchPicturesAsync(new WatchRequest(), cancellationToken))
+        {
+            var left = done.Left!(update.Picture);
+            report(left);
+            if (left == 0 && (done.WillGoOn is null || !await done.WillGoOn(cancellationToken)))
+            {
+                return (ExitCode.Done, done.AtLast);
+            }
+
+            if (done.Ended?.Invoke(update.Picture) is { } why)
+            {
+                return (ExitCode.Refused, why);
+            }
+
+            // The watch confirms its progress every second, so this also runs while nothing changes.
+            foreach (var note in notes is null ? [] : await notes.UpdateAsync(left, cancellationToken))
+            {
+                StallNotes.Write(note);
             }
         }
 
-        async Task<(ExitCode Code, string Message)> FollowAsync(Action<int> tell)
-        {
-            if (done.Poll is { } poll)
-            {
-                return await poll(now => Report(tell, now), limit.Token);
-            }
-
-            await foreach (var update in session.Client.WatchPicturesAsync(new WatchRequest(), limit.Token))
-            {
-                var now = done.Left!(update.Picture);
-                Report(tell, now);
-
-                if (now == 0 && (done.WillGoOn is null || !await done.WillGoOn(limit.Token)))
-                {
-                    return (ExitCode.Done, done.AtLast);
-                }
-
-                if (done.Ended?.Invoke(update.Picture) is { } why)
-                {
-                    return (ExitCode.Refused, why);
-                }
-            }
-
-            throw new OperationCanceledException(limit.Token);
-        }
+        throw new OperationCanceledException(cancellationToken);
     }
 
     private static Option<string> CreateLimit()

@@ -8,7 +8,7 @@ using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary><c>watch</c>: what happens, as it happens.</summary>
+/// <summary><c>watch</c>: prints changes as they happen.</summary>
 internal static class WatchCommand
 {
     private static readonly JsonFormatter Formatter = new(JsonFormatter.Settings.Default.WithFormatDefaultValues(false));

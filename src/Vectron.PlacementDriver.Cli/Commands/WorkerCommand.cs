@@ -33,7 +33,8 @@ internal static class WorkerCommand
                 await session.Admin.UndrainWorkerAsync(change.UndrainWorker, null, cancellationToken);
                 return new Change.Done($"worker {change.UndrainWorker.WorkerId} is no longer draining");
             },
-        }.By(new Command("undrain", "Cancels a drain; the worker keeps the replicas that it still has") { id });
+            ShowsWarnings = true,
+        }.By(new Command("undrain", "Stops a drain. Replicas that have moved do not return: a shard never takes a former member back") { id });
     }
 
     private static Command Remove()
@@ -57,7 +58,7 @@ internal static class WorkerCommand
         {
             Wanted = Change.One(session => new DryRunRequest { DeclareDiskLost = new DeclareDiskLostRequest { WorkerId = session.Need(id) } }),
             Destroys = async (session, cancellationToken) =>
-                $"This retires worker {session.Need(id)} for good, and what only its disk holds is lost.{await HeardAsync(session, session.Need(id), cancellationToken)}",
+                $"This retires worker {session.Need(id)} for good, and any data that exists only on its disk is lost.{await DescribeLastHeartbeatAsync(session, session.Need(id), cancellationToken)}",
             Carry = async (session, change, cancellationToken) =>
             {
                 var worker = change.DeclareDiskLost.WorkerId;
@@ -74,12 +75,12 @@ internal static class WorkerCommand
     }
 
     // A worker that lost its disk rarely sends heartbeats. If this one does, the operator may mean another worker.
-    private static async Task<string> HeardAsync(Session session, string id, CancellationToken cancellationToken)
+    private static async Task<string> DescribeLastHeartbeatAsync(Session session, string id, CancellationToken cancellationToken)
     {
         var picture = await Pictures.TakeAsync(session, cancellationToken);
         return ulong.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             && picture.Workers.TryGetValue(number, out var worker) && worker.Healthy
-            ? string.Create(CultureInfo.InvariantCulture, $" It is at {worker.RaftAddress} and was heard {Math.Max(0, picture.ClockUnixMs - worker.LastHeartbeatUnixMs) / 1000.0:0.0} s ago: check that this is the right one.")
+            ? string.Create(CultureInfo.InvariantCulture, $" It is at {worker.RaftAddress} and sent a heartbeat {Math.Max(0, picture.ClockUnixMs - worker.LastHeartbeatUnixMs) / 1000.0:0.0} s ago: check that this is the right one.")
             : "";
     }
 
@@ -102,7 +103,7 @@ internal static class WorkerCommand
         (int Shards, string What)[] losses =
         [
             (forecast.ShardsLosingQuorum, $"lose their quorum, among them {string.Join(", ", forecast.LosingQuorum.Take(MaxNamed))}"),
-            (forecast.ShardsLosingRedundancy, "go on with fewer live replicas"),
+            (forecast.ShardsLosingRedundancy, "serve with reduced redundancy"),
             (forecast.ShardsWithoutRefill, "cannot get another replica, because no other worker may hold it"),
         ];
         return [.. losses.Where(loss => loss.Shards > 0).Select(loss => $"While it is away, {loss.Shards} shards {loss.What}.")];

@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Vectron.PlacementDriver.Cli.Diagnosis;
 
-/// <summary>What the text of an address reveals.</summary>
+/// <summary>Compares addresses by their text, without resolving them.</summary>
 internal static class AddressName
 {
     /// <summary>The host in host:port, in one spelling: lower case, without a final dot, and an IP address in its shortest form.</summary>
@@ -15,7 +15,7 @@ internal static class AddressName
             : host;
     }
 
-    /// <summary>Whether it is a loopback address, with which every machine reaches only itself.</summary>
+    /// <summary>Whether it is a loopback address.</summary>
     public static bool IsLoopback(string address) => IPAddress.TryParse(HostOf(address), out var ip) && IPAddress.IsLoopback(ip);
 
     /// <summary>Finds the things that share an address, however it is spelt.</summary>

@@ -16,23 +16,23 @@ internal static class CertificateChecks
     private static readonly TimeSpan Now = TimeSpan.FromDays(1);
 
     /// <summary>Checks when a node's certificate chain expires; 0 for a node without a certificate.</summary>
-    public static Finding? OfNode(string name, long endUnixMs, long nowUnixMs) => endUnixMs == 0 ? null : Find(
+    public static DoctorFinding? OfNode(string name, long endUnixMs, long nowUnixMs) => endUnixMs == 0 ? null : Find(
         $"the certificate of {name}", endUnixMs, nowUnixMs, "without a valid one, clients and other nodes refuse it", ReplaceOfNode);
 
     /// <summary>Checks the certificate that the caller presents; null for none.</summary>
-    public static IEnumerable<Finding> OfCaller(string? certificateFile, long nowUnixMs) =>
+    public static IEnumerable<DoctorFinding> OfCaller(string? certificateFile, long nowUnixMs) =>
         certificateFile is not null && TryReadEnd(certificateFile) is { } end
         && Find($"your certificate {certificateFile}", end, nowUnixMs, "without a valid one, every node refuses you", "request a new one") is { } ends
             ? [ends]
             : [];
 
-    private static Finding? Find(string what, long endUnixMs, long nowUnixMs, string consequence, string remedy)
+    private static DoctorFinding? Find(string what, long endUnixMs, long nowUnixMs, string consequence, string remedy)
     {
         var left = TimeSpan.FromMilliseconds(endUnixMs - nowUnixMs);
-        return left >= Soon ? null : new Finding(
-            left < Now ? Severity.Error : Severity.Warning,
+        return left >= Soon ? null : new DoctorFinding(
+            left < Now ? DoctorSeverity.Error : DoctorSeverity.Warning,
             "certificate",
-            string.Create(CultureInfo.InvariantCulture, $"{what} {(left > TimeSpan.Zero ? "ends" : "ended")} {DateTimeOffset.FromUnixTimeMilliseconds(endUnixMs):u}; {consequence}"),
+            string.Create(CultureInfo.InvariantCulture, $"{what} {(left > TimeSpan.Zero ? "expires" : "expired")} {DateTimeOffset.FromUnixTimeMilliseconds(endUnixMs):u}; {consequence}"),
             remedy);
     }
 

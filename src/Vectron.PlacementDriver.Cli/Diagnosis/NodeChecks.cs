@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Diagnosis;
 
-/// <summary>What can be wrong with the driver's own nodes.</summary>
+/// <summary>Checks the driver's own nodes.</summary>
 internal static class NodeChecks
 {
     // If a follower's clock is this far off, it would misjudge workers and leases (20 s) as leader.
@@ -13,21 +13,21 @@ internal static class NodeChecks
     private const long MaxLag = 10_000;
 
     /// <summary>Checks the nodes.</summary>
-    public static IEnumerable<Finding> Run(GetClusterStatusResponse status)
+    public static IEnumerable<DoctorFinding> Run(GetClusterStatusResponse status)
     {
         var members = status.Nodes.Where(node => node.Member).ToArray();
         return Count(members).Concat(Leader(status)).Concat(members.SelectMany(node => Of(node, status.ClockUnixMs))).Concat(Lag(members))
             .Concat(Addresses(status.Nodes)).Concat(Versions(members)).Concat(Level(status.FeatureLevel, status.NewestFeatureLevel, members));
     }
 
-    private static IEnumerable<Finding> Count(NodeStatus[] members)
+    private static IEnumerable<DoctorFinding> Count(NodeStatus[] members)
     {
         if (members.Length % 2 == 0)
         {
-            yield return new Finding(
-                Severity.Warning,
+            yield return new DoctorFinding(
+                DoctorSeverity.Warning,
                 "node-count",
-                $"the driver has {members.Length} nodes: an even number survives no more failures than one less",
+                $"the driver has {members.Length} nodes: an even number tolerates no more failures than one node fewer",
                 members.Length == 2 ? "add a third node" : "remove a node, or finish the replacement that is under way");
         }
 
@@ -35,56 +35,56 @@ internal static class NodeChecks
         var majority = (members.Length / 2) + 1;
         if (members.Length > 1 && answering == majority)
         {
-            yield return new Finding(
-                Severity.Error,
+            yield return new DoctorFinding(
+                DoctorSeverity.Error,
                 "node-redundancy",
-                $"{answering} of {members.Length} nodes serve: the next one that fails stops the driver",
+                $"{answering} of {members.Length} nodes serve: one more failure stops the driver",
                 "start the other node again; see members");
         }
 
         if (members.Length == 1)
         {
-            yield return new Finding(
-                Severity.Warning, "node-redundancy", "the driver is a single node: it survives no failure", "run three nodes for production");
+            yield return new DoctorFinding(
+                DoctorSeverity.Warning, "node-redundancy", "the driver is a single node and cannot tolerate a failure", "run three nodes for production");
         }
     }
 
-    private static IEnumerable<Finding> Leader(GetClusterStatusResponse status)
+    private static IEnumerable<DoctorFinding> Leader(GetClusterStatusResponse status)
     {
         if (status.LeaderNodeId == 0)
         {
-            yield return new Finding(
-                Severity.Error, "leader", "no node leads: nothing can be written, and reads that must be current wait",
-                "check that a majority of the nodes run and reach one another; their logs say what they wait for");
+            yield return new DoctorFinding(
+                DoctorSeverity.Error, "leader", "no node leads, so writes and linearizable reads fail",
+                "check that a majority of the nodes run and reach one another; their logs say what they are waiting for");
         }
     }
 
-    private static IEnumerable<Finding> Of(NodeStatus node, long nowUnixMs)
+    private static IEnumerable<DoctorFinding> Of(NodeStatus node, long nowUnixMs)
     {
         var name = $"node {node.NodeId} at {node.RaftAddress}";
         if (node.Problem.Length > 0)
         {
             yield return KindOf(node) switch
             {
-                NodeProblem.OtherDirectory => new Finding(
-                    Severity.Error, "node-directory", $"{name}: {node.Problem}", "mount the old data directory again, or readmit the node as it says"),
-                NodeProblem.Certificate => new Finding(
-                    Severity.Error, "certificate", $"{name}: {node.Problem}", CertificateChecks.ReplaceOfNode),
-                _ => new Finding(
-                    Severity.Error, "node-down", $"{name}: {node.Problem}", "start it, and check that the other nodes can reach this address"),
+                NodeProblem.OtherDirectory => new DoctorFinding(
+                    DoctorSeverity.Error, "node-directory", $"{name}: {node.Problem}", "mount the old data directory again, or readmit the node as it says"),
+                NodeProblem.Certificate => new DoctorFinding(
+                    DoctorSeverity.Error, "certificate", $"{name}: {node.Problem}", CertificateChecks.ReplaceOfNode),
+                _ => new DoctorFinding(
+                    DoctorSeverity.Error, "node-down", $"{name}: {node.Problem}", "start it, and check that the other nodes can reach this address"),
             };
             yield break;
         }
 
         if (node.WaitingFor.Length > 0)
         {
-            yield return new Finding(Severity.Error, "node-waiting", $"{name}: {node.WaitingFor}", "see its log");
+            yield return new DoctorFinding(DoctorSeverity.Error, "node-waiting", $"{name}: {node.WaitingFor}", "see its log");
         }
 
         if (Math.Abs(node.ClockOffsetMs) > Math.Max(MaxClockOffsetMs, node.RoundTripUs / 1000))
         {
-            yield return new Finding(
-                Severity.Error,
+            yield return new DoctorFinding(
+                DoctorSeverity.Error,
                 "clock",
                 string.Create(CultureInfo.InvariantCulture, $"the clock of {name} is {node.ClockOffsetMs / 1000.0:0.0} s off from that of the node that answered; routes are leased for 20 s"),
                 "synchronize the machines' clocks, for example with chrony");
@@ -92,8 +92,8 @@ internal static class NodeChecks
 
         if (node.DiskTotalBytes > 0 && node.DiskFreeBytes < Math.Max(MinFreeBytes, node.DiskTotalBytes * MinFreeShare))
         {
-            yield return new Finding(
-                node.DiskFreeBytes < MinFreeBytes ? Severity.Error : Severity.Warning,
+            yield return new DoctorFinding(
+                node.DiskFreeBytes < MinFreeBytes ? DoctorSeverity.Error : DoctorSeverity.Warning,
                 "disk",
                 $"the disk of {name} has {Output.Sheet.Bytes(node.DiskFreeBytes)} of {Output.Sheet.Bytes(node.DiskTotalBytes)} free; the node stops when it is full",
                 "free space, or give its data directory a larger disk");
@@ -101,8 +101,8 @@ internal static class NodeChecks
 
         if (node.SlowDisk.Length > 0)
         {
-            yield return new Finding(
-                Severity.Warning,
+            yield return new DoctorFinding(
+                DoctorSeverity.Warning,
                 "disk-slow",
                 $"the disk of {name} is slow: {node.SlowDisk}",
                 "give its data directory a faster disk, or raise -election-timeout-min and -election-timeout-max on all nodes");
@@ -110,7 +110,7 @@ internal static class NodeChecks
 
         foreach (var notice in node.Notices)
         {
-            yield return new Finding(Severity.Error, "noticed", notice, $"see the log of {name}");
+            yield return new DoctorFinding(DoctorSeverity.Error, "noticed", notice, $"see the log of {name}");
         }
 
         if (CertificateChecks.OfNode(name, node.CertificateEndUnixMs, nowUnixMs) is { } ends)
@@ -119,39 +119,39 @@ internal static class NodeChecks
         }
     }
 
-    // A node of the first release describes the problem of another one in words alone.
+    // A node of the first release reports another node's problem only as text.
     private static NodeProblem KindOf(NodeStatus node) =>
         node.ProblemKind != NodeProblem.Unspecified ? node.ProblemKind
         : node.Problem.Contains("data directory", StringComparison.Ordinal) ? NodeProblem.OtherDirectory
         : node.Problem.Contains("certificate", StringComparison.Ordinal) ? NodeProblem.Certificate
         : NodeProblem.Silent;
 
-    private static IEnumerable<Finding> Lag(NodeStatus[] members)
+    private static IEnumerable<DoctorFinding> Lag(NodeStatus[] members)
     {
         var committed = members.Select(node => node.CommitIndex).DefaultIfEmpty().Max();
-        return members.Where(node => node.Problem.Length == 0 && committed - node.AppliedIndex > MaxLag).Select(node => new Finding(
-            Severity.Warning,
+        return members.Where(node => node.Problem.Length == 0 && committed - node.AppliedIndex > MaxLag).Select(node => new DoctorFinding(
+            DoctorSeverity.Warning,
             "lag",
             $"node {node.NodeId} is {committed - node.AppliedIndex} log entries behind",
-            "see whether its disk or its network is slow"));
+            "check whether its disk or its network is slow"));
     }
 
-    private static IEnumerable<Finding> Addresses(IReadOnlyCollection<NodeStatus> nodes)
+    private static IEnumerable<DoctorFinding> Addresses(IReadOnlyCollection<NodeStatus> nodes)
     {
         var machines = nodes.Select(node => AddressName.HostOf(node.RaftAddress)).Distinct(StringComparer.Ordinal).Count();
         foreach (var node in nodes.Where(node => machines > 1 && AddressName.IsLoopback(node.GrpcAddress)))
         {
-            yield return new Finding(
-                Severity.Error,
+            yield return new DoctorFinding(
+                DoctorSeverity.Error,
                 "advertised",
-                $"node {node.NodeId} tells clients to dial {node.GrpcAddress}, which on their machines is not this node",
+                $"node {node.NodeId} tells clients to dial {node.GrpcAddress}, but other machines cannot reach a loopback address",
                 "set -advertise-grpc-addr to a name that clients can resolve");
         }
 
         foreach (var (same, address) in AddressName.FindShared(nodes.Where(node => node.GrpcAddress.Length > 0), node => node.GrpcAddress))
         {
-            yield return new Finding(
-                Severity.Error,
+            yield return new DoctorFinding(
+                DoctorSeverity.Error,
                 "advertised",
                 $"nodes {string.Join(" and ", same.Select(node => node.NodeId))} advertise the same address {address}",
                 "give each node its own -advertise-grpc-addr");
@@ -159,34 +159,34 @@ internal static class NodeChecks
     }
 
     // A single node that was forgotten in an upgrade keeps the others from using new features.
-    private static IEnumerable<Finding> Level(uint level, uint newest, NodeStatus[] members)
+    private static IEnumerable<DoctorFinding> Level(uint level, uint newest, NodeStatus[] members)
     {
         var held = members.Where(node => node.MaxFeatureLevel <= level).Select(node => node.NodeId).ToArray();
         if (held.Length > 0 && members.Any(node => node.MaxFeatureLevel > level))
         {
-            yield return new Finding(
-                Severity.Warning,
+            yield return new DoctorFinding(
+                DoctorSeverity.Warning,
                 "feature-level",
                 $"the cluster stays at feature level {level}: node {string.Join(" and ", held)} supports no higher one, or does not answer",
-                "upgrade it, or start it without -max-feature-level; until then every node can return to the version before");
+                "upgrade it, or start it without -max-feature-level; until then every node can be downgraded");
         }
         else if (newest > level && held.Length == members.Length && level > 0)
         {
-            yield return new Finding(
-                Severity.Warning,
+            yield return new DoctorFinding(
+                DoctorSeverity.Warning,
                 "feature-level",
                 $"the cluster stays at feature level {level}, although this version has level {newest}: no node offers a higher one",
-                "once you no longer need the way back, restart all nodes without -max-feature-level (VECTRON_PD_MAX_FEATURE_LEVEL)");
+                "once you no longer need to downgrade, restart all nodes without -max-feature-level (VECTRON_PD_MAX_FEATURE_LEVEL)");
         }
     }
 
-    private static IEnumerable<Finding> Versions(NodeStatus[] members)
+    private static IEnumerable<DoctorFinding> Versions(NodeStatus[] members)
     {
         var versions = members.Where(node => node.Version.Length > 0).GroupBy(node => node.Version).ToArray();
         if (versions.Length > 1)
         {
-            yield return new Finding(
-                Severity.Warning,
+            yield return new DoctorFinding(
+                DoctorSeverity.Warning,
                 "version",
                 $"the nodes run different versions: {string.Join("; ", versions.Select(group => $"{group.Key} on {string.Join(", ", group.Select(node => node.NodeId))}"))}",
                 "finish the upgrade");

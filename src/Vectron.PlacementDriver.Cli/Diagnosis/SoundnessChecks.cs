@@ -9,7 +9,7 @@ internal static class SoundnessChecks
     private const string Report = "keep the nodes' data directories and report this";
 
     /// <summary>Checks a state.</summary>
-    public static IEnumerable<Finding> Run(ClusterPicture picture) => picture.Collections.Values
+    public static IEnumerable<DoctorFinding> Run(ClusterPicture picture) => picture.Collections.Values
         .SelectMany(collection => Keys(collection, ServingOf(picture, collection.Name)))
         .Concat(picture.Shards.Values.Where(shard => !shard.Retiring).SelectMany(shard => Replicas(picture, shard)));
 
@@ -22,7 +22,7 @@ internal static class SoundnessChecks
     /// At the same revision, nothing may differ. At different revisions, later changes may, but neither a shard at the same epoch nor
     /// the identity of a worker.
     /// </remarks>
-    public static IEnumerable<Finding> Compare(string node, ClusterPicture picture, string other, ClusterPicture reference)
+    public static IEnumerable<DoctorFinding> Compare(string node, ClusterPicture picture, string other, ClusterPicture reference)
     {
         if (picture.ClusterUid != reference.ClusterUid)
         {
@@ -45,7 +45,7 @@ internal static class SoundnessChecks
             && picture.Workers.Keys.SequenceEqual(reference.Workers.Keys)
             && picture.Collections.Keys.SequenceEqual(reference.Collections.Keys))
             ? [Differs($"{node} and {other} do not have the same workers, collections and shards at revision {picture.Revision}")]
-            : Array.Empty<Finding>();
+            : Array.Empty<DoctorFinding>();
         return shards.Concat(workers).Concat(counts);
     }
 
@@ -56,7 +56,7 @@ internal static class SoundnessChecks
             .OrderBy(shard => shard.KeyRangeStart),
     ];
 
-    private static IEnumerable<Finding> Keys(CollectionView collection, ShardView[] shards)
+    private static IEnumerable<DoctorFinding> Keys(CollectionView collection, ShardView[] shards)
     {
         var next = 0UL;
         var isWhole = false;
@@ -64,8 +64,8 @@ internal static class SoundnessChecks
         {
             if (isWhole || shard.KeyRangeStart != next || shard.KeyRangeEnd < shard.KeyRangeStart)
             {
-                yield return new Finding(
-                    Severity.Error, "keys", $"shard {shard.ShardId} of {collection.Name} begins at {shard.KeyRangeStart:x16}, not at {next:x16}: a gap or an overlap", Report);
+                yield return new DoctorFinding(
+                    DoctorSeverity.Error, "keys", $"shard {shard.ShardId} of {collection.Name} begins at {shard.KeyRangeStart:x16}, not at {next:x16}: a gap or an overlap", Report);
             }
 
             isWhole = shard.KeyRangeEnd == ulong.MaxValue;
@@ -74,31 +74,31 @@ internal static class SoundnessChecks
 
         if (!isWhole)
         {
-            yield return new Finding(
-                Severity.Error, "keys", $"the shards of {collection.Name} end before the last key", Report);
+            yield return new DoctorFinding(
+                DoctorSeverity.Error, "keys", $"the shards of {collection.Name} end before the last key", Report);
         }
     }
 
-    private static IEnumerable<Finding> Replicas(ClusterPicture picture, ShardView shard)
+    private static IEnumerable<DoctorFinding> Replicas(ClusterPicture picture, ShardView shard)
     {
         if (shard.Replicas.Count == 0 || shard.Replicas.Distinct().Count() != shard.Replicas.Count)
         {
-            yield return new Finding(
-                Severity.Error, "replicas", $"shard {shard.ShardId} has no replicas, or two on one worker: [{string.Join(", ", shard.Replicas)}]", Report);
+            yield return new DoctorFinding(
+                DoctorSeverity.Error, "replicas", $"shard {shard.ShardId} has no replicas, or two on one worker: [{string.Join(", ", shard.Replicas)}]", Report);
         }
 
         foreach (var worker in shard.Replicas.Where(worker => !picture.Workers.ContainsKey(worker)))
         {
-            yield return new Finding(
-                Severity.Error, "replicas", $"shard {shard.ShardId} is on worker {worker}, which does not exist", Report);
+            yield return new DoctorFinding(
+                DoctorSeverity.Error, "replicas", $"shard {shard.ShardId} is on worker {worker}, which does not exist", Report);
         }
 
         if (shard.LeaderId != 0 && !shard.Replicas.Contains(shard.LeaderId) && shard.Move is null)
         {
-            yield return new Finding(
-                Severity.Error, "leader", $"shard {shard.ShardId} is led by worker {shard.LeaderId}, which is none of its replicas", Report);
+            yield return new DoctorFinding(
+                DoctorSeverity.Error, "leader", $"shard {shard.ShardId} is led by worker {shard.LeaderId}, which is not one of its replicas", Report);
         }
     }
 
-    private static Finding Differs(string what) => new(Severity.Error, "nodes-differ", what, Report);
+    private static DoctorFinding Differs(string what) => new(DoctorSeverity.Error, "nodes-differ", what, Report);
 }

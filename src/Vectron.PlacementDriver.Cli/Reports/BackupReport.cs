@@ -10,7 +10,7 @@ internal sealed record BackupReport(BackupSummary Backup) : Report
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        console.MarkupLineInterpolated($"{Backup.File}: whole, {Sheet.Bytes(Backup.Bytes)}");
+        console.MarkupLineInterpolated($"{Backup.File}: intact, {Sheet.Bytes(Backup.Bytes)}");
         console.MarkupLineInterpolated($"cluster   {Backup.ClusterNumber} ({Backup.ClusterUid})");
         console.MarkupLineInterpolated($"revision  {Backup.Revision} at log index {Backup.Index}, {Sheet.Time(Backup.ClockUnixMs)}");
         console.MarkupLineInterpolated($"holds     {Backup.Workers} workers, {Backup.Collections} collections, {Backup.Shards} shards");

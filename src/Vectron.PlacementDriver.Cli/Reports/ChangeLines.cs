@@ -13,7 +13,7 @@ internal static class ChangeLines
     public static IEnumerable<string> Of(PictureUpdate update, ClusterPicture? before) => update.Step switch
     {
         WatchStep.Picture => [PictureLine(update.Picture, before is null)],
-        WatchStep.Progress => ["nothing else changed up to here"],
+        WatchStep.Progress => ["up to date"],
         _ => Changes(update.Changes, before ?? update.Picture),
     };
 
@@ -42,8 +42,9 @@ internal static class ChangeLines
         }
 
         var facts = new List<string>();
-        Add(facts, "", before.State, now.State);
-        Add(facts, "", before.Healthy ? "healthy" : "unhealthy", now.Healthy ? "healthy" : "unhealthy");
+        Add(facts, "", StatusOf(before), StatusOf(now));
+        Add(facts, "", before.Draining ? "draining" : "not draining", now.Draining ? "draining" : "not draining");
+        Add(facts, "", before.InMaintenance ? "in maintenance" : "in service", now.InMaintenance ? "in maintenance" : "in service");
         Add(facts, "clients ", before.GrpcAddress, now.GrpcAddress);
         Add(facts, "replicas ", $"{before.Replicas}", $"{now.Replicas}");
         return facts.Count == 0 ? "" : Escape($"worker {now.WorkerId}: {string.Join(", ", facts)}");
@@ -67,11 +68,14 @@ internal static class ChangeLines
         return facts.Count == 0 ? "" : Escape($"shard {now.ShardId} of {now.Collection}: {string.Join(", ", facts)}");
     }
 
+    // An older node reports no health.
+    private static string StatusOf(WorkerView worker) => worker.Health.Length > 0 ? worker.Health : $"{worker.State}{(worker.Healthy ? "" : " without heartbeats")}";
+
     private static string MarkedOn(ShardView shard) => shard.MarkedWorkerIds.Count == 0 ? "-" : string.Join(',', shard.MarkedWorkerIds);
 
     private static string Of(MoveView? move) => move switch
     {
-        null => "at rest",
+        null => "no move",
         { TargetWorkerId: 0 } => $"{move.Kind} from {move.SourceWorkerId} {move.Phase}",
         { SourceWorkerId: 0 } => $"{move.Kind} to {move.TargetWorkerId} {move.Phase}",
         _ => $"{move.Kind} from {move.SourceWorkerId} to {move.TargetWorkerId} {move.Phase}",

@@ -8,18 +8,18 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 /// <summary>The collections.</summary>
 internal sealed record CollectionsReport(long Revision, ImmutableArray<CollectionsReport.CollectionRow> Collections) : Report
 {
-    /// <summary>Creates the report from a cluster state.</summary>
+    /// <summary>Creates the report from a cluster state with the health of its shards.</summary>
     public static CollectionsReport Of(ClusterPicture picture)
     {
-        var shards = picture.Shards.Values.Where(shard => !shard.Retiring).ToLookup(shard => shard.Collection, StringComparer.Ordinal);
+        var shards = picture.Shards.Values.Where(shard => !shard.Retiring && !shard.Forming).ToLookup(shard => shard.Collection, StringComparer.Ordinal);
         return new CollectionsReport(picture.Revision, [.. picture.Collections.Values.Select(collection => new CollectionRow(
             collection.Name,
             collection.Dimension,
             collection.Distance,
             collection.ReplicationFactor,
             shards[collection.Name].Count(),
-            shards[collection.Name].Count(shard => picture.Workers.GetValueOrDefault(shard.LeaderId) is { Serving: true }),
-            shards[collection.Name].Count(shard => shard.Replicas.Count < collection.ReplicationFactor),
+            shards[collection.Name].Count(shard => shard.Health is { HasLeader: true }),
+            shards[collection.Name].Count(shard => shard.Health is { UnderReplicated: true }),
             collection.CreatedUnixMs,
             collection.DeleteProtected))]);
     }

@@ -7,11 +7,11 @@ using Vectron.PlacementDriver.Cli.Output;
 namespace Vectron.PlacementDriver.Cli.Reports;
 
 /// <summary>What an operator should change.</summary>
-internal sealed record DoctorReport(ImmutableArray<Finding> Findings) : Report
+internal sealed record DoctorReport(ImmutableArray<DoctorFinding> Findings) : Report
 {
     /// <inheritdoc/>
     [JsonIgnore]
-    public override ExitCode ExitCode => Findings.Any(finding => finding.Severity == Severity.Error) ? ExitCode.No : ExitCode.Done;
+    public override ExitCode ExitCode => Findings.Any(finding => finding.Severity == DoctorSeverity.Error) ? ExitCode.No : ExitCode.Done;
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)

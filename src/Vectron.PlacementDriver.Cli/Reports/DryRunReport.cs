@@ -24,6 +24,9 @@ internal sealed record DryRunReport(
     ImmutableArray<string> Plan,
     ImmutableArray<string> Dangers) : Report
 {
+    /// <summary>How the change would leave shards worse off.</summary>
+    public ImmutableArray<string> Warnings { get; init; } = [];
+
     /// <summary>Creates the report from the responses to changes that were tried separately.</summary>
     public static DryRunReport Of(IReadOnlyCollection<DryRunResponse> answers, ImmutableArray<string> dangers) => new(
         DryRun: true,
@@ -33,7 +36,10 @@ internal sealed record DryRunReport(
         answers.Sum(answer => answer.Collections),
         answers.Sum(answer => answer.Shards),
         [.. answers.SelectMany(answer => answer.Plan)],
-        [.. answers.SelectMany(answer => answer.Notes.Where(note => !answer.Plan.Contains(note + "."))), .. dangers]);
+        [.. answers.SelectMany(answer => answer.Notes.Where(note => !answer.Plan.Contains(note + "."))), .. dangers])
+    {
+        Warnings = [.. answers.SelectMany(answer => answer.Warnings)],
+    };
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
@@ -53,7 +59,7 @@ internal sealed record DryRunReport(
             console.WriteLine(i == 0 ? $"The plan would be: {Plan[i]}" : Plan[i]);
         }
 
-        foreach (var sentence in Dangers)
+        foreach (var sentence in Dangers.Concat(Warnings.Select(warning => $"warning: {warning}")))
         {
             console.WriteLine(sentence);
         }

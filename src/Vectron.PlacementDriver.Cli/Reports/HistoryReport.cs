@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
-/// <summary>What happened lately, and why.</summary>
+/// <summary>What happened recently, and why.</summary>
 internal sealed record HistoryReport(ImmutableArray<HistoryReport.HistoryRow> Entries, bool More) : Report
 {
     /// <summary>Creates the report from a response.</summary>

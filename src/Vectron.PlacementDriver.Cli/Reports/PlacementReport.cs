@@ -11,8 +11,8 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 /// <param name="Note">What was done; empty for nothing.</param>
 /// <param name="ReplicationFactor">Replicas of each shard.</param>
 /// <param name="RequiredCapabilities">Capabilities that a worker must announce.</param>
-/// <param name="UseZones">Zones of which a worker must be in one; empty allows all.</param>
-/// <param name="AvoidZones">Zones that a worker must not be in.</param>
+/// <param name="UseZones">Allowed zones; empty allows all.</param>
+/// <param name="AvoidZones">Forbidden zones.</param>
 internal sealed record PlacementReport(
     string Collection,
     [property: JsonIgnore] string Note,
@@ -21,6 +21,9 @@ internal sealed record PlacementReport(
     ImmutableArray<string> UseZones,
     ImmutableArray<string> AvoidZones) : Report
 {
+    /// <summary>How a change of the rules leaves shards worse off.</summary>
+    public ImmutableArray<string> Warnings { get; init; } = [];
+
     /// <summary>Creates the report from a collection's rules.</summary>
     public static PlacementReport Of(string collection, string note, PlacementRules rules) => new(
         collection, note, rules.ReplicationFactor, [.. rules.RequiredCapabilities], [.. rules.UseZones], [.. rules.AvoidZones]);
@@ -33,10 +36,14 @@ internal sealed record PlacementReport(
             console.WriteLine($"{Collection}: {Note}");
         }
 
-        console.WriteLine($"replicas of each shard  {ReplicationFactor}");
-        console.WriteLine($"workers must announce   {Join(RequiredCapabilities, "nothing")}");
-        console.WriteLine($"in one of the zones     {Join(UseZones, "any")}");
-        console.WriteLine($"but not in              {Join(AvoidZones, "none")}");
+        console.WriteLine($"replication factor     {ReplicationFactor}");
+        console.WriteLine($"required capabilities  {Join(RequiredCapabilities, "none")}");
+        console.WriteLine($"allowed zones          {Join(UseZones, "any")}");
+        console.WriteLine($"forbidden zones        {Join(AvoidZones, "none")}");
+        foreach (var warning in Warnings)
+        {
+            console.WriteLine($"warning: {warning}");
+        }
     }
 
     private static string Join(ImmutableArray<string> values, string none) => values.IsEmpty ? none : string.Join(", ", values);

@@ -47,7 +47,7 @@ internal sealed record SchedulingReport(
 
         foreach (var obstacle in Obstacles)
         {
-            console.WriteLine($"Not yet: {obstacle}.");
+            console.WriteLine($"It cannot end yet: {obstacle}.");
         }
 
         if (Pauses.IsEmpty && Frozen.Length == 0)
@@ -60,6 +60,6 @@ internal sealed record SchedulingReport(
     internal sealed record Pause(string Kind, long SinceUnixMs, string Reason)
     {
         /// <summary>A sentence for people, without a full stop.</summary>
-        public string Describe() => $"{Kind} is paused since {Sheet.Time(SinceUnixMs)}{(Reason.Length == 0 ? "" : ": " + Reason)}";
+        public string Describe() => $"{Kind} has been paused since {Sheet.Time(SinceUnixMs)}{(Reason.Length == 0 ? "" : ": " + Reason)}";
     }
 }

@@ -85,7 +85,7 @@ internal sealed record ScrubReport(bool DryRun, int Shards, ImmutableArray<CopyR
             .Where(shard => shard.All(copy => copy.Status == CopyStatus.Lacking)).Select(shard => shard.Key).ToArray();
         if (hopeless.Length > 0)
         {
-            yield return $"In {hopeless.Length} shards every replica lacks something, such as in shard {hopeless[0]}. Gateways are sent to all of them. Do not refill these: write the vectors again, or delete them again if they were deleted.";
+            yield return $"In {hopeless.Length} shards every replica lacks vectors, for example in shard {hopeless[0]}. Gateways are sent to all of them. Do not refill these: write the vectors again, or delete them again if they were deleted.";
         }
         else if (replicas.Any(copy => copy.Status is CopyStatus.Lacking or CopyStatus.Stale))
         {

@@ -21,7 +21,7 @@ internal sealed record SettingsChangeReport(bool DryRun, long Revision, Immutabl
         }
 
         console.MarkupLine(
-            Changes.IsEmpty ? "nothing changes: the settings have these values"
+            Changes.IsEmpty ? "nothing changed: the settings already have these values"
             : DryRun ? "dry run: nothing was changed"
             : $"changed, revision {Revision}");
     }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using Spectre.Console;
+using Vectron.PlacementDriver.Cli.Diagnosis;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Client.Watching;
 
@@ -10,7 +11,7 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 internal sealed record ShardsReport(long Revision, ImmutableArray<ShardsReport.ShardRow> Shards) : Report
 {
     /// <summary>Creates the report from a cluster state.</summary>
-    /// <param name="picture">The cluster.</param>
+    /// <param name="picture">The cluster, with the health of its shards.</param>
     /// <param name="collection">Only shards of this collection; null for all.</param>
     /// <param name="worker">Only shards with a replica on this worker; null for all.</param>
     /// <param name="problemsOnly">Only shards with a problem.</param>
@@ -27,20 +28,21 @@ internal sealed record ShardsReport(long Revision, ImmutableArray<ShardsReport.S
                 shard.Epoch,
                 shard.LeaderId,
                 [.. shard.Replicas],
-                ShardProblem.Of(shard, picture),
-                shard.PlacementReason))
+                shard.Retiring ? "retiring" : string.Join(", ", shard.Health?.Problems ?? []),
+                shard.PlacementReason,
+                shard.Health?.Status ?? ReportedHealth.Unknown))
             .Where(shard => !problemsOnly || shard.Problem.Length > 0)]);
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        var table = Sheet.Create("shard#", "collection", "from", "to", "epoch#", "leader#", "replicas", "");
+        var table = Sheet.Create("shard#", "collection", "from", "to", "epoch#", "leader#", "replicas", "health", "");
         foreach (var shard in Shards)
         {
             table.Add(
                 Sheet.Of(shard.ShardId), shard.Collection, Key(shard.KeyRangeStart), Key(shard.KeyRangeEnd),
                 Sheet.Of(shard.Epoch), shard.LeaderId == 0 ? "-" : Sheet.Of(shard.LeaderId), Sheet.Of(shard.Replicas),
-                shard.Problem);
+                shard.Health, shard.Problem == shard.Health ? "" : shard.Problem);
         }
 
         Sheet.Write(console, table);
@@ -58,5 +60,6 @@ internal sealed record ShardsReport(long Revision, ImmutableArray<ShardsReport.S
         ulong LeaderId,
         ImmutableArray<ulong> Replicas,
         string Problem,
-        string PlacementReason);
+        string PlacementReason,
+        string Health);
 }

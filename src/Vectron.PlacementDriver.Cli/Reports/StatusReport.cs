@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Spectre.Console;
+using Vectron.PlacementDriver.Cli.Diagnosis;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
@@ -28,11 +29,24 @@ internal sealed record StatusReport(
     long RetiringShards,
     uint FeatureLevel) : Report
 {
+    private const string Healthy = "healthy";
     private const string Unavailable = "unavailable";
+    private const int MaxShown = 10;
+
+    /// <summary>Risks that do not degrade the cluster.</summary>
+    public ImmutableArray<string> Warnings { get; init; } = [];
+
+    /// <summary>The number of workers with each status, best first; empty if the node does not report it.</summary>
+    public ImmutableArray<StatusCount> WorkerHealth { get; init; } = [];
+
+    /// <summary>The number of shards with each status, best first; empty if the node does not report it.</summary>
+    public ImmutableArray<StatusCount> ShardHealth { get; init; } = [];
 
     /// <inheritdoc/>
     [JsonIgnore]
     public override ExitCode ExitCode => Health == Unavailable ? ExitCode.Unreachable : ExitCode.Done;
+
+    private string Leading => LeaderNodeId == 0 ? "no leader" : $"node {LeaderNodeId} leads in term {Term}";
 
     /// <summary>Creates the report from a response.</summary>
     /// <param name="status">The response.</param>
@@ -40,16 +54,14 @@ internal sealed record StatusReport(
     public static StatusReport Of(GetClusterStatusResponse status, string? unproven = null)
     {
         var members = status.Nodes.Where(node => node.Member).ToArray();
-        var problems = ProblemsOf(status, members).ToImmutableArray();
-        if (unproven is not null)
-        {
-            problems = problems.Insert(0, $"the cluster does not answer; this is the state of one node, which may be outdated: {unproven}");
-        }
-
+        var problems = ProblemsOf(status, members, unproven).ToImmutableArray();
         return new StatusReport(
             status.ClusterNumber,
             status.ClusterUid,
-            unproven is not null ? Unavailable : problems.IsEmpty ? "healthy" : "degraded",
+            unproven is not null ? Unavailable
+                : !problems.IsEmpty || status.Health is { Degraded: true } ? "degraded"
+                : status.Health is null ? ReportedHealth.Unknown
+                : Healthy,
             problems,
             status.LeaderNodeId,
             members.Select(node => node.Term).DefaultIfEmpty().Max(),
@@ -65,32 +77,60 @@ internal sealed record StatusReport(
             status.Counts.LeaderlessShards,
             status.Counts.UnderReplicatedShards,
             status.Counts.RetiringShards,
-            Math.Max(1, status.FeatureLevel)); // Nodes of the first release do not report it.
+            Math.Max(1, status.FeatureLevel)) // Nodes of the first release do not report it.
+        {
+            Warnings = status.Health is { } health
+                ? [.. health.Findings.Where(finding => !finding.Degrades).Select(finding => finding.Problem)]
+                : [$"{ReportedHealth.TooOld}: {ReportedHealth.Upgrade}"],
+            WorkerHealth = CountsOf(status.Health?.Workers),
+            ShardHealth = CountsOf(status.Health?.Shards),
+        };
     }
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        var color = Problems.IsEmpty ? "green" : "yellow";
         console.MarkupLineInterpolated($"cluster      {ClusterNumber} ({ClusterUid})");
-        console.MarkupLine($"health       [{color}]{Health}[/]");
+        console.MarkupLine($"health       [{(Health == Healthy ? "green" : "yellow")}]{Health}[/]");
         console.MarkupLineInterpolated($"nodes        {NodesAnswering} of {Nodes} answer, {Leading}");
-        console.MarkupLineInterpolated($"workers      {Workers}, {HealthyWorkers} healthy");
+        console.MarkupLineInterpolated($"workers      {Workers}{(WorkerHealth.IsEmpty ? $", {HealthyWorkers} send heartbeats" : Breakdown(WorkerHealth))}");
         console.MarkupLineInterpolated($"collections  {Collections}");
         console.MarkupLineInterpolated(
-            $"shards       {Shards}, {LeaderlessShards} without leader, {UnderReplicatedShards} with too few replicas, {RetiringShards} retiring");
+            $"shards       {Shards}{Breakdown(ShardHealth)}; {LeaderlessShards} without leader, {UnderReplicatedShards} with too few replicas, {RetiringShards} retiring");
         console.MarkupLineInterpolated($"revision     {Revision} at log index {Index}, assignments epoch {AssignmentsEpoch}, feature level {FeatureLevel}");
-        foreach (var problem in Problems)
+        RenderList(console, "[red]problem[/]", Problems);
+        RenderList(console, "[yellow]warning[/]", Warnings);
+        if (!WorkerHealth.IsEmpty && Problems.Length + Warnings.Length > 0)
         {
-            console.MarkupLineInterpolated($"[yellow]![/] {problem}");
+            console.WriteLine("For details and advice, run vectron-pd doctor.");
         }
     }
 
-    private string Leading => LeaderNodeId == 0 ? "none leads" : $"node {LeaderNodeId} leads in term {Term}";
-
-    private static IEnumerable<string> ProblemsOf(GetClusterStatusResponse status, NodeStatus[] members)
+    private static void RenderList(IAnsiConsole console, string label, ImmutableArray<string> texts)
     {
-        if (status.Frozen.Length > 0)
+        foreach (var text in texts.Length > MaxShown ? texts.Take(MaxShown).Append($"and {texts.Length - MaxShown} more") : texts)
+        {
+            console.MarkupLine($"{label}      {Markup.Escape(text)}");
+        }
+    }
+
+    private static string Breakdown(ImmutableArray<StatusCount> counts) =>
+        counts.Where(count => count.Count > 0).Select(count => $"{count.Count} {count.Status}").ToArray() is [_, ..] parts
+            ? $" ({string.Join(", ", parts)})"
+            : "";
+
+    private static ImmutableArray<StatusCount> CountsOf(IEnumerable<HealthCount>? counts) =>
+        [.. (counts ?? []).Select(count => new StatusCount(count.Status, count.Count))];
+
+    private static IEnumerable<string> ProblemsOf(GetClusterStatusResponse status, NodeStatus[] members, string? unproven)
+    {
+        if (unproven is not null)
+        {
+            yield return $"the cluster does not answer; this is the state of one node, which may be outdated: {unproven}";
+        }
+
+        // Newer nodes report a freeze as a finding.
+        if (status is { Health: null, Frozen.Length: > 0 })
         {
             yield return $"the cluster is frozen, and nothing is placed, moved or removed: {status.Frozen}; see scheduling";
         }
@@ -100,30 +140,12 @@ internal sealed record StatusReport(
             yield return $"node {node.NodeId} at {node.RaftAddress}: {(node.Problem.Length > 0 ? node.Problem : node.WaitingFor)}";
         }
 
-        var counts = status.Counts;
-        if (counts.HealthyWorkers < counts.Workers)
+        foreach (var finding in status.Health?.Findings.Where(finding => finding.Degrades) ?? [])
         {
-            yield return $"{counts.Workers - counts.HealthyWorkers} of {counts.Workers} workers are not healthy: see workers";
-        }
-
-        if (counts.ImpairedWorkers > 0)
-        {
-            yield return $"{counts.ImpairedWorkers} workers send heartbeats, but do not serve all their shards or are told nothing: see workers";
-        }
-
-        if (counts.DoubtfulShards > 0)
-        {
-            yield return $"{counts.DoubtfulShards} shards have a replica that might lack vectors: see doctor";
-        }
-
-        if (counts.LeaderlessShards > 0)
-        {
-            yield return $"{counts.LeaderlessShards} shards have no healthy leader and take no writes: see shards --problems";
-        }
-
-        if (counts.UnderReplicatedShards > 0)
-        {
-            yield return $"{counts.UnderReplicatedShards} shards have fewer replicas than they should: see shards --problems";
+            yield return finding.Problem;
         }
     }
+
+    /// <summary>The number of workers or shards with one status.</summary>
+    internal sealed record StatusCount(string Status, int Count);
 }

@@ -15,13 +15,13 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 /// <param name="Workers">How many were checked.</param>
 /// <param name="Findings">What is wrong, worst first.</param>
 internal sealed record VerifyReport(
-    long Revision, ImmutableArray<ulong> Nodes, bool EqualRevision, int Collections, int Shards, int Workers, ImmutableArray<Finding> Findings)
+    long Revision, ImmutableArray<ulong> Nodes, bool EqualRevision, int Collections, int Shards, int Workers, ImmutableArray<DoctorFinding> Findings)
     : Report
 {
     private const int MaxShown = 50;
 
     /// <summary>Whether there are no errors.</summary>
-    public bool Sound => !Findings.Any(finding => finding.Severity == Severity.Error);
+    public bool Sound => !Findings.Any(finding => finding.Severity == DoctorSeverity.Error);
 
     /// <inheritdoc/>
     [JsonIgnore]
@@ -40,8 +40,8 @@ internal sealed record VerifyReport(
             console.WriteLine($"and {Findings.Length - MaxShown} more; --output json has all");
         }
 
-        console.WriteLine($"nodes {string.Join(", ", Nodes)} compared at {(EqualRevision ? "one revision" : "revisions close to each other: shards at one epoch must be equal")}");
-        console.WriteLine($"{Collections} collections, {Shards} shards and {Workers} workers looked at, revision {Revision}");
+        console.WriteLine($"nodes {string.Join(", ", Nodes)} compared at {(EqualRevision ? "one revision" : "nearby revisions, so only shards with equal epochs were compared")}");
+        console.WriteLine($"{Collections} collections, {Shards} shards and {Workers} workers checked, revision {Revision}");
         console.MarkupLine(Sound ? "[green]sound[/]" : "[red]not sound[/]");
     }
 }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json.Serialization;
 using Spectre.Console;
+using Vectron.PlacementDriver.Cli.Diagnosis;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
@@ -20,8 +21,7 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         ("raft", true, worker => worker.RaftAddress),
         ("zone", false, worker => string.Join('/', new[] { worker.Region, worker.Zone, worker.Rack }.Where(part => part.Length > 0))),
         ("role", true, worker => worker.Role),
-        ("state", false, worker => worker.State),
-        ("health", false, worker => !worker.Healthy ? "unhealthy" : Problems(worker).Any() ? "impaired" : "healthy"),
+        ("health", false, worker => string.Join(", ", worker.Modes.Prepend(worker.Health))),
         ("heard", false, worker => Sheet.Age(TimeSpan.FromMilliseconds(worker.HeardAgoMs))),
         ("replicas#", false, worker => Sheet.Of(worker.Replicas)),
         ("leads#", false, worker => Sheet.Of(worker.Leads)),
@@ -63,7 +63,9 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
             worker.StrangeShardId,
             [.. worker.HungShards],
             scheduling.WorkersWithTooLongLists.Contains(worker.WorkerId),
-            worker.ShowsLaterState))]);
+            worker.ShowsLaterState,
+            worker.Health.Length > 0 ? worker.Health : ReportedHealth.Unknown,
+            [.. ModesOf(worker)]))]);
     }
 
     /// <inheritdoc/>
@@ -83,16 +85,35 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         }
     }
 
+    private static IEnumerable<string> ModesOf(WorkerView worker)
+    {
+        // An older node sends only its one word for the worker.
+        if (worker.Health.Length == 0)
+        {
+            yield return worker.State;
+        }
+
+        if (worker.Draining)
+        {
+            yield return "draining";
+        }
+
+        if (worker.InMaintenance)
+        {
+            yield return "in maintenance";
+        }
+    }
+
     private static IEnumerable<string> Problems(WorkerRow worker)
     {
         if (worker.StrangeShardId != 0 && !worker.ShowsLaterState)
         {
-            yield return $"runs shard {worker.StrangeShardId}, which is not its own";
+            yield return $"runs shard {worker.StrangeShardId}, which was never assigned to it";
         }
 
         if (worker.ShowsLaterState)
         {
-            yield return "reports what the driver's state has not reached, so it is told nothing";
+            yield return "reports a newer state than the driver has, so it gets empty lists";
         }
 
         if (!worker.HungShards.IsEmpty)
@@ -103,13 +124,13 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
 
         if (worker.ListTooLong)
         {
-            yield return "its list is longer than 4 MiB, so it is told nothing";
+            yield return "its list is longer than 4 MiB, so it cannot be delivered";
         }
     }
 
     private static string Percent(double value) => string.Create(CultureInfo.InvariantCulture, $"{value:0}%");
 
-    /// <summary>One worker.</summary>
+    /// <summary>One worker. <c>State</c> and <c>Healthy</c> are kept for existing scripts; new ones use <c>Health</c> and <c>Modes</c>.</summary>
     internal sealed record WorkerRow(
         ulong WorkerId,
         string GrpcAddress,
@@ -131,5 +152,7 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         ulong StrangeShardId,
         ImmutableArray<ulong> HungShards,
         bool ListTooLong,
-        bool ShowsLaterState);
+        bool ShowsLaterState,
+        string Health,
+        ImmutableArray<string> Modes);
 }

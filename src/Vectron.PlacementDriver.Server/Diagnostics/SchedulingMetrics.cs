@@ -22,7 +22,7 @@ internal sealed class SchedulingMetrics
         meter.CreateObservableGauge(
             "vectron.pd.frozen", () => replica.Current.Freeze is null ? 0 : 1, description: "1 while the cluster is frozen because its state may be out of date.");
         meter.CreateObservableGauge(
-            "vectron.pd.shards.hot", () => LoadMap.Of(replica.Current).CountHot(), "{shard}", "Shards that answer many times the mean of queries.");
+            "vectron.pd.shards.hot", () => LoadMap.Of(replica.Current).CountHot(), "{shard}", "Shards with many times the mean query rate.");
     }
 
     private IEnumerable<Measurement<int>> Moves()

@@ -1,82 +1,93 @@
 using System.Diagnostics.Metrics;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Health;
 
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 
-/// <summary>Metrics about the node's copy of the state: workers, collections, shards. Equal on all nodes.</summary>
+/// <summary>Metrics about the node's copy of the state: workers, collections, shards and their health. Equal on all nodes.</summary>
 internal sealed class StateMetrics
 {
     private readonly IReplica replica;
-    private StateSummary? summary;
+    private readonly HealthReports reports;
 
-    public StateMetrics(IMeterFactory meters, IReplica replica)
+    public StateMetrics(IMeterFactory meters, IReplica replica, HealthReports reports)
     {
-        this.replica = replica;
+        (this.replica, this.reports) = (replica, reports);
         var meter = meters.Create(ServerMetrics.MeterName);
+        CreateSizeGauges(meter);
+        CreateHealthGauges(meter);
+    }
+
+    private StateSummary Summary => reports.Recent(replica.Current).Summary;
+
+    private HealthReport Report => reports.Recent(replica.Current).Report;
+
+    private void CreateSizeGauges(Meter meter)
+    {
+        meter.CreateObservableGauge("vectron.pd.state.revision", () => replica.Current.Revision, "{change}", "Changes applied to the state.");
         meter.CreateObservableGauge(
-            "vectron.pd.state.revision", () => replica.Current.Revision, "{change}", "Changes that the state reflects.");
-        meter.CreateObservableGauge(
-            "vectron.pd.assignments_epoch", () => (long)replica.Current.AssignmentsEpoch, "{change}", "Changes of what workers must host.");
-        meter.CreateObservableGauge(
-            "vectron.pd.feature_level", () => replica.Current.FeatureLevel, description: "What all nodes support: changed decisions take effect from a level on.");
-        meter.CreateObservableGauge("vectron.pd.workers", Workers, "{worker}", "Workers, by health and state.");
-        Gauge(meter, "vectron.pd.workers.impaired", "{worker}", "Workers that send heartbeats, but do not serve all their shards, or get empty lists because of what they report.", now => now.ImpairedWorkers);
+            "vectron.pd.assignments_epoch", () => (long)replica.Current.AssignmentsEpoch, "{change}", "Changes to the workers' assignments.");
+        meter.CreateObservableGauge("vectron.pd.feature_level", () => replica.Current.FeatureLevel, description: "The feature level that all nodes support.");
+        meter.CreateObservableGauge("vectron.pd.workers", WorkersByState, "{worker}", "Workers, by state and by whether their heartbeats arrive in time.");
         meter.CreateObservableGauge("vectron.pd.collections", () => replica.Current.Collections.Count, "{collection}", "Collections.");
-        Gauge(meter, "vectron.pd.shards", "{shard}", "Shards of existing collections.", now => now.Shards);
-        Gauge(meter, "vectron.pd.shards.retiring", "{shard}", "Shards of deleted collections that workers have not let go of yet.", now => now.RetiringShards);
-        Gauge(meter, "vectron.pd.shards.without_leader", "{shard}", "Shards whose leader is unknown or unhealthy.", now => now.LeaderlessShards);
-        Gauge(meter, "vectron.pd.shards.under_replicated", "{shard}", "Shards with fewer replicas than their collection asks for.", now => now.UnderReplicatedShards);
-        Gauge(meter, "vectron.pd.shards.doubtful", "{shard}", "Shards with a replica that might lack vectors.", now => now.DoubtfulShards);
+        meter.CreateObservableGauge("vectron.pd.shards", () => Report.Shards, "{shard}", "Shards of existing collections.");
         meter.CreateObservableGauge(
-            "vectron.pd.shards.redundancy",
-            Redundancy,
-            "{shard}",
-            "Shards by live replicas: full (as many as asked for), reduced (still a majority), no_majority (data is there, writes are not), none.");
-        Gauge(meter, "vectron.pd.replicas", "{replica}", "Replicas of existing collections' shards.", now => now.Replicas);
-        Gauge(meter, "vectron.pd.worker.replicas.max", "{replica}", "Replicas on the worker that has most.", now => now.MaxReplicas);
-        Gauge(meter, "vectron.pd.worker.replicas.min", "{replica}", "Replicas on the serving worker that has fewest.", now => now.FewestReplicas);
-        Gauge(meter, "vectron.pd.vectors", "{vector}", "Vectors, as the workers last reported; each replica counts.", now => now.Vectors);
+            "vectron.pd.shards.retiring", () => Summary.RetiringShards, "{shard}", "Shards of deleted collections that workers have not dropped yet.");
+        meter.CreateObservableGauge("vectron.pd.replicas", () => Summary.Replicas, "{replica}", "Replicas of existing collections' shards.");
+        meter.CreateObservableGauge("vectron.pd.worker.replicas.max", () => Summary.MaxReplicas, "{replica}", "The most replicas on one worker.");
+        meter.CreateObservableGauge("vectron.pd.worker.replicas.min", () => Summary.FewestReplicas, "{replica}", "The fewest replicas on a serving worker.");
+        meter.CreateObservableGauge("vectron.pd.vectors", () => Summary.Vectors, "{vector}", "Vectors, as the workers last reported; each replica counts.");
         meter.CreateObservableGauge(
-            "vectron.pd.queries_per_second", () => Summary().MilliQueriesPerSecond / 1000.0, description: "Queries per second, as the workers last reported.");
+            "vectron.pd.queries_per_second", () => Summary.MilliQueriesPerSecond / 1000.0, description: "Queries per second, as the workers last reported.");
         meter.CreateObservableGauge(
-            "vectron.pd.worker.silence.max", () => Summary().LongestSilenceMs / 1000.0, "s", "Longest time since the last heartbeat of a healthy worker.");
+            "vectron.pd.worker.silence.max", () => Summary.LongestSilenceMs / 1000.0, "s", "The oldest last heartbeat among workers that are not silent yet.");
     }
 
-    private void Gauge(Meter meter, string name, string unit, string description, Func<StateSummary, long> value) =>
-        meter.CreateObservableGauge(name, () => value(Summary()), unit, description);
-
-    private IEnumerable<Measurement<int>> Workers()
+    private void CreateHealthGauges(Meter meter)
     {
-        var now = Summary();
-        foreach (var state in Enum.GetValues<WorkerState>())
-        {
-            foreach (var healthy in (bool[])[true, false])
-            {
-                yield return new Measurement<int>(
-                    now.Workers.GetValueOrDefault((state, healthy)),
-                    Tag("healthy", healthy ? "true" : "false"),
-                    Tag("state", state.ToString().ToLowerInvariant()));
-            }
-        }
+        meter.CreateObservableGauge("vectron.pd.degraded", () => Report.IsDegraded ? 1 : 0, description: "1 while the workers or shards are degraded.");
+        meter.CreateObservableGauge("vectron.pd.violations", Violations, "{violation}", "Shards or workers that fail a health check, by check and severity.");
+        meter.CreateObservableGauge(
+            "vectron.pd.workers.health", WorkersByHealth, "{worker}", "Workers, by status: up, joining, impaired, silent, down or retired.");
+        meter.CreateObservableGauge(
+            "vectron.pd.workers.impaired", () => Report.CountOf(WorkerHealth.Impaired), "{worker}", "Workers that send heartbeats, but have hung replicas or get empty lists.");
+        meter.CreateObservableGauge(
+            "vectron.pd.shards.without_leader", () => Report.LeaderlessShards, "{shard}", "Shards whose leader is unknown or does not serve.");
+        meter.CreateObservableGauge(
+            "vectron.pd.shards.under_replicated", () => Report.UnderReplicatedShards, "{shard}", "Shards with fewer live, complete replicas than their replication factor.");
+        meter.CreateObservableGauge("vectron.pd.shards.doubtful", () => Report.DoubtfulShards, "{shard}", "Shards with a replica that might lack vectors.");
+        meter.CreateObservableGauge("vectron.pd.shards.redundancy", ShardsByHealth, "{shard}", "Shards, by status: full, reduced, no_majority or none.");
     }
 
-    private IEnumerable<Measurement<int>> Redundancy()
+    private IEnumerable<Measurement<int>> WorkersByState()
     {
-        var now = Summary();
-        foreach (var level in Enum.GetValues<ShardRedundancy>())
-        {
-            yield return new Measurement<int>(now.Redundancy[(int)level], Tag("level", ShardRedundancyRule.NameOf(level)));
-        }
+        var counts = Summary.Workers;
+        return Enum.GetValues<WorkerState>().SelectMany(_ => (bool[])[true, false], (state, healthy) => new Measurement<int>(
+            counts.GetValueOrDefault((state, healthy)), Tag("healthy", healthy ? "true" : "false"), Tag("state", state.ToString().ToLowerInvariant())));
+    }
+
+    private IEnumerable<Measurement<int>> WorkersByHealth()
+    {
+        var report = Report;
+        return Enum.GetValues<WorkerHealth>().Select(health => new Measurement<int>(report.CountOf(health), Tag("status", HealthNames.Of(health))));
+    }
+
+    private IEnumerable<Measurement<int>> ShardsByHealth()
+    {
+        var report = Report;
+        return Enum.GetValues<ShardHealth>().Select(
+            health => new Measurement<int>(report.CountOf(health), Tag("level", HealthNames.Of(health).Replace(' ', '_'))));
+    }
+
+    // Every series is always exported, so that a repaired violation drops to 0 instead of going stale.
+    private IEnumerable<Measurement<int>> Violations()
+    {
+        var counts = Report.Findings.ToLookup(finding => (finding.Check, finding.Severity), finding => finding.Count);
+        return HealthReport.Checks.SelectMany(_ => Enum.GetValues<Severity>(), (check, severity) => new Measurement<int>(
+            counts[(check, severity)].Sum(), Tag("check", check), Tag("severity", HealthNames.Of(severity))));
     }
 
     private static KeyValuePair<string, object?> Tag(string name, string value) => new(name, value);
-
-    // All gauges of a scrape share one walk over the state.
-    private StateSummary Summary()
-    {
-        var snapshot = replica.Current;
-        var known = summary;
-        return ReferenceEquals(known?.Source, snapshot) ? known! : summary = StateSummary.Of(snapshot);
-    }
 }

@@ -13,10 +13,10 @@ internal static class HealthSetup
     // Some load balancers send HEAD requests.
     private static readonly string[] Methods = [HttpMethods.Get, HttpMethods.Head];
 
-    /// <summary>Registers readiness and the gRPC health service.</summary>
+    /// <summary>Registers readiness, the gRPC health service, and the reports and logs of the cluster's health.</summary>
     public static IServiceCollection AddNodeHealth(this IServiceCollection services)
     {
-        services.AddSingleton<Readiness>();
+        services.AddSingleton<Readiness>().AddSingleton<HealthReports>().AddHostedService<WorkerHealthMonitor>();
         services.AddGrpcHealthChecks(health =>
         {
             health.Services.Map("", _ => true);

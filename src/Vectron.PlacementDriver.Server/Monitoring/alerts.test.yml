@@ -5,7 +5,7 @@ rule_files:
 evaluation_interval: 15s
 
 tests:
-  - name: a cluster that is well is quiet
+  - name: a healthy cluster raises no alert
     interval: 15s
     input_series:
       - {series: 'up{job="vectron-pd",instance="pd1:8001"}', values: '1x80'}
@@ -31,8 +31,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: vectron-pd}
             exp_annotations:
-              summary: "vectron-pd has no leader: no write and no linearizable read is served"
-              description: "A majority of the nodes must run and reach one another on their raft addresses. Ask each node's /readyz what it waits for."
+              summary: "vectron-pd has no leader: writes and linearizable reads fail"
+              description: "A majority of the nodes must run and reach one another on their raft addresses. Each node's /readyz gives the reason."
 
   - name: shards that two nodes count are counted once
     interval: 15s
@@ -48,7 +48,7 @@ tests:
           - exp_labels: {severity: critical, job: vectron-pd}
             exp_annotations:
               summary: "5 shards have lost the majority of their replicas"
-              description: "Bring their workers back: the placement driver changes nothing about a shard without a majority."
+              description: "Bring their workers back: the driver cannot repair a shard without a majority."
 
   - name: a leader that cannot reach another node
     interval: 15s
@@ -62,9 +62,9 @@ tests:
           - exp_labels: {severity: warning, job: vectron-pd, instance: "pd1:8001", peer: "3"}
             exp_annotations:
               summary: "The leader pd1:8001 cannot reach node 3"
-              description: "It is down, or the network between their raft addresses is."
+              description: "The node is down, or its raft address is unreachable."
 
-  - name: calls that fail by no fault of the caller
+  - name: server-side errors
     interval: 15s
     input_series:
       - {series: 'vectron_pd_rpc_duration_seconds_count{job="vectron-pd",instance="pd1:8001",method="GetWorker",status="OK"}', values: '0+90x40'}
@@ -78,7 +78,7 @@ tests:
           - exp_labels: {severity: critical, job: vectron-pd, instance: "pd1:8001"}
             exp_annotations:
               summary: "10% of the calls to pd1:8001 fail"
-              description: "By no fault of the callers. The node's log at level debug names each."
+              description: "These are server-side errors. The node logs each one at level debug."
 
   - name: a cluster that was restored, or met a worker that knows better
     interval: 15s
@@ -93,7 +93,7 @@ tests:
           - exp_labels: {severity: critical, job: vectron-pd}
             exp_annotations:
               summary: "vectron-pd is frozen: nothing is placed, moved or removed"
-              description: "Its state may be older than the world. vectron-pd scheduling says why and what it waits for; see 'After a restore' in docs/recovery.md."
+              description: "Its state may be older than what the workers know. vectron-pd scheduling says why and what it waits for; see 'After a restore' in docs/recovery.md."
 
   - name: disk and queue
     interval: 15s
@@ -115,8 +115,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: vectron-pd, instance: "pd1:8001"}
             exp_annotations:
-              summary: "90% of the write queue of pd1:8001 is taken"
-              description: "Writes arrive faster than they are committed; when it is full they are refused."
+              summary: "90% of the write queue of pd1:8001 is in use"
+              description: "Writes arrive faster than they are committed; they are refused when the queue is full."
 
   - name: a node that is down
     interval: 15s
@@ -129,7 +129,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: vectron-pd, instance: "pd1:8001"}
             exp_annotations:
-              summary: "pd1:8001 does not answer: a cluster of three survives no further loss"
+              summary: "pd1:8001 does not answer: a cluster of three cannot tolerate another failure"
               description: "Start it again on its own data directory. If the directory is lost, see 'A node lost its data directory' in docs/recovery.md."
 
   - name: a node that runs and does not serve
@@ -144,7 +144,7 @@ tests:
           - exp_labels: {severity: critical, job: vectron-pd, instance: "pd1:8001"}
             exp_annotations:
               summary: "pd1:8001 runs but does not serve"
-              description: "Its /readyz says what it waits for."
+              description: "Its /readyz gives the reason."
 
   - name: a state that differs, found for the first time
     interval: 15s
@@ -159,7 +159,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: vectron-pd, instance: "pd1:8001", node: "3"}
             exp_annotations:
-              summary: "pd1:8001 found, or has, a state that differs from the majority's"
+              summary: "pd1:8001 reports a node whose state differs from the majority's"
               description: "The node that differs takes itself out of service. Keep its data directory, which may hold the only copy of some writes, and do what its log says."
 
   - name: a node far behind
@@ -174,7 +174,7 @@ tests:
           - exp_labels: {severity: warning, job: vectron-pd, instance: "pd1:8001", peer: "2"}
             exp_annotations:
               summary: "Node 2 is 30000 entries behind the leader"
-              description: "Its disk or network cannot keep up. It does not help the cluster to survive a loss until it has caught up."
+              description: "Its disk or network cannot keep up. It adds no fault tolerance until it has caught up."
 
   - name: a node that applies late
     interval: 15s
@@ -188,7 +188,7 @@ tests:
           - exp_labels: {severity: warning, job: vectron-pd, instance: "pd1:8001"}
             exp_annotations:
               summary: "pd1:8001 is 6000 committed entries behind in applying them"
-              description: "Reads through it wait. Look at the time of apply and at its processor."
+              description: "Reads on this node are delayed. Check its apply duration and CPU usage."
 
   - name: leadership that moves again and again
     interval: 15s
@@ -202,7 +202,7 @@ tests:
           - exp_labels: {severity: warning, job: vectron-pd, instance: "pd1:8001"}
             exp_annotations:
               summary: "pd1:8001 saw 15 changes of leader in 15 minutes"
-              description: "A disk that stalls, a processor that starves or a network that drops; raise -election-timeout-min and -max if it cannot be helped."
+              description: "Look for disk stalls, CPU starvation or packet loss. If you cannot fix the cause, raise -election-timeout-min and -election-timeout-max."
 
   - name: a slow disk
     interval: 15s
@@ -218,7 +218,7 @@ tests:
           - exp_labels: {severity: warning, job: vectron-pd, instance: "pd1:8001"}
             exp_annotations:
               summary: "Flushing the log of pd1:8001 takes 497.5 ms at the 99th percentile"
-              description: "Every write waits for it. Give the data directory a disk of its own."
+              description: "Every write waits for it. Give the data directory a dedicated disk."
 
   - name: writes that are refused
     interval: 15s
@@ -232,7 +232,7 @@ tests:
           - exp_labels: {severity: critical, job: vectron-pd, instance: "pd1:8001"}
             exp_annotations:
               summary: "pd1:8001 refuses 2 writes a second: its queue is full"
-              description: "Find who writes so much; -max-queue bounds what may wait."
+              description: "Find the client that sends the writes. -max-queue sets the queue's size."
 
   - name: more calls than can be carried out
     interval: 15s
@@ -247,7 +247,7 @@ tests:
           - exp_labels: {severity: critical, job: vectron-pd, instance: "pd1:8001", what: reads}
             exp_annotations:
               summary: "pd1:8001 refuses 2 reads a second: it cannot keep up"
-              description: "More is asked of it than it can carry out. Find who asks so much, or give the nodes faster machines."
+              description: "Find the client that causes the load, or give the nodes faster machines."
 
   - name: shards with fewer live replicas than asked for
     interval: 15s
@@ -260,8 +260,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: vectron-pd}
             exp_annotations:
-              summary: "7 shards have had fewer live replicas than asked for, for 15 minutes"
-              description: "Workers are down, or there are too few of them for the replication factor."
+              summary: "7 shards have had reduced redundancy for 15 minutes"
+              description: "Replicas are missing, stopped or incomplete. vectron-pd doctor says why they are not repaired."
 
   - name: shards without a leader
     interval: 15s
@@ -274,10 +274,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: vectron-pd}
             exp_annotations:
-              summary: "3 shards have no healthy leader"
-              description: "Their workers have not elected or reported one: look at the workers."
+              summary: "3 shards have no serving leader"
+              description: "Their workers have not elected or reported one. Check the workers' logs."
 
-  - name: workers that are silent
+  - name: silent workers
     interval: 15s
     input_series:
       - {series: 'vectron_pd_workers{job="vectron-pd",instance="pd1:8001",healthy="false",state="ready"}', values: '0x4 2x40'}
@@ -288,7 +288,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: vectron-pd}
             exp_annotations:
-              summary: "2 workers have not been heard from"
+              summary: "2 workers are silent, down or retired"
               description: "Start them again, or remove those that will not come back."
 
   - name: workers that hang
@@ -302,8 +302,39 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: vectron-pd}
             exp_annotations:
-              summary: "1 workers send heartbeats, but do not serve all their shards or are told nothing"
+              summary: "1 workers are impaired: they have hung replicas or get empty lists"
               description: "vectron-pd doctor names them and says what to do."
+
+  - name: an error that the driver does not repair, and one that it does
+    interval: 1m
+    input_series:
+      - {series: 'vectron_pd_violations{job="vectron-pd",instance="pd1:8001",check="copies-marked",severity="error"}', values: '2x30'}
+      - {series: 'vectron_pd_violations{job="vectron-pd",instance="pd2:8001",check="copies-marked",severity="error"}', values: '2x30'}
+      - {series: 'vectron_pd_violations{job="vectron-pd",instance="pd1:8001",check="worker-down",severity="error"}', values: '1x10 0x20'}
+    alert_rule_test:
+      - {eval_time: 14m, alertname: VectronHealthError, exp_alerts: []}
+      - eval_time: 16m
+        alertname: VectronHealthError
+        exp_alerts:
+          - exp_labels: {severity: warning, job: vectron-pd, check: copies-marked}
+            exp_annotations:
+              summary: "The check copies-marked has reported errors for 15 minutes, now 2"
+              description: "vectron-pd doctor names the shards or workers, and says why the driver has not repaired them."
+
+  - name: a lasting warning, but none for a cluster of three workers
+    interval: 1m
+    input_series:
+      - {series: 'vectron_pd_violations{job="vectron-pd",instance="pd1:8001",check="no-spare",severity="warning"}', values: '5x70'}
+      - {series: 'vectron_pd_violations{job="vectron-pd",instance="pd1:8001",check="room",severity="warning"}', values: '1x70'}
+    alert_rule_test:
+      - {eval_time: 59m, alertname: VectronHealthWarning, exp_alerts: []}
+      - eval_time: 61m
+        alertname: VectronHealthWarning
+        exp_alerts:
+          - exp_labels: {severity: info, job: vectron-pd, check: no-spare}
+            exp_annotations:
+              summary: "The check no-spare has reported warnings for an hour, now 5"
+              description: "vectron-pd doctor names the shards or workers, and says what to do."
 
   - name: a snapshot that could not be written
     interval: 15s
@@ -349,4 +380,4 @@ tests:
           - exp_labels: {severity: info, job: vectron-pd}
             exp_annotations:
               summary: "The nodes of vectron-pd have run 2 different versions for an hour"
-              description: "Finish the upgrade, or take it back."
+              description: "Finish the upgrade, or roll it back."

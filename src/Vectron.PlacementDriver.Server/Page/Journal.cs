@@ -1,16 +1,18 @@
 using System.Globalization;
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Diagnostics;
+using Vectron.PlacementDriver.Server.Health;
 
 namespace Vectron.PlacementDriver.Server.Page;
 
 /// <summary>
 /// The latest events of the cluster: changes that this node saw by comparing states, and decisions from the cluster's history. It
-/// starts anew with the process and is bounded: it is for people who watch, not for audits.
+/// is bounded and lost on restart, so it is not an audit log.
 /// </summary>
 internal sealed class Journal
 {
@@ -80,7 +82,7 @@ internal sealed class Journal
 
         foreach (var name in removed)
         {
-            Add(after.ClockUnixMs, "collection", name, "deleted", "its shards stay with their workers until these have let go of them");
+            Add(after.ClockUnixMs, "collection", name, "deleted", "its shards stay listed until their workers have dropped them");
         }
     }
 
@@ -105,13 +107,9 @@ internal sealed class Journal
     private static (string? Text, string Reason) Describe(Worker? old, Worker now, PlacementSnapshot after) => old switch
     {
         null => ($"registered at {now.GrpcAddress}", ""),
-        { Healthy: true } when !now.Healthy => ("unhealthy", $"silent for {(after.ClockUnixMs - now.LastHeartbeatUnixMs) / 1000} s, at most {after.Settings.UnhealthyAfterMs / 1000} s are allowed"),
-        { Healthy: false } when now.Healthy => ("healthy again", ""),
-        _ when old.State != now.State => ($"{old.State.ToString().ToLowerInvariant()} → {now.State.ToString().ToLowerInvariant()}", ""),
+        _ when HealthOf.Worker(now) is var health && health != HealthOf.Worker(old) =>
+            ($"{HealthNames.Of(HealthOf.Worker(old))} → {HealthNames.Of(health)}", WorkerHealthLog.Explain(now, after.ClockUnixMs)),
         _ when old.GrpcAddress != now.GrpcAddress => ($"moved from {old.GrpcAddress} to {now.GrpcAddress}", "it registered again with the same raft address"),
-        { ShowsLaterState: not true } when now.ShowsLaterState == true => ("reports what this state has not reached", "its disk belongs to another cluster, or this state is an old copy; it gets an empty list"),
-        _ when old.StrangeShardId == 0 && now.StrangeShardId != 0 => ($"runs shard {now.StrangeShardId}, which was never assigned to it", "its disk belongs to another cluster or history; it gets an empty list"),
-        { HungShards: null } when now.HungShards is { } hung => ($"sends heartbeats but does not serve {hung.Count} of its shards", "other replicas are asked where there are complete ones"),
         _ => (null, ""),
     };
 

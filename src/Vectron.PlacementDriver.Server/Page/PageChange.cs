@@ -1,5 +1,4 @@
 using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Scheduling;
 
 namespace Vectron.PlacementDriver.Server.Page;
 
@@ -24,14 +23,8 @@ internal sealed record PageChange
     /// <summary>The feature level that all members support.</summary>
     public required int FeatureLevel { get; init; }
 
-    /// <summary>Why nothing is placed, moved or removed; empty when the cluster is not frozen.</summary>
-    public required string Frozen { get; init; }
-
-    /// <summary>The kinds of scheduling that an operator paused.</summary>
-    public required IReadOnlyList<string> Paused { get; init; }
-
-    /// <summary>Workers that are told nothing because their assignment lists are too long.</summary>
-    public required IReadOnlyList<ulong> Untold { get; init; }
+    /// <summary>The health of the workers and shards.</summary>
+    public required PageHealth Health { get; init; }
 
     /// <summary>The node that serves the page.</summary>
     public required PageNode Node { get; init; }
@@ -51,7 +44,7 @@ internal sealed record PageChange
     /// <summary>Names of collections that are gone.</summary>
     public required IReadOnlyList<string> CollectionsGone { get; init; }
 
-    /// <summary>Shards that are new or changed.</summary>
+    /// <summary>Shards that are new or changed, or whose health changed.</summary>
     public required IReadOnlyList<PageShard> Shards { get; init; }
 
     /// <summary>Ids of shards that are gone.</summary>
@@ -65,20 +58,14 @@ internal sealed record PageChange
 
     /// <summary>Describes the changes from one state to another.</summary>
     /// <param name="before">The state that was sent last; null for none.</param>
-    /// <param name="after">The state to send.</param>
+    /// <param name="now">The state to send.</param>
     /// <param name="node">The node that serves the page.</param>
     /// <param name="members">The members.</param>
     /// <param name="journal">What happened in between.</param>
-    /// <param name="untold">Workers whose assignment lists are too long.</param>
     public static PageChange Between(
-        PlacementSnapshot? before,
-        PlacementSnapshot after,
-        PageNode node,
-        IReadOnlyList<PageMember> members,
-        IReadOnlyList<JournalEntry> journal,
-        IReadOnlyList<ulong> untold)
+        PageState? before, PageState now, PageNode node, IReadOnlyList<PageMember> members, IReadOnlyList<JournalEntry> journal)
     {
-        var from = before ?? PlacementSnapshot.Empty;
+        var (from, after) = (before?.Snapshot ?? PlacementSnapshot.Empty, now.Snapshot);
         var workers = SnapshotChanges.Between(from.Workers, after.Workers);
         var collections = SnapshotChanges.Between(from.Collections, after.Collections);
         var shards = SnapshotChanges.Between(from.Shards, after.Shards);
@@ -90,16 +77,14 @@ internal sealed record PageChange
             Cluster = after.Identity?.Number ?? 0,
             Uid = after.Identity?.Uid ?? "",
             FeatureLevel = after.FeatureLevel,
-            Frozen = after.Freeze?.Reason ?? "",
-            Paused = [.. after.Pauses.Select(pause => SchedulingName.Of(pause.Kind))],
-            Untold = untold,
+            Health = now.Health,
             Node = node,
             Members = members,
             Workers = workers.Changed.ConvertAll(PageWorker.Of),
             WorkersGone = workers.Removed,
             Collections = collections.Changed.ConvertAll(PageCollection.Of),
             CollectionsGone = collections.Removed,
-            Shards = shards.Changed.ConvertAll(shard => PageShard.Of(after, shard)),
+            Shards = [.. shards.Changed.UnionBy(now.FindChangedHealth(before ?? now), shard => shard.Id).Select(shard => PageShard.Of(now, shard))],
             ShardsGone = shards.Removed,
             Journal = journal,
         };

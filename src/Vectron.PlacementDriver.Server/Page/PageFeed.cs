@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http.Features;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Diagnostics;
+using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Hosting;
 
 namespace Vectron.PlacementDriver.Server.Page;
@@ -18,7 +19,7 @@ internal sealed class PageFeed(
     Journal journal,
     ChartHistory charts,
     MemberWatch members,
-    UntoldWorkers untold,
+    HealthReports health,
     TimeProvider time,
     IHostApplicationLifetime lifetime)
 {
@@ -30,6 +31,8 @@ internal sealed class PageFeed(
     // Comparing large states takes time. The pause until the next event is at least this many times as long.
     private const int RestFactor = 20;
 
+    private readonly Lock sync = new();
+    private PageState? shared;
     private int readers;
 
     /// <summary>Serves one browser until it leaves or the node stops.</summary>
@@ -39,14 +42,14 @@ internal sealed class PageFeed(
         {
             Interlocked.Decrement(ref readers);
             context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
-            await context.Response.WriteAsync($"{MaxReaders} browsers watch this node already: use another node\n");
+            await context.Response.WriteAsync($"{MaxReaders} browsers are already connected to this node: use another node\n");
             return;
         }
 
         try
         {
             using var either = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, lifetime.ApplicationStopping);
-            await TellAsync(context, either.Token);
+            await StreamAsync(context, either.Token);
         }
         catch (OperationCanceledException)
         {
@@ -58,13 +61,13 @@ internal sealed class PageFeed(
         }
     }
 
-    private async Task TellAsync(HttpContext context, CancellationToken cancellationToken)
+    private async Task StreamAsync(HttpContext context, CancellationToken cancellationToken)
     {
         context.Response.ContentType = "text/event-stream";
         context.Response.Headers.CacheControl = "no-store";
         context.Features.Get<IHttpResponseBodyFeature>()?.DisableBuffering();
         await using var output = Compress(context);
-        PlacementSnapshot? told = null;
+        PageState? sent = null;
         var seen = 0L;
         var charted = 0L;
         while (true)
@@ -72,16 +75,25 @@ internal sealed class PageFeed(
             // Not part of the measured time: waiting for other nodes costs this one nothing.
             var nodes = await MembersAsync(replica.Current, cancellationToken);
             var began = time.GetTimestamp();
-            var state = replica.Current;
+            var state = CurrentState();
             var news = journal.After(seen);
             seen = news.Count > 0 ? news[^1].Sequence : seen;
             var samples = charts.After(charted);
             charted = samples.Count > 0 ? samples[^1].Sequence : charted;
-            var change = PageChange.Between(told, state, Node(), nodes, news, untold.Of(state)) with { Samples = samples };
+            var change = PageChange.Between(sent, state, Node(), nodes, news) with { Samples = samples };
             await WriteAsync(output, change, cancellationToken);
-            told = state;
+            sent = state;
             var spent = time.GetElapsedTime(began);
             await Task.Delay(Period > spent * RestFactor ? Period : spent * RestFactor, time, cancellationToken);
+        }
+    }
+
+    private PageState CurrentState()
+    {
+        lock (sync)
+        {
+            var evaluated = health.Recent(replica.Current);
+            return shared = shared is not null && shared.Source == evaluated ? shared : new PageState(evaluated);
         }
     }
 

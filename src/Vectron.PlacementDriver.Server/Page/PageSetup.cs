@@ -13,7 +13,6 @@ internal static class PageSetup
         .AddSingleton<Journal>()
         .AddSingleton<ChartHistory>()
         .AddSingleton<MemberWatch>()
-        .AddSingleton<UntoldWorkers>()
         .AddSingleton<PageFeed>()
         .AddSingleton<PageAnswers>()
         .AddHostedService(provider => provider.GetRequiredService<ChartHistory>())

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Server.Page;
@@ -14,12 +13,14 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <param name="L">The worker believed to be its leader; 0 before the first.</param>
 /// <param name="R">Its replicas, in order of placement.</param>
 /// <param name="Gone">Whether its collection was deleted.</param>
+/// <param name="H">The word for its health.</param>
+/// <param name="Led">Whether its leader serves.</param>
 /// <param name="M">Its current move; null when it has none.</param>
 internal sealed record PageShard(
-    ulong Id, string C, string S, string E, ulong Ep, ulong L, ImmutableArray<ulong> R, bool Gone, PageMove? M)
+    ulong Id, string C, string S, string E, ulong Ep, ulong L, ImmutableArray<ulong> R, bool Gone, string H, bool Led, PageMove? M)
 {
     /// <summary>Describes a shard of a state.</summary>
-    public static PageShard Of(PlacementSnapshot state, Shard shard) => new(
+    public static PageShard Of(PageState state, Shard shard) => new(
         shard.Id,
         shard.Collection,
         Hex(shard.Range.Start),
@@ -28,7 +29,9 @@ internal sealed record PageShard(
         shard.LeaderId,
         shard.Replicas,
         shard.Retiring,
-        PageMove.Of(state, shard));
+        state.HealthOf(shard.Id).Status,
+        state.HealthOf(shard.Id).HasLeader,
+        PageMove.Of(state.Snapshot, shard));
 
     private static string Hex(ulong hash) => hash.ToString("x16", CultureInfo.InvariantCulture);
 }

@@ -1,5 +1,5 @@
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Workers;
-using Vectron.PlacementDriver.Server.Rpc;
 
 namespace Vectron.PlacementDriver.Server.Page;
 
@@ -7,14 +7,14 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <param name="Id">Its id.</param>
 /// <param name="Grpc">Where gateways reach it.</param>
 /// <param name="Raft">Its Raft address, which is the key of its identity.</param>
-/// <param name="State">Its lifecycle state.</param>
-/// <param name="Healthy">Whether its heartbeats arrive in time.</param>
-/// <param name="Serving">Whether requests may be sent to it.</param>
+/// <param name="Health">The word for its health.</param>
+/// <param name="Draining">Whether its replicas are being moved away.</param>
+/// <param name="Maintenance">Whether it is in maintenance.</param>
 /// <param name="SearchOnly">Whether it only serves searches.</param>
 /// <param name="Region">Its region.</param>
 /// <param name="Zone">Its zone.</param>
 /// <param name="Rack">Its rack.</param>
-/// <param name="Beat">When it was last heard from, Unix milliseconds of the cluster's clock.</param>
+/// <param name="Beat">Its last heartbeat, Unix milliseconds of the cluster's clock.</param>
 /// <param name="Cpu">Percent in use.</param>
 /// <param name="Memory">Percent in use.</param>
 /// <param name="Disk">Percent in use.</param>
@@ -28,9 +28,9 @@ internal sealed record PageWorker(
     ulong Id,
     string Grpc,
     string Raft,
-    string State,
-    bool Healthy,
-    bool Serving,
+    string Health,
+    bool Draining,
+    bool Maintenance,
     bool SearchOnly,
     string Region,
     string Zone,
@@ -53,9 +53,9 @@ internal sealed record PageWorker(
         worker.Id,
         worker.GrpcAddress,
         worker.RaftAddress,
-        WorkerStage.Of(worker),
-        worker.Healthy,
-        worker.IsServing,
+        HealthNames.Of(HealthOf.Worker(worker)),
+        worker.IsDraining,
+        worker.IsInMaintenance,
         worker.IsSearchOnly,
         worker.Location.Region,
         worker.Location.Zone,

@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Diagnostics;
+using Vectron.PlacementDriver.Server.Health;
 
 namespace Vectron.PlacementDriver.Server.Rpc;
 
@@ -11,12 +13,13 @@ namespace Vectron.PlacementDriver.Server.Rpc;
 internal static class ClusterDescription
 {
     /// <summary>The cluster as one node sees it.</summary>
-    /// <param name="snapshot">The state.</param>
+    /// <param name="state">The state and its health.</param>
     /// <param name="self">The node that answers.</param>
     /// <param name="members">What each member reported.</param>
     public static GetClusterStatusResponse Of(
-        PlacementSnapshot snapshot, ReplicaStatus self, ImmutableArray<MemberReport> members)
+        EvaluatedState state, ReplicaStatus self, ImmutableArray<MemberReport> members)
     {
+        var snapshot = state.Snapshot;
         var response = new GetClusterStatusResponse
         {
             ClusterNumber = snapshot.Identity?.Number ?? 0,
@@ -27,7 +30,8 @@ internal static class ClusterDescription
             AssignmentsEpoch = snapshot.AssignmentsEpoch,
             AnsweringNodeId = self.NodeId,
             LeaderNodeId = self.LeaderNodeId,
-            Counts = CountsOf(snapshot),
+            Counts = CountsOf(state),
+            Health = HealthDescription.Of(state.Report),
             FeatureLevel = (uint)snapshot.FeatureLevel,
             NewestFeatureLevel = FeatureLevels.Newest,
             Frozen = snapshot.Freeze?.Reason ?? "",
@@ -36,22 +40,18 @@ internal static class ClusterDescription
         return response;
     }
 
-    private static ClusterCounts CountsOf(PlacementSnapshot snapshot)
+    private static ClusterCounts CountsOf(EvaluatedState state) => new()
     {
-        var summary = StateSummary.Of(snapshot);
-        return new ClusterCounts
-        {
-            Workers = snapshot.Workers.Count,
-            HealthyWorkers = summary.HealthyWorkers,
-            Collections = snapshot.Collections.Count,
-            Shards = summary.Shards,
-            LeaderlessShards = summary.LeaderlessShards,
-            UnderReplicatedShards = summary.UnderReplicatedShards,
-            RetiringShards = snapshot.Shards.Count - summary.Shards,
-            ImpairedWorkers = summary.ImpairedWorkers,
-            DoubtfulShards = summary.DoubtfulShards,
-        };
-    }
+        Workers = state.Snapshot.Workers.Count,
+        HealthyWorkers = state.Summary.HealthyWorkers,
+        Collections = state.Snapshot.Collections.Count,
+        Shards = state.Report.Shards,
+        LeaderlessShards = state.Report.LeaderlessShards,
+        UnderReplicatedShards = state.Report.UnderReplicatedShards,
+        RetiringShards = state.Summary.RetiringShards,
+        ImpairedWorkers = state.Report.CountOf(WorkerHealth.Impaired),
+        DoubtfulShards = state.Report.DoubtfulShards,
+    };
 
     private static IEnumerable<NodeStatus> NodesOf(PlacementSnapshot snapshot, ImmutableArray<MemberReport> members) =>
         members.Select(member => NodeOf(member, snapshot)).Concat(snapshot.Peers.Values

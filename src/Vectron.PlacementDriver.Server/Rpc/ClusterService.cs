@@ -3,12 +3,14 @@ using Grpc.Core;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Security;
 
 namespace Vectron.PlacementDriver.Server.Rpc;
 
 /// <summary>Operators' calls about the cluster as a whole.</summary>
-internal sealed class ClusterService(IReplica replica, ReplicaCalls calls) : Protocol.Admin.V1.ClusterService.ClusterServiceBase
+internal sealed class ClusterService(IReplica replica, ReplicaCalls calls, HealthReports health)
+    : Protocol.Admin.V1.ClusterService.ClusterServiceBase
 {
     /// <inheritdoc/>
     public override async Task<GetClusterStatusResponse> GetClusterStatus(
@@ -18,7 +20,7 @@ internal sealed class ClusterService(IReplica replica, ReplicaCalls calls) : Pro
         var members = calls.WithDeadlineAsync(
             context, cancellationToken => new ValueTask<ImmutableArray<MemberReport>>(replica.DescribeMembersAsync(cancellationToken)));
         var snapshot = await calls.ReadAsync(context);
-        return ClusterDescription.Of(snapshot, replica.Status, await members);
+        return ClusterDescription.Of(health.Of(snapshot), replica.Status, await members);
     }
 
     /// <inheritdoc/>

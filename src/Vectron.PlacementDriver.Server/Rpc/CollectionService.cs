@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Server.Rpc;
@@ -26,8 +27,17 @@ internal sealed class CollectionService(ReplicaCalls calls) : Protocol.Admin.V1.
             rules.ReplicationFactor,
             ToPlacement(rules),
             request.Force));
+        var snapshot = await calls.ReadAsync(context);
+        if (request.RequireEnoughWorkers
+            && snapshot.Collections.ContainsKey(command.Name)
+            && ChangeWarnings.FindTooFewWorkers(snapshot, command.Placement, command.ReplicationFactor) is { } shortage)
+        {
+            throw new RpcException(new Status(
+                StatusCode.FailedPrecondition, $"{shortage.TrimEnd('.')}. Nothing was changed: correct the rules, or add --force"));
+        }
+
         var committed = await calls.CarryOutAsync(command, request, context);
-        return new SetPlacementResponse { Revision = committed.Snapshot.Revision };
+        return new SetPlacementResponse { Revision = committed.Snapshot.Revision, Warnings = { CallWarnings.Of(context) } };
     }
 
     /// <inheritdoc/>
@@ -39,7 +49,7 @@ internal sealed class CollectionService(ReplicaCalls calls) : Protocol.Admin.V1.
             Options = new CollectionOptions(request.Shards, rules.ReplicationFactor, ToPlacement(rules), request.DeleteProtected, request.Force),
         });
         await CollectionRequests.CreateAsync(calls, command, request, context);
-        return new CreateCustomCollectionResponse();
+        return new CreateCustomCollectionResponse { Warnings = { CallWarnings.Of(context) } };
     }
 
     /// <inheritdoc/>

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Server.Rpc;
 /// The context of one <c>DryRun</c> call. Proposed commands run on a copy of the state, and their results are
 /// collected for the answer.
 /// </summary>
-internal sealed class DryRunContext
+internal sealed class DryRunContext(bool withPlan)
 {
     private const int MaxListed = 1_000;
     private const string Method = "/vectron.placementdriver.admin.v1.DryRunService/DryRun";
@@ -24,14 +24,14 @@ internal sealed class DryRunContext
     /// <exception cref="InvalidOperationException">
     /// The call is not <c>DryRun</c>, so <c>Of</c> would not find its context.
     /// </exception>
-    public static DryRunContext Begin(ServerCallContext call)
+    public static DryRunContext Begin(ServerCallContext call, bool withPlan)
     {
         if (call.Method != Method)
         {
             throw new InvalidOperationException($"{call.Method} is not a dry run");
         }
 
-        var dryRun = new DryRunContext();
+        var dryRun = new DryRunContext(withPlan);
         call.UserState[typeof(DryRunContext)] = dryRun;
         return dryRun;
     }
@@ -68,8 +68,7 @@ internal sealed class DryRunContext
         answer.Workers += changes.Workers.Length;
         answer.Collections += changes.Collections.Length;
         answer.Shards += changes.Shards.Length;
-        var plan = MovePlan.Whole(after);
-        if (plan.Hash != MovePlan.Whole(before).Hash)
+        if (withPlan && MovePlan.Whole(after) is var plan && plan.Hash != MovePlan.Whole(before).Hash)
         {
             answer.Plan.AddRange(plan.Describe(after));
         }

@@ -18,9 +18,10 @@ internal sealed class DryRunService(
     /// <inheritdoc/>
     public override async Task<DryRunResponse> DryRun(DryRunRequest request, ServerCallContext context)
     {
-        var dryRun = DryRunContext.Begin(context);
+        var dryRun = DryRunContext.Begin(context, withPlan: !request.SkipPlan);
         dryRun.Answer.Revision = (await calls.ReadAsync(context)).Revision;
         await TryAsync(request, context);
+        dryRun.Answer.Warnings.AddRange(CallWarnings.Of(context));
         return dryRun.Answer;
     }
 

@@ -90,16 +90,11 @@ internal static class OperationsAnswers
         return response;
     }
 
-    public static GetSchedulingResponse OfScheduling(PlacementSnapshot snapshot)
+    public static GetSchedulingResponse OfScheduling(PlacementSnapshot snapshot, HealthReport health)
     {
-        var findings = HealthReport.Of(snapshot).Findings;
-        string Describe(string check) => string.Join("; ", findings.Where(finding => finding.Check == check).Select(finding => finding.Problem));
         var response = new GetSchedulingResponse
         {
-            DoubtfulCopies = Describe("copies"),
-            MarkedCopies = Describe("copies-marked"),
-            ShardsWithoutSpare = Describe("no-spare"),
-            BasicWorkers = Describe("basic-workers"),
+            DoubtfulCopies = string.Join("; ", health.Findings.Where(finding => finding.Check == "copies").Select(finding => finding.Problem)),
         };
         response.WorkersWithTooLongLists.AddRange(ListSize.FindUndeliverable(snapshot));
         response.Pauses.AddRange(snapshot.Pauses.Select(pause => new SchedulingPause

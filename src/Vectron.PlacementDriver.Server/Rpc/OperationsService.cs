@@ -8,12 +8,13 @@ using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Scheduling;
 
 namespace Vectron.PlacementDriver.Server.Rpc;
 
 /// <summary>Answers operators' questions, and lets them pause or freeze the driver's work.</summary>
-internal sealed class OperationsService(ReplicaCalls calls, StateArchive archive)
+internal sealed class OperationsService(ReplicaCalls calls, StateArchive archive, HealthReports health)
     : Protocol.Admin.V1.OperationsService.OperationsServiceBase
 {
     /// <inheritdoc/>
@@ -27,10 +28,10 @@ internal sealed class OperationsService(ReplicaCalls calls, StateArchive archive
         var snapshot = request.Revision == 0 ? current : archive.Find(current, request.Revision)
             ?? throw new RpcException(new Status(
                 StatusCode.OutOfRange,
-                $"this node no longer has revision {request.Revision}: it has some from {archive.Oldest(current)} to {current.Revision}"));
+                $"this node no longer has revision {request.Revision}: it has revisions from {archive.Oldest(current)} to {current.Revision}"));
         var shard = snapshot.FindShard(request.ShardId) ?? throw RpcStatus.NotFound(
             request.ShardId < snapshot.NextShardId && request.ShardId > 0
-                ? $"shard {request.ShardId} is gone: its collection was deleted, or it was split or merged, and its workers have let go of it"
+                ? $"shard {request.ShardId} is gone: its collection was deleted, or it was split or merged, and its workers have dropped it"
                 : $"shard {request.ShardId} not found");
         var worker = workerId == 0 ? null : snapshot.FindWorker(workerId) ?? throw RpcStatus.NotFound(WorkerRule.NotFound(workerId));
         return OperationsAnswers.Of(Explainer.Explain(snapshot, shard, worker));
@@ -65,7 +66,7 @@ internal sealed class OperationsService(ReplicaCalls calls, StateArchive archive
         {
             throw RpcStatus.Rejected(CommandOutcome.Rejected(
                 RejectionReason.Outdated,
-                $"the state has changed: the plan at revision {plan.Revision} {Wishes(plan.Moves.Length)}"));
+                $"the state has changed: the plan at revision {plan.Revision} {DescribeChangedPlan(plan.Moves.Length)}"));
         }
 
         if (plan.Moves.IsEmpty)
@@ -84,7 +85,8 @@ internal sealed class OperationsService(ReplicaCalls calls, StateArchive archive
         var check = new RequestCheck();
         var command = check.Pass(new MoveReplica(request.ShardId, check.WorkerId(request.SourceWorkerId), check.WorkerId(request.TargetWorkerId)));
         var state = (await calls.CarryOutAsync(command, request, context)).Snapshot;
-        return new MoveReplicaResponse { Warning = state.FindShard(request.ShardId) is { } shard ? SpareSentences.Of(state, shard) ?? "" : "" };
+        var warning = state.FindShard(request.ShardId) is { } shard ? SpareSentences.Of(state, shard) : null;
+        return new MoveReplicaResponse { Warning = warning is null ? "" : char.ToUpperInvariant(warning[0]) + warning[1..] };
     }
 
     /// <inheritdoc/>
@@ -153,8 +155,11 @@ internal sealed class OperationsService(ReplicaCalls calls, StateArchive archive
     }
 
     /// <inheritdoc/>
-    public override async Task<GetSchedulingResponse> GetScheduling(GetSchedulingRequest request, ServerCallContext context) =>
-        OperationsAnswers.OfScheduling(await calls.ReadAsync(context));
+    public override async Task<GetSchedulingResponse> GetScheduling(GetSchedulingRequest request, ServerCallContext context)
+    {
+        var snapshot = await calls.ReadAsync(context);
+        return OperationsAnswers.OfScheduling(snapshot, health.Of(snapshot).Report);
+    }
 
     /// <inheritdoc/>
     public override async Task<DeclareRestoreResponse> DeclareRestore(DeclareRestoreRequest request, ServerCallContext context)
@@ -171,7 +176,7 @@ internal sealed class OperationsService(ReplicaCalls calls, StateArchive archive
         return new LeaveFreezeResponse();
     }
 
-    private static string Wishes(int moves) => moves switch
+    private static string DescribeChangedPlan(int moves) => moves switch
     {
         0 => "has no moves",
         1 => "has another move; plan again and review it",

@@ -13,9 +13,10 @@ namespace Vectron.PlacementDriver.Server.Rpc;
 /// Performs reads and writes for a gRPC call. Honours the call's deadline, consistency and idempotency key, and sets
 /// the trailer with the applied index.
 /// </summary>
-internal sealed class ReplicaCalls(IReplica replica, TimeProvider time)
+internal sealed class ReplicaCalls(IReplica replica, TimeProvider time, ILogger<ReplicaCalls> logger)
 {
     private readonly SharedDeadline sharedDeadline = new(DefaultDeadline, time);
+    private readonly CallWarnings warnings = new(time, logger);
 
     /// <summary>How long a call without a deadline may take.</summary>
     public static readonly TimeSpan DefaultDeadline = TimeSpan.FromSeconds(30);
@@ -56,11 +57,22 @@ internal sealed class ReplicaCalls(IReplica replica, TimeProvider time)
         return committed;
     }
 
-    /// <summary>Proposes a command, and throws if it is rejected.</summary>
+    /// <summary>Proposes a command and records its <see cref="CallWarnings"/>. Throws if it is rejected.</summary>
     public async ValueTask<CommittedCommand> CarryOutAsync(Command command, IMessage request, ServerCallContext call)
     {
+        var before = warnings.ShouldCheck(command, call) ? replica.Current : null;
         var committed = await ProposeAsync(command, request, call);
-        return committed.Outcome.IsAccepted ? committed : throw RpcStatus.Rejected(committed.Outcome);
+        if (!committed.Outcome.IsAccepted)
+        {
+            throw RpcStatus.Rejected(committed.Outcome);
+        }
+
+        if (before is not null)
+        {
+            warnings.Record(command, before, committed.Snapshot, call);
+        }
+
+        return committed;
     }
 
     // A stopped node must not answer: it has left the cluster, or its state cannot be trusted.

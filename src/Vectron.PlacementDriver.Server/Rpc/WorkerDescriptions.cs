@@ -1,5 +1,6 @@
 using System.Globalization;
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
@@ -41,6 +42,7 @@ internal static class WorkerDescriptions
     {
         var description = Describe(snapshot, absent.Worker);
         description.State = absent.Worker.IsRetired ? "retired" : absent.Removed ? "removed" : "forgotten";
+        description.Health = "";
         description.AbsentSinceUnixMs = absent.SinceUnixMs;
         return description;
     }
@@ -54,6 +56,7 @@ internal static class WorkerDescriptions
             RaftAddress = worker.RaftAddress,
             State = StateOf(worker),
             Healthy = worker.Healthy,
+            Health = HealthNames.Of(HealthOf.Worker(worker)),
             RegisteredUnixMs = worker.RegisteredUnixMs,
             LastHeartbeatUnixMs = worker.LastHeartbeatUnixMs,
             DownSinceUnixMs = worker.DownSinceUnixMs,
@@ -81,5 +84,5 @@ internal static class WorkerDescriptions
         return description;
     }
 
-    private static string StateOf(Worker worker) => WorkerStage.Of(worker) is var life && life == "ready" && !worker.Healthy ? "unhealthy" : life;
+    private static string StateOf(Worker worker) => WorkerStage.Of(worker) is var stage && stage == "ready" && !worker.Healthy ? "unhealthy" : stage;
 }

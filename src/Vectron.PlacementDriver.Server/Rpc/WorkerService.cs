@@ -13,7 +13,7 @@ internal sealed class WorkerService(ReplicaCalls calls) : Protocol.Admin.V1.Work
         var check = new RequestCheck();
         var command = check.Pass(new UndrainWorker(check.WorkerId(request.WorkerId)));
         await calls.CarryOutAsync(command, request, context);
-        return new UndrainWorkerResponse();
+        return new UndrainWorkerResponse { Warnings = { CallWarnings.Of(context) } };
     }
 
     /// <inheritdoc/>

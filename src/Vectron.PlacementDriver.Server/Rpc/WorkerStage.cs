@@ -2,7 +2,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Server.Rpc;
 
-/// <summary>A worker's stage of life, in a word or two. It does not say whether the worker is heard from just now.</summary>
+/// <summary>The <c>state</c> field of a worker in the API. It mixes health with draining and maintenance, and is kept for existing clients.</summary>
 internal static class WorkerStage
 {
     /// <summary>retired, down, in maintenance, draining, joining or ready: the first that applies.</summary>

@@ -25,7 +25,7 @@ internal sealed class AssignmentSession(
     /// <exception cref="OperationCanceledException">The watch was cancelled.</exception>
     public async Task RunAsync(long? afterRevision, CancellationToken cancellationToken)
     {
-        var told = afterRevision ?? -1;
+        var sent = afterRevision ?? -1;
         var isFirst = afterRevision is null;
         var confirmation = clock.ConfirmAsync(cancellationToken);
         while (true)
@@ -34,17 +34,17 @@ internal sealed class AssignmentSession(
             var found = feed.Find(feed.Position.Revision);
             var worker = found.Position.Workers.GetValueOrDefault(workerId)
                 ?? throw RpcStatus.NotFound(WorkerRule.NotFound(workerId));
-            if (isFirst || worker.AssignmentsRevision > told)
+            if (isFirst || worker.AssignmentsRevision > sent)
             {
-                await output.WriteAsync(List(found.Position, worker, told, isFirst), cancellationToken);
-                (told, isFirst) = (found.Position.Revision, false);
+                await output.WriteAsync(List(found.Position, worker, sent, isFirst), cancellationToken);
+                (sent, isFirst) = (found.Position.Revision, false);
             }
             else if (isConfirmed)
             {
                 if (await confirmation is { } took)
                 {
                     await output.WriteAsync(Progress(found.Position, took), cancellationToken);
-                    told = found.Position.Revision;
+                    sent = found.Position.Revision;
                 }
 
                 confirmation = clock.ConfirmAsync(cancellationToken);
@@ -56,12 +56,12 @@ internal sealed class AssignmentSession(
         }
     }
 
-    private WatchResponse List(PlacementSnapshot snapshot, Worker worker, long told, bool isFirst)
+    private WatchResponse List(PlacementSnapshot snapshot, Worker worker, long sent, bool isFirst)
     {
         var response = Progress(snapshot, TimeSpan.Zero);
         response.Step = isFirst ? WatchStep.Picture : WatchStep.Changes;
         (response.First, response.Last) = (isFirst, isFirst);
-        response.FromRevision = isFirst ? 0 : told;
+        response.FromRevision = isFirst ? 0 : sent;
         response.State = new StateView
         {
             Assignments = new AssignmentsView

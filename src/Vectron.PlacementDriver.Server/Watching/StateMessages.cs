@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Peers;
 using Vectron.PlacementDriver.Domain.Settings;
@@ -28,6 +29,8 @@ internal static class StateMessages
         view.RaftAddress = worker.RaftAddress;
         view.Healthy = worker.Healthy;
         view.State = WorkerStage.Of(worker);
+        view.Health = HealthNames.Of(HealthOf.Worker(worker));
+        (view.Draining, view.InMaintenance) = (worker.IsDraining, worker.IsInMaintenance);
         view.Capabilities.AddRange(worker.Capabilities);
         (view.Rack, view.Zone, view.Region) = (worker.Location.Rack, worker.Location.Zone, worker.Location.Region);
         view.CpuCores = worker.Resources.CpuCores;

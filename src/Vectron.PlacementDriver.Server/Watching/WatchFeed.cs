@@ -36,7 +36,7 @@ internal sealed class WatchFeed
     public WatchFeed(IReplica replica, int mostChanges)
     {
         this.mostChanges = mostChanges;
-        replica.Observe(Take);
+        replica.Observe(Record);
     }
 
     /// <summary>The newest state, never older than what the replica returns for reads.</summary>
@@ -85,7 +85,7 @@ internal sealed class WatchFeed
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private void Take(PlacementSnapshot snapshot, StateChanges? what)
+    private void Record(PlacementSnapshot snapshot, StateChanges? what)
     {
         // Only this method changes the position, and one thread at a time calls it.
         var step = what is null ? null : new WatchedStep(what, RouteChanges.Find(position, snapshot, what));

@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Hosting;
 using Vectron.PlacementDriver.Server.Rpc;
 
@@ -11,7 +12,7 @@ namespace Vectron.PlacementDriver.Server.Watching;
 
 /// <summary>Streams the state to operators, gateways and workers.</summary>
 internal sealed class WatchService(
-    WatchFeed feed, IReplica replica, ReplicaCalls calls, AssignmentCache assignments, CallGate gate, TimeProvider time)
+    WatchFeed feed, IReplica replica, ReplicaCalls calls, AssignmentCache assignments, HealthReports health, CallGate gate, TimeProvider time)
     : Protocol.Admin.V1.WatchService.WatchServiceBase
 {
     private const int DefaultIntervalMs = 1_000;
@@ -42,10 +43,10 @@ internal sealed class WatchService(
         var interval = request.ProgressIntervalMs == 0 ? DefaultIntervalMs : request.ProgressIntervalMs;
         var clock = new ProgressClock(replica, time, TimeSpan.FromMilliseconds(interval));
         var nodeId = replica.Status.NodeId;
+        var view = new WatchView(request.Kind, request.Collection, request.WorkerId) { Health = request.ShardHealth ? health : null };
         return request.Kind == WatchKind.Assignments
             ? new AssignmentSession(feed, assignments, request.WorkerId, clock, nodeId, output).RunAsync(place, cancellationToken)
-            : new WatchSession(
-                feed, new WatchView(request.Kind, request.Collection, request.WorkerId), clock, nodeId, output).RunAsync(place, cancellationToken);
+            : new WatchSession(feed, view, clock, nodeId, output).RunAsync(place, cancellationToken);
     }
 
     private static long? PlaceOf(WatchRequest request, PlacementSnapshot snapshot) =>

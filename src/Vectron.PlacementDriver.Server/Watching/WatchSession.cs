@@ -12,7 +12,7 @@ internal sealed class WatchSession(
     WatchFeed feed, WatchView view, ProgressClock clock, ulong nodeId, IServerStreamWriter<WatchResponse> output)
 {
     // The last revision that was sent. The position may be further ahead when there was nothing to send.
-    private long told;
+    private long sent;
 
     /// <summary>Sends until cancelled.</summary>
     /// <param name="afterRevision">The revision that the watcher already has; null for none.</param>
@@ -21,7 +21,7 @@ internal sealed class WatchSession(
     public async Task RunAsync(long? afterRevision, CancellationToken cancellationToken)
     {
         const long nowhere = -1;
-        var place = told = afterRevision ?? nowhere;
+        var place = sent = afterRevision ?? nowhere;
         var confirmation = clock.ConfirmAsync(cancellationToken);
         while (true)
         {
@@ -76,7 +76,7 @@ internal sealed class WatchSession(
 
         part!.Last = true;
         await output.WriteAsync(part, cancellationToken);
-        return told = snapshot.Revision;
+        return sent = snapshot.Revision;
     }
 
     private async Task<long> SendChangesAsync(ImmutableArray<WatchedStep> steps, CancellationToken cancellationToken)
@@ -89,14 +89,14 @@ internal sealed class WatchSession(
                     new WatchResponse
                     {
                         Step = WatchStep.Changes,
-                        FromRevision = told,
+                        FromRevision = sent,
                         Revision = step.Changes.Revision,
                         ClusterUid = UidOf(feed.Position),
                         NodeId = nodeId,
                         State = state,
                     },
                     cancellationToken);
-                told = step.Changes.Revision;
+                sent = step.Changes.Revision;
             }
         }
 
@@ -116,7 +116,7 @@ internal sealed class WatchSession(
                 ConfirmationUs = (long)took.TotalMicroseconds,
             },
             cancellationToken);
-        return told = position.Revision;
+        return sent = position.Revision;
     }
 
     private static string UidOf(PlacementSnapshot snapshot) => snapshot.Identity?.Uid ?? "";

@@ -3,6 +3,8 @@ using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Server.Health;
+using Vectron.PlacementDriver.Server.Rpc;
 
 namespace Vectron.PlacementDriver.Server.Watching;
 
@@ -12,10 +14,13 @@ namespace Vectron.PlacementDriver.Server.Watching;
 /// <param name="WorkerId">Only this one; 0 for all.</param>
 internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong WorkerId = 0)
 {
-    private const int ThingsPerPart = 2_000;
+    private const int ObjectsPerPart = 2_000;
 
     /// <summary>Whether it is limited to a collection or a worker.</summary>
     public bool Filters => Collection.Length > 0 || WorkerId != 0;
+
+    /// <summary>The source of the shards' health in pictures; null if the watcher did not ask for it.</summary>
+    public HealthReports? Health { get; init; }
 
     private bool Whole => Kind == WatchKind.Everything;
 
@@ -29,17 +34,18 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
             rest.Settings.Add(StateMessages.Of(snapshot.Settings));
         }
 
-        foreach (var workers in Messages(snapshot.Workers.Values, Of).Chunk(ThingsPerPart))
+        foreach (var workers in Messages(snapshot.Workers.Values, Of).Chunk(ObjectsPerPart))
         {
             yield return new StateView { Workers = { workers } };
         }
 
-        foreach (var collections in Messages(snapshot.Collections.Values, Of).Chunk(ThingsPerPart))
+        foreach (var collections in Messages(snapshot.Collections.Values, Of).Chunk(ObjectsPerPart))
         {
             yield return new StateView { Collections = { collections } };
         }
 
-        foreach (var shards in Messages(snapshot.Shards.Values, shard => Whole ? Of(shard) : Of(ShardRouter.RouteOf(snapshot, shard))).Chunk(ThingsPerPart))
+        var health = Whole && Health is not null ? Health.Of(snapshot) : null;
+        foreach (var shards in Messages(snapshot.Shards.Values, shard => Whole ? Of(shard, health) : Of(ShardRouter.RouteOf(snapshot, shard))).Chunk(ObjectsPerPart))
         {
             yield return new StateView { Shards = { shards } };
         }
@@ -48,30 +54,30 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
     }
 
     /// <summary>The changes of a log entry that this view shows; null for none.</summary>
-    public StateView? Tell(WatchedStep step)
+    public StateView? ChangesOf(WatchedStep step)
     {
-        var (changes, told) = (step.Changes, new StateView());
-        Tell([.. changes.Workers.Select(AtOneBeat)], Of, told.Workers, worker => told.RemovedWorkerIds.Add(worker.Id));
-        Tell(changes.Collections, Of, told.Collections, collection => told.RemovedCollections.Add(collection.Name));
+        var (changes, view) = (step.Changes, new StateView());
+        AddChanges([.. changes.Workers.Select(IgnoringHeartbeat)], Of, view.Workers, worker => view.RemovedWorkerIds.Add(worker.Id));
+        AddChanges(changes.Collections, Of, view.Collections, collection => view.RemovedCollections.Add(collection.Name));
         if (!Whole)
         {
-            Tell(step.Rerouted, Of, told.Shards, route => told.RemovedShardIds.Add(route.Shard.Id));
+            AddChanges(step.Rerouted, Of, view.Shards, route => view.RemovedShardIds.Add(route.Shard.Id));
         }
         else
         {
-            Tell(changes.Shards, Of, told.Shards, shard => told.RemovedShardIds.Add(shard.Id));
-            Tell(changes.Peers, StateMessages.Of, told.Nodes, peer => told.RemovedNodeIds.Add(peer.NodeId));
+            AddChanges(changes.Shards, Of, view.Shards, shard => view.RemovedShardIds.Add(shard.Id));
+            AddChanges(changes.Peers, StateMessages.Of, view.Nodes, peer => view.RemovedNodeIds.Add(peer.NodeId));
             if (changes.Settings is { After: { } settings })
             {
-                told.Settings.Add(StateMessages.Of(settings));
+                view.Settings.Add(StateMessages.Of(settings));
             }
         }
 
-        return told.CalculateSize() == 0 ? null : told;
+        return view.CalculateSize() == 0 ? null : view;
     }
 
     // The heartbeat time and the load are sent along with other changes, but are not a change themselves.
-    private static EntityChange<Worker> AtOneBeat(EntityChange<Worker> change) => change is { Before: { } before, After: { } after }
+    private static EntityChange<Worker> IgnoringHeartbeat(EntityChange<Worker> change) => change is { Before: { } before, After: { } after }
         ? new(before with { LastHeartbeatUnixMs = after.LastHeartbeatUnixMs, Load = after.Load }, after)
         : change;
 
@@ -80,8 +86,8 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
         things.Select(describe).Where(message => message is not null)!;
 
     // Compares the messages, not the objects: a change that the watcher cannot see sends nothing.
-    private static void Tell<T, TMessage>(
-        ImmutableArray<EntityChange<T>> changes, Func<T, TMessage?> describe, ICollection<TMessage> told, Action<T> gone)
+    private static void AddChanges<T, TMessage>(
+        ImmutableArray<EntityChange<T>> changes, Func<T, TMessage?> describe, ICollection<TMessage> view, Action<T> gone)
         where T : class
         where TMessage : class, IEquatable<TMessage>
     {
@@ -91,7 +97,7 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
             var now = after is null ? null : describe(after);
             if (now is not null && !now.Equals(old))
             {
-                told.Add(now);
+                view.Add(now);
             }
             else if (now is null && old is not null)
             {
@@ -107,6 +113,17 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
         Collection.Length > 0 && collection.Name != Collection ? null : StateMessages.Of(collection);
 
     private ShardView? Of(Shard shard) => Shows(shard) ? StateMessages.Of(shard) : null;
+
+    private ShardView? Of(Shard shard, EvaluatedState? state)
+    {
+        var view = Of(shard);
+        if (view is not null && state is not null)
+        {
+            view.Health = HealthDescription.Of(state, shard);
+        }
+
+        return view;
+    }
 
     private ShardView? Of(ShardStatus route) =>
         route.Shard is { Retiring: false, IsForming: false } && Shows(route.Shard) ? StateMessages.RouteOf(route) : null;

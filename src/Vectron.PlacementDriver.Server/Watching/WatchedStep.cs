@@ -16,8 +16,8 @@ internal sealed class WatchedStep
     public WatchedStep(StateChanges changes, ImmutableArray<EntityChange<ShardStatus>> rerouted)
     {
         (Changes, Rerouted) = (changes, rerouted);
-        everything = new(() => new WatchView(WatchKind.Everything).Tell(this));
-        routes = new(() => new WatchView(WatchKind.Routes).Tell(this));
+        everything = new(() => new WatchView(WatchKind.Everything).ChangesOf(this));
+        routes = new(() => new WatchView(WatchKind.Routes).ChangesOf(this));
     }
 
     /// <summary>What the entry changed.</summary>
@@ -32,7 +32,7 @@ internal sealed class WatchedStep
     /// <summary>What a view shows of the changes; null for nothing.</summary>
     public StateView? For(WatchView view) => view switch
     {
-        { Filters: true } => view.Tell(this),
+        { Filters: true } => view.ChangesOf(this),
         { Kind: WatchKind.Routes } => routes.Value,
         _ => everything.Value,
     };

@@ -35,9 +35,9 @@ public sealed class JournalTests : ServiceFixture
             "registered at worker-1:9090",
             "created with 16 shards of 3 replicas",
             "worker 1 leads it (docs)",
-            "unhealthy",
-            "healthy again");
-        entries.Single(entry => entry.Text == "unhealthy").Reason.Should().StartWith("silent for");
+            "up → silent",
+            "silent → up");
+        entries.Single(entry => entry.Text == "up → silent").Reason.Should().StartWith("no heartbeat for");
         entries.First(entry => entry.Kind == "collection").Reason.Should().Be(created.Shards[1].PlacementReason);
         entries.Select(entry => entry.Sequence).Should().Equal(Enumerable.Range(1, entries.Count).Select(i => (long)i));
         journal.After(entries[^1].Sequence).Should().BeEmpty();

@@ -42,6 +42,25 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
     }
 
     [Fact]
+    public async Task Feed_WhenOnlyAWorkerChanges_SendsTheNewHealthOfItsShards()
+    {
+        await AddWorkersAsync(4);
+        await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
+        using var reader = await OpenAsync(compressed: false);
+        await NextAsync(reader);
+        var before = Replica.Current;
+
+        foreach (var (healthy, status) in new[] { (false, "reduced"), (true, "full") })
+        {
+            Replica.Restore(before with { Workers = before.Workers.SetItem(2, before.Workers[2] with { Healthy = healthy }) });
+
+            (await NextAsync(reader)).GetProperty("shards").EnumerateArray()
+                .Select(shard => (shard.GetProperty("id").GetUInt64(), shard.GetProperty("h").GetString()))
+                .Should().BeEquivalentTo(before.Workers[2].Shards.Select(id => (id, status)));
+        }
+    }
+
+    [Fact]
     public async Task Feed_OfADeletedCollection_ReportsItAsGone()
     {
         await AddWorkersAsync(3);

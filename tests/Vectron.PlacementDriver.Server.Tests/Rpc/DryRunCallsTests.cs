@@ -24,7 +24,8 @@ public sealed class DryRunCallsTests : ServiceFixture
         tried.Revision.Should().Be(before.Revision);
         tried.Sentences.Should().ContainSingle().Which.Should().StartWith("worker 1 is draining: its ");
         (tried.Workers, tried.Collections, tried.Shards).Should().Be((1, 0, 0));
-        tried.Plan.Should().ContainSingle().Which.Should().MatchRegex("^[0-9]+ moves: [0-9]+ drain\\.$");
+        tried.Plan[0].Should().MatchRegex("^[0-9]+ moves: [0-9]+ drain\\.$");
+        tried.Warnings.Should().ContainMatch("*will have no spare worker*");
         Replica.Current.Should().BeSameAs(before);
     }
 

@@ -1,5 +1,5 @@
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Protocol.V1;
-using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Watching;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
@@ -27,6 +27,6 @@ public sealed class FreezeCallsTests : ServiceFixture
         Replica.Current.Freeze.Should().BeNull();
         (answer.Ok, answer.Message).Should().Be((true, "[]"), "the driver's state may be outdated, and the worker may rightly hold the shard");
         StateMessages.Of(Replica.Current.Workers[1]).ShowsLaterState.Should().BeTrue();
-        StateSummary.Of(Replica.Current).ImpairedWorkers.Should().Be(1);
+        HealthReport.Of(Replica.Current).CountOf(WorkerHealth.Impaired).Should().Be(1);
     }
 }

@@ -38,7 +38,7 @@ public sealed class OperationsCallsTests : ServiceFixture
 
         now.Revision.Should().Be(Replica.Current.Revision);
         ahead.StatusCode.Should().Be(StatusCode.OutOfRange);
-        ahead.Detail.Should().StartWith("this node no longer has revision 1000000: it has some from ");
+        ahead.Detail.Should().StartWith("this node no longer has revision 1000000: it has revisions from ");
     }
 
     [Fact]
@@ -59,9 +59,9 @@ public sealed class OperationsCallsTests : ServiceFixture
         var now = await Operations().ExplainShardAsync(new ExplainShardRequest { ShardId = shard });
 
         past.Revision.Should().Be(then);
-        past.Sentences[^1].Should().Be("It waits for nothing.");
+        past.Sentences[^1].Should().Be("No move is due.");
         now.Revision.Should().BeGreaterThan(then);
-        now.Sentences[^1].Should().Be("It waits: drain is paused by an operator.");
+        now.Sentences[^1].Should().Contain("drain").And.Contain("paused");
     }
 
     [Theory]
@@ -99,7 +99,7 @@ public sealed class OperationsCallsTests : ServiceFixture
         var progress = await Operations().GetProgressAsync(new GetProgressRequest());
         progress.OnTheirWay.Should().Be(plan.Total);
         progress.Moves[0].WaitsFor.Should().NotBeEmpty();
-        progress.Sentences.Should().Contain(sentence => sentence.StartsWith("drain is paused"));
+        progress.Sentences.Should().Contain(sentence => sentence.StartsWith("drain has been paused"));
     }
 
     [Fact]

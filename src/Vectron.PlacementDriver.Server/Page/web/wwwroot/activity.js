@@ -17,6 +17,6 @@ export function Entries({ entries }) {
 /** What happened and what was decided, with the reasons. */
 export function Activity() {
   return html`
-    <p class="muted">What this node saw since it started, and what the cluster decided, also before that; the newest first, at most 500 entries.</p>
+    <p class="muted">Events since this node started, and the cluster's recent decisions. Newest first, at most 500.</p>
     ${store.journal.length ? html`<section class="card" aria-label="Activity"><${Entries} entries=${store.journal} /></section>` : html`<p class="empty card">Nothing has happened yet.</p>`}`;
 }

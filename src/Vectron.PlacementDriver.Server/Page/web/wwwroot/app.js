@@ -48,20 +48,22 @@ function App() {
     </nav>
     <main id="main" tabindex="-1">
       <h1 class="hidden">${title}</h1>
-      ${store.told ? html`<${View} selected=${id} />` : html`<p class="loading">Waiting for the node's first answer…</p>`}
+      ${store.loaded ? html`<${View} selected=${id} />` : html`<p class="loading">Waiting for the node's first answer…</p>`}
     </main>
-    ${store.told && id && html`<${Drawer} key=${`${view}/${id}`} view=${view} id=${id} />`}`;
+    ${store.loaded && id && html`<${Drawer} key=${`${view}/${id}`} view=${view} id=${id} />`}`;
 }
 
 function Header() {
-  const { problems } = store.told ? model() : { problems: [] };
-  const worst = problems.some(problem => problem.severity === "critical") ? "critical" : problems.length ? "warning" : "good";
+  const { problems } = store.loaded ? model() : { problems: [] };
+  const degrading = problems.filter(problem => problem.degrades);
+  const worst = degrading.some(problem => problem.severity === "critical") ? "critical" : degrading.length ? "warning" : "good";
+  const text = degrading.length ? `Degraded: ${count(degrading.length, "problem")}` : problems.length ? `Healthy, ${count(problems.length, "warning")}` : "Healthy";
   return html`
     <header>
       <a class="brand" href="#/overview"><img src="icon.svg" alt="" width="28" height="28" /><span>Vectron <b>placement driver</b></span></a>
-      <p class="health" role="status" aria-live="polite" data-state=${store.told ? worst : "unknown"}>
+      <p class="health" role="status" aria-live="polite" data-state=${store.loaded ? worst : "unknown"}>
         <span class="dot" aria-hidden="true"></span>
-        ${!store.told ? "Connecting" : worst === "good" ? "Healthy" : count(problems.length, "problem")}
+        ${!store.loaded ? "Connecting" : text}
       </p>
       <${Connection} />
       <${ThemeButton} />
@@ -71,11 +73,11 @@ function Header() {
 // A busy node may send nothing for a while. The connection counts as lost only when the browser reports that.
 function Connection() {
   const line = (state, text) => html`<p class="live" data-state=${state}>${text}</p>`;
-  if (!store.told) return line("lost", "no answer yet");
+  if (!store.loaded) return line("lost", "no answer yet");
   const since = time => Math.round((Date.now() - time) / 1000);
   const revision = `revision ${store.revision.toLocaleString("en")}`;
   if (!store.connected) return line("lost", `connection lost ${since(store.lostAt)} s ago: showing ${revision}`);
-  const quiet = since(store.toldAt);
+  const quiet = since(store.updatedAt);
   if (quiet >= QUIET_SECONDS) return line("quiet", `no update from node ${store.node.id} for ${quiet} s: showing ${revision}`);
   return line("live", html`live from node ${store.node.id}<span class="wide">${`, ${store.node.role}, ${revision}`}</span>`);
 }

@@ -3,7 +3,7 @@ import { html, useLayoutEffect, useRef, uPlot } from "./vendor.js";
 const HEIGHT = 150;
 const SECONDS_SHOWN = 180;
 
-// A canvas knows no custom properties: an element tells what one comes to, in light or in dark.
+// A canvas cannot use CSS variables, so resolve them through a temporary element.
 function color(name) {
   const probe = document.createElement("i");
   probe.style.color = `var(${name})`;
@@ -13,7 +13,7 @@ function color(name) {
   return value;
 }
 
-/** One series over the last minutes, redrawn as samples come. */
+/** One series over the last minutes, redrawn with each sample. */
 export function LiveChart({ title, unit, samples, pick }) {
   const place = useRef(null);
   const chart = useRef(null);

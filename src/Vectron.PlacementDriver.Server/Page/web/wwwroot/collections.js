@@ -9,13 +9,13 @@ const WORST_FIRST = ["none", "no_majority", "reduced", "full"];
 /** All collections. */
 export function Collections() {
   const [search, setSearch] = useState("");
-  const { byCollection, levels, serving } = model();
+  const { byCollection, levels } = model();
   const rows = [...store.collections.values()]
     .filter(collection => collection.name.toLowerCase().includes(search.trim().toLowerCase()))
     .map(collection => {
       const shards = byCollection.get(collection.name) ?? [];
       const seen = new Set(shards.map(shard => levels.get(shard.id)));
-      return { ...collection, shards: shards.length, led: shards.filter(shard => serving.has(shard.l)).length, worst: WORST_FIRST.find(level => seen.has(level)) ?? "full" };
+      return { ...collection, shards: shards.length, led: shards.filter(shard => shard.led).length, worst: WORST_FIRST.find(level => seen.has(level)) ?? "full" };
     });
   const columns = [
     { key: "name", title: "Collection", width: "minmax(9rem, 2fr)", phone: true, value: row => row.name, cell: row => html`<b class="clip" title=${row.name}>${row.name}</b>` },
@@ -35,5 +35,5 @@ export function Collections() {
     <${Grid} label="Collections" columns=${columns} rows=${rows} rowKey=${row => row.name}
       onOpen=${row => { location.hash = `#/collections/${encodeURIComponent(row.name)}`; }}
       empty=${store.collections.size ? "No collection matches." : "There is no collection yet."} />
-    <p class="muted">${Object.entries(LEVELS).map(([level, text]) => `${level.replace("_", " ")}: ${text}`).join(" · ")}</p>`;
+    <p class="muted">${WORST_FIRST.toReversed().map(level => `${level.replace("_", " ")}: ${LEVELS[level]}`).join(" · ")}</p>`;
 }

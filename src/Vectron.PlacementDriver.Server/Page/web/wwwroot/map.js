@@ -16,7 +16,7 @@ export function ShardMap({ selected }) {
   const [level, setLevel] = useState("");
   const [worker, setWorker] = useState("");
   const [active, setActive] = useState(null);
-  const { byCollection, levels, counts, serving } = model();
+  const { byCollection, levels, counts } = model();
   const lines = toLines(byCollection, search.trim().toLowerCase(), phone ? PER_LINE_ON_PHONES : PER_LINE, level && (shard => levels.get(shard.id) === level));
   const { scroller, virtualizer } = useVirtualRows(lines.length, phone ? 64 : 54);
   const items = virtualizer.getVirtualItems();
@@ -41,7 +41,7 @@ export function ShardMap({ selected }) {
     <div class="bar-top">
       <label>Collection <input type="search" value=${search} onInput=${event => setSearch(event.target.value)} placeholder="name" /></label>
       <label>Worker <input type="number" min="1" value=${worker} onInput=${event => setWorker(event.target.value)} placeholder="id" /></label>
-      <label>State <select value=${level} onChange=${event => setLevel(event.target.value)}>
+      <label>Health <select value=${level} onChange=${event => setLevel(event.target.value)}>
         <option value="">all</option>${Object.keys(LEVELS).filter(key => key !== "retiring").map(key => html`<option key=${key} value=${key}>${key.replace("_", " ")}</option>`)}</select></label>
       <p class="muted" role="status">${count(lines.reduce((sum, line) => sum + line.shards.length, 0), "shard")}</p>
     </div>
@@ -52,20 +52,20 @@ export function ShardMap({ selected }) {
         <div class="all" role="rowgroup" style=${{ height: `${virtualizer.getTotalSize()}px` }}>
           ${items.map(item => lines[item.index] && html`
             <${Line} key=${lines[item.index].key} line=${lines[item.index]} row=${item.index + 1} top=${item.start} height=${item.size}
-              levels=${levels} serving=${serving} worker=${Number(worker)} active=${active} selected=${Number(selected)} text=${!phone} onOpen=${open} onActive=${setActive} />`)}
+              levels=${levels} worker=${Number(worker)} active=${active} selected=${Number(selected)} text=${!phone} onOpen=${open} onActive=${setActive} />`)}
         </div>
       </div>
     </div>`}
-    <p class="muted">Each cell is a shard, as wide as its range of the 64-bit hashes of the vectors' ids, from 0 on the left. The number in front is the worker that leads it, the others hold its other replicas.</p>`;
+    <p class="muted">Each cell is a shard. Its width is its share of the 64-bit hash space, starting at 0 on the left. The first number is the leading worker; the others are followers.</p>`;
 }
 
-function Line({ line, row, top, height, levels, serving, worker, active, selected, text, onOpen, onActive }) {
+function Line({ line, row, top, height, levels, worker, active, selected, text, onOpen, onActive }) {
   return html`
     <div role="row" aria-rowindex=${row} class="line" style=${{ height: `${height}px`, transform: `translateY(${top}px)` }}>
       <div role="rowheader" class="name"><b class="clip" title=${line.name}>${line.name}</b><small>${line.note}</small></div>
       <div role="presentation" class="space">
         ${line.shards.map(shard => html`
-          <${Cell} key=${shard.id} shard=${shard} level=${levels.get(shard.id)} led=${serving.has(shard.l)} share=${shareOf(shard)}
+          <${Cell} key=${shard.id} shard=${shard} level=${levels.get(shard.id)} led=${Boolean(shard.led)} share=${shareOf(shard)}
             mark=${worker ? (shard.l === worker ? "leads" : shard.r.includes(worker) ? "holds" : "dim") : ""}
             active=${shard.id === active} selected=${shard.id === selected} text=${text && line.shards.length <= MOST_WITH_TEXT} onOpen=${onOpen} onActive=${onActive} />`)}
       </div>

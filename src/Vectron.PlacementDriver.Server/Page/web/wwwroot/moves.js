@@ -5,7 +5,7 @@ import { Grid, usePhone } from "./virtual.js";
 
 const ASK_EVERY_MS = 4000;
 
-/** How far all moves are; asked while it is looked at, because telling it costs the node more than the feed. */
+/** The overall progress. It is expensive to compute, so it is polled only while this view is open. */
 export function useProgress() {
   const [progress, setProgress] = useState(null);
   useEffect(() => {
@@ -20,13 +20,13 @@ export function useProgress() {
   return progress;
 }
 
-/** Replicas on their way: what moves, how far it is, what it waits for and why it moves. */
+/** The moves in progress, with their phases and reasons. */
 export function Moves() {
   const progress = useProgress();
   const [search, setSearch] = useState("");
   const all = model().moving;
   const rows = all.filter(shard => text(shard).includes(search.trim().toLowerCase()));
-  // A narrow screen has room for three columns, so that each tells two things.
+  // A narrow screen has room for three columns, so each shows two values.
   const columns = usePhone() ? [
     { key: "id", title: "Shard", width: "minmax(3.5rem, .5fr)", phone: true, value: shard => shard.id, cell: shard => shard.id },
     { key: "kind", title: "Move", width: "minmax(5.5rem, .8fr)", phone: true, value: shard => shard.m.kind, cell: shard => html`<span class="pair">${shard.m.kind}<small class="muted">${shard.m.from || "–"} → ${shard.m.to || "–"}</small></span>` },
@@ -43,20 +43,20 @@ export function Moves() {
   ];
   return html`
     <section class="card" aria-label="Progress" aria-live="polite">
-      ${!progress ? html`<p class="muted">Asking how far it is…</p>` : html`
-        ${done(progress) !== null && html`<progress max="100" value=${done(progress)} aria-label="Moves completed of those known">${done(progress)}%</progress>`}
+      ${!progress ? html`<p class="muted">Loading…</p>` : html`
+        ${done(progress) !== null && html`<progress max="100" value=${done(progress)} aria-label="Share of moves completed">${done(progress)}%</progress>`}
         <ul class="findings">${progress.sentences.map(sentence => html`<li key=${sentence}>${sentence}</li>`)}</ul>`}
     </section>
     <div class="bar-top">
       <label>Find <input type="search" value=${search} onInput=${event => setSearch(event.target.value)} placeholder="shard, collection, worker, drain…" /></label>
-      <p class="muted" role="status">${count(rows.length, "move")} on the way</p>
+      <p class="muted" role="status">${count(rows.length, "move")} in progress</p>
     </div>
     <${Grid} label="Moves" columns=${columns} rows=${rows} rowKey=${shard => shard.id}
       onOpen=${shard => { location.hash = `#/moves/${shard.id}`; }}
-      empty=${all.length ? "No move matches." : "Nothing is on its way."} />`;
+      empty=${all.length ? "No move matches." : "No moves in progress."} />`;
 }
 
-/** The share of moves that are done, of those of late, under way and wanted; null when there are none. */
+/** The percentage of recent, running and pending moves that are completed; null if none are left. */
 function done({ moving = 0, wanted = 0, completed = 0 }) {
   const total = moving + wanted + completed;
   return moving + wanted === 0 ? null : Math.round((100 * completed) / total);

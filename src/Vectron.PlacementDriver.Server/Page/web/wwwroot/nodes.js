@@ -2,10 +2,10 @@ import { html } from "./vendor.js";
 import { store } from "./store.js";
 import { bytes, count, lagOf } from "./model.js";
 
-/** The members of the cluster, each by its own word. */
+/** The members of the cluster, as each reports itself. */
 export function NodeCards() {
   const { node } = store;
-  if (!store.members.length) return html`<p class="empty card">No node has made itself known yet.</p>`;
+  if (!store.members.length) return html`<p class="empty card">No node has announced itself yet.</p>`;
   return html`<div class="nodes">${store.members.map(member => html`
     <article key=${member.id} class="card node" data-state=${member.problem ? "bad" : member.waitingFor ? "waits" : "good"} aria-label=${`Node ${member.id}`}>
       <h3>Node ${member.id} <span class="badge" data-role=${member.role}>${member.role || "silent"}</span>${member.id === node.id && html` <span class="badge">this page</span>`}</h3>
@@ -22,7 +22,7 @@ export function NodeCards() {
     </article>`)}</div>`;
 }
 
-/** The nodes in full. */
+/** The members, and the log of this node. */
 export function Nodes() {
   const { node } = store;
   return html`
@@ -38,6 +38,6 @@ export function Nodes() {
         <dt>Cluster</dt><dd>${store.cluster} <code>${store.uid}</code></dd>
         ${node.waitingFor && html`<dt>Waits for</dt><dd class="bad">${node.waitingFor}</dd>`}
       </dl>
-      <p class="muted">A node shows its own state without asking the others: on a follower it may be a moment old, on one that is cut off it is older. The revision says which state it is.</p>
+      <p class="muted">This page shows the node's local state. A follower may lag briefly, and a partitioned node may be far behind: compare the revisions.</p>
     </section>`;
 }

@@ -1,28 +1,28 @@
-// Small things that several views show.
+// Small components that several views share.
 import { html } from "./vendor.js";
-import { LEVELS, stateOf } from "./model.js";
+import { LEVELS, WORKER_LEVELS, statusOf } from "./model.js";
 
-const MARKS = { full: "●", reduced: "◐", no_majority: "▲", none: "✕", retiring: "◌" };
+const MARKS = { full: "●", reduced: "◐", no_majority: "▲", none: "✕", retiring: "◌", forming: "◌" };
 
-/** A shard's level, by colour, mark and word. */
+/** A shard's status as a badge. */
 export function Level({ level }) {
   return html`<span class="badge" data-level=${level} title=${LEVELS[level]}><span aria-hidden="true">${MARKS[level]}</span> ${level.replace("_", " ")}</span>`;
 }
 
-/** A worker's state. */
+/** A worker's status as a badge. */
 export function WorkerState({ worker }) {
-  const [level, word] = stateOf(worker);
-  return html`<span class="badge" data-level=${level}><span aria-hidden="true">${MARKS[level]}</span> ${word}</span>`;
+  const level = WORKER_LEVELS[worker.health];
+  return html`<span class="badge" data-level=${level}><span aria-hidden="true">${MARKS[level]}</span> ${statusOf(worker)}</span>`;
 }
 
-/** A share of 100 as a small bar with its number. */
+/** A percentage as a small bar. */
 export function Meter({ value = 0, label }) {
   return html`<span class="meter" title=${`${label} ${value.toFixed(0)}%`}>
     <span class="bar" aria-hidden="true"><span style=${{ width: `${Math.min(100, value)}%` }} data-high=${value > 85}></span></span>
     <span>${value.toFixed(0)}%</span></span>`;
 }
 
-/** A bar of how many shards fare how. */
+/** A stacked bar of the shards by status. */
 export function LevelBar({ counts }) {
   const total = Object.values(counts).reduce((sum, n) => sum + n, 0);
   const parts = Object.entries(counts).filter(([, n]) => n);

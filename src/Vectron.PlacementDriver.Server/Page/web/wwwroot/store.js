@@ -1,7 +1,7 @@
-// The cluster as this page knows it. The feed first tells everything, then what changed; see PageChange in the server.
+// The cluster as this page knows it. The feed sends the whole state, then the changes; see PageChange in the server.
 export const store = {
-  connected: false, told: false, toldAt: 0, lostAt: 0, revision: 0, clock: 0, cluster: 0, uid: "", featureLevel: 1,
-  frozen: "", paused: [], untold: [], node: null, members: [], workers: new Map(), collections: new Map(), shards: new Map(), journal: [],
+  connected: false, loaded: false, updatedAt: 0, lostAt: 0, revision: 0, clock: 0, cluster: 0, uid: "", featureLevel: 1,
+  health: null, node: null, members: [], workers: new Map(), collections: new Map(), shards: new Map(), journal: [],
   samples: [], version: 0,
 };
 
@@ -10,7 +10,7 @@ const MOST_SAMPLES = 180;
 const listeners = new Set();
 let scheduled = false;
 
-/** Calls back after changes, at most once a frame; returns how to stop. */
+/** Calls back after changes, at most once a frame; returns a function that unsubscribes. */
 export function subscribe(listener) {
   listeners.add(listener);
   return () => listeners.delete(listener);
@@ -20,14 +20,14 @@ function changed() {
   store.version++;
   if (scheduled) return;
   scheduled = true;
-  const tell = () => { scheduled = false; listeners.forEach(listener => listener()); };
-  // A hidden tab gets no frames; it need not be told before it is seen again, but tests and titles should be.
-  if (document.hidden) setTimeout(tell, 250); else requestAnimationFrame(tell);
+  const notify = () => { scheduled = false; listeners.forEach(listener => listener()); };
+  // A hidden tab gets no animation frames, but its title must still update.
+  if (document.hidden) setTimeout(notify, 250); else requestAnimationFrame(notify);
 }
 
 /**
- * Connects while the page is in sight, and again whenever the connection is lost. A browser has six connections to a node for
- * all its tabs together: with a stream each, the seventh tab would stay blank.
+ * Connects while the tab is visible, and reconnects after a failure. All tabs of a browser share six connections to a node,
+ * so hidden tabs must release theirs.
  */
 export function connect(url = "api/feed") {
   let source = null;
@@ -41,7 +41,7 @@ export function connect(url = "api/feed") {
       if (store.connected) store.lostAt = Date.now();
       store.connected = false;
       changed();
-      // The browser tries again by itself, unless the answer was no stream at all.
+      // The browser retries by itself, unless the response was not an event stream.
       if (opened.readyState === EventSource.CLOSED) { source = null; setTimeout(open, 2000); }
     };
   };
@@ -70,8 +70,8 @@ function apply(change) {
     store.journal = [...change.journal.toReversed(), ...store.journal].slice(0, MOST_JOURNAL);
   }
   Object.assign(store, {
-    told: true, connected: true, toldAt: Date.now(), revision: change.revision ?? 0, clock: change.clock ?? 0,
-    cluster: change.cluster ?? 0, uid: change.uid ?? "", featureLevel: change.featureLevel ?? 1, frozen: change.frozen ?? "", paused: change.paused ?? [], untold: change.untold ?? [], node: change.node, members: change.members ?? [],
+    loaded: true, connected: true, updatedAt: Date.now(), revision: change.revision ?? 0, clock: change.clock ?? 0,
+    cluster: change.cluster ?? 0, uid: change.uid ?? "", featureLevel: change.featureLevel ?? 1, health: change.health, node: change.node, members: change.members ?? [],
   });
   const samples = (change.samples ?? []).map(({ at, rate = 0, queries = 0 }) => ({ at: at / 1000, rate, queries }));
   store.samples = [...store.samples, ...samples].slice(-MOST_SAMPLES);

@@ -1,6 +1,6 @@
 import { html, useState } from "./vendor.js";
 import { store } from "./store.js";
-import { ago, model, place, short, stateOf } from "./model.js";
+import { ago, model, place, short, statusOf } from "./model.js";
 import { Grid } from "./virtual.js";
 import { Meter, WorkerState } from "./parts.js";
 
@@ -10,10 +10,10 @@ export function Workers() {
   const { leads } = model();
   const text = search.trim().toLowerCase();
   const rows = [...store.workers.values()].filter(worker => !text
-    || `${worker.id} ${worker.grpc} ${worker.raft} ${worker.state} ${worker.healthy ? "healthy" : ""} ${stateOf(worker)[1]} ${place(worker)}`.toLowerCase().includes(text));
+    || `${worker.id} ${worker.grpc} ${worker.raft} ${statusOf(worker)} ${place(worker)}`.toLowerCase().includes(text));
   const columns = [
     { key: "id", title: "Worker", width: "minmax(5rem, .5fr)", phone: true, value: worker => worker.id, cell: worker => html`<b>${worker.id}</b>` },
-    { key: "state", title: "State", width: "minmax(7rem, .8fr)", phone: true, value: worker => stateOf(worker)[1], cell: worker => html`<${WorkerState} worker=${worker} />` },
+    { key: "state", title: "Health", width: "minmax(7rem, .8fr)", phone: true, value: statusOf, cell: worker => html`<${WorkerState} worker=${worker} />` },
     { key: "grpc", title: "Address", width: "minmax(8rem, 1.6fr)", value: worker => worker.grpc, cell: worker => worker.grpc },
     { key: "place", title: "Region / zone / rack", width: "minmax(8rem, 1.2fr)", value: place, cell: worker => place(worker) || html`<span class="muted">unknown</span>` },
     { key: "cpu", title: "CPU", width: "minmax(6rem, .8fr)", value: worker => worker.cpu ?? 0, cell: worker => html`<${Meter} label="CPU" value=${worker.cpu} />` },

@@ -1,9 +1,9 @@
 namespace Vectron.PlacementDriver.Cli.Diagnosis;
 
 /// <summary>How bad a finding is.</summary>
-internal enum Severity
+internal enum DoctorSeverity
 {
-    /// <summary>Works now, but not after the next failure, or not for everybody.</summary>
+    /// <summary>Everything works, but there is a risk.</summary>
     Warning,
 
     /// <summary>Something does not work, or data is at risk.</summary>

@@ -1,0 +1,60 @@
+using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Shared;
+
+namespace Vectron.PlacementDriver.Cli.Commands;
+
+/// <summary>Tells a waiting operator why a change makes no progress.</summary>
+/// <param name="ask">Asks the driver for the reasons.</param>
+/// <param name="time">The clock.</param>
+internal sealed class StallNotes(Func<CancellationToken, Task<IEnumerable<string>>> ask, TimeProvider time)
+{
+    private static readonly TimeSpan FirstAfter = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
+
+    private HashSet<string> shown = [];
+    private int lastLeft = -1;
+    private long changedAt;
+    private long? askedAt;
+
+    /// <summary>Writes a note to standard error, above the progress bar if there is one.</summary>
+    public static void Write(string note)
+    {
+        if (Terminal.IsInteractive)
+        {
+            Terminal.Errors.WriteLine(note);
+        }
+        else
+        {
+            CommandOutput.Note(note);
+        }
+    }
+
+    /// <summary>Records how much is left. Returns the new reasons once that number has not changed for a while.</summary>
+    public async Task<string[]> UpdateAsync(int left, CancellationToken cancellationToken)
+    {
+        if (left != lastLeft)
+        {
+            (lastLeft, changedAt) = (left, time.GetTimestamp());
+        }
+
+        if (time.GetElapsedTime(changedAt) < FirstAfter || (askedAt is { } asked && time.GetElapsedTime(asked) < Interval))
+        {
+            return [];
+        }
+
+        askedAt = time.GetTimestamp();
+        try
+        {
+            string[] reasons = [.. await ask(cancellationToken)];
+            string[] news = [.. reasons.Where(reason => !shown.Contains(reason))];
+            shown = [.. reasons];
+            return news;
+        }
+        catch (PlacementDriverException)
+        {
+            // The wait goes on, for example through an election.
+            return [];
+        }
+    }
+}

@@ -1,0 +1,29 @@
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Cli.Diagnosis;
+
+/// <summary>Passes on the driver's findings about workers and shards. The command line has no rules of its own for them.</summary>
+internal static class ReportedHealth
+{
+    /// <summary>The status to show when the node reports none.</summary>
+    public const string Unknown = "unknown";
+
+    /// <summary>The reason for <see cref="Unknown"/>.</summary>
+    public const string TooOld = "the node that answered is too old to report the health of workers and shards";
+
+    /// <summary>What to do about <see cref="TooOld"/>.</summary>
+    public const string Upgrade = "ask an upgraded node with --address, or use the vectron-pd of that node's version";
+
+    /// <summary>Converts the driver's findings.</summary>
+    /// <param name="health">Null if the node is too old to report it.</param>
+    public static IEnumerable<DoctorFinding> FindingsOf(ClusterHealth? health) =>
+        health?.Findings.Select(Convert) ?? [new DoctorFinding(DoctorSeverity.Warning, "health-unknown", TooOld, Upgrade)];
+
+    private static DoctorFinding Convert(HealthFinding finding) =>
+        new(finding.Severity == "warning" ? DoctorSeverity.Warning : DoctorSeverity.Error, finding.Check, finding.Problem, finding.Advice)
+        {
+            Outlook = finding.Outlook,
+            ShardIds = [.. finding.ShardIds],
+            WorkerIds = [.. finding.WorkerIds],
+        };
+}

@@ -1,0 +1,33 @@
+using Vectron.PlacementDriver.Client.Watching;
+
+namespace Vectron.PlacementDriver.Cli.Diagnosis;
+
+/// <summary>Finds worker addresses that other machines cannot reach, or that several workers share.</summary>
+internal static class WorkerAddressChecks
+{
+    /// <summary>Checks the addresses.</summary>
+    public static IEnumerable<DoctorFinding> Run(ClusterPicture picture)
+    {
+        var machines = picture.Workers.Values.Select(worker => AddressName.HostOf(worker.RaftAddress)).Distinct(StringComparer.Ordinal).Count();
+        foreach (var worker in picture.Workers.Values.Where(worker =>
+            machines > 1 && (AddressName.IsLoopback(worker.GrpcAddress) || AddressName.IsLoopback(worker.RaftAddress))))
+        {
+            yield return new DoctorFinding(
+                DoctorSeverity.Error,
+                "advertised",
+                $"worker {worker.WorkerId} registered as {worker.GrpcAddress} and {worker.RaftAddress}, but other machines cannot reach a loopback address",
+                "let it announce a name that gateways and other workers can resolve");
+        }
+
+        // A worker with a new disk gets a new id at its old address.
+        var present = picture.Workers.Values.Where(worker => worker.State != "retired").ToArray();
+        foreach (var (same, address) in AddressName.FindShared(present, worker => worker.GrpcAddress).Concat(AddressName.FindShared(present, worker => worker.RaftAddress)))
+        {
+            yield return new DoctorFinding(
+                DoctorSeverity.Error,
+                "advertised",
+                $"workers {string.Join(" and ", same.Select(worker => worker.WorkerId))} registered the same address {address}",
+                "give each worker its own address; copied containers often share one");
+        }
+    }
+}

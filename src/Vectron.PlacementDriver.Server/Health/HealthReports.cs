@@ -1,0 +1,48 @@
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Health;
+
+namespace Vectron.PlacementDriver.Server.Health;
+
+/// <summary>
+/// Shares one health report between the API, the page and the metrics. A report walks the whole state, so it is made on demand and
+/// by one caller at a time.
+/// </summary>
+internal sealed class HealthReports(TimeProvider time)
+{
+    // Periodic readers reuse a report for this many times as long as it took to make, which limits them to 5 % of a core.
+    private const int RestFactor = 20;
+
+    private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(5);
+
+    private readonly Lock sync = new();
+    private Entry? latest;
+
+    /// <summary>Returns the health of a state.</summary>
+    public EvaluatedState Of(PlacementSnapshot snapshot)
+    {
+        lock (sync)
+        {
+            if (latest is { State: var known } && ReferenceEquals(known.Snapshot, snapshot))
+            {
+                return known;
+            }
+
+            var began = time.GetTimestamp();
+            var evaluated = new EvaluatedState(snapshot, HealthReport.Of(snapshot));
+            var rest = time.GetElapsedTime(began) * RestFactor;
+            latest = new Entry(evaluated, time.GetTimestamp(), rest < MaxAge ? rest : MaxAge);
+            return evaluated;
+        }
+    }
+
+    /// <summary>Returns the health of a state, or of one that is a few seconds older if the cluster is large.</summary>
+    public EvaluatedState Recent(PlacementSnapshot snapshot)
+    {
+        lock (sync)
+        {
+            return latest is { } entry && time.GetElapsedTime(entry.MadeAt) < entry.Lifetime ? entry.State : Of(snapshot);
+        }
+    }
+
+    private sealed record Entry(EvaluatedState State, long MadeAt, TimeSpan Lifetime);
+}

@@ -1,0 +1,126 @@
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Server.Page;
+
+namespace Vectron.PlacementDriver.Server.Health;
+
+/// <summary>Logs the workers whose health changes from one state to the next. If many change at once, most are only counted.</summary>
+/// <param name="start">The first state, about which nothing is logged.</param>
+/// <param name="time">The clock.</param>
+/// <param name="logger">The log.</param>
+internal sealed partial class WorkerHealthLog(PlacementSnapshot start, TimeProvider time, ILogger logger)
+{
+    /// <summary>The most workers that are named in a minute, for each status.</summary>
+    public const int MaxNamed = 20;
+
+    private const string Unsteady = "unsteady";
+
+    private static readonly string Up = HealthNames.Of(WorkerHealth.Up);
+    private static readonly TimeSpan Window = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan SummaryDelay = TimeSpan.FromSeconds(10);
+
+    private readonly Dictionary<string, int> named = [];
+    private readonly Dictionary<string, int> unnamed = [];
+
+    // Workers whose recovery is still to be logged. One that restarts is joining before it is up.
+    private readonly HashSet<ulong> troubled = [.. start.Workers.Values.Where(worker => IsTrouble(HealthOf.Worker(worker))).Select(worker => worker.Id)];
+
+    private PlacementSnapshot last = start;
+    private long windowStart = time.GetTimestamp();
+    private long firstUnnamedAt;
+
+    /// <summary>Says why a worker has its health; empty if that needs no explanation.</summary>
+    public static string Explain(Worker worker, long nowUnixMs) => HealthOf.Worker(worker) switch
+    {
+        WorkerHealth.Silent or WorkerHealth.Down => $"no heartbeat for {Math.Max(0, nowUnixMs - worker.LastHeartbeatUnixMs) / 1000} s",
+        WorkerHealth.Retired => "its disk was lost or replaced",
+        WorkerHealth.Impaired when worker.HungShards is { } hung => $"{hung.Count} of its {worker.Shards.Count} replicas hang",
+        WorkerHealth.Impaired => "its data does not match the driver's state, so it gets empty lists",
+        _ => "",
+    };
+
+    /// <summary>Logs the changes since the previous state.</summary>
+    public void Update(PlacementSnapshot now)
+    {
+        if (time.GetElapsedTime(windowStart) >= Window)
+        {
+            named.Clear();
+            windowStart = time.GetTimestamp();
+        }
+
+        var (changed, removed) = SnapshotChanges.Between(last.Workers, now.Workers);
+
+        // A retired worker without replicas leaves the list at once.
+        foreach (var worker in changed.Concat(removed.Select(id => now.AbsentWorkers.GetValueOrDefault(id)?.Worker).OfType<Worker>().Where(gone => gone.IsRetired)))
+        {
+            Compare(last.Workers.GetValueOrDefault(worker.Id), worker, now);
+        }
+
+        troubled.ExceptWith(removed);
+        last = now;
+        if (unnamed.Count > 0 && time.GetElapsedTime(firstUnnamedAt) >= SummaryDelay)
+        {
+            foreach (var (status, count) in unnamed)
+            {
+                Log.MoreWorkers(logger, status == Up ? LogLevel.Information : LogLevel.Warning, count, status);
+            }
+
+            unnamed.Clear();
+        }
+    }
+
+    private static bool IsTrouble(WorkerHealth health) => health is not (WorkerHealth.Up or WorkerHealth.Joining);
+
+    private void Compare(Worker? before, Worker worker, PlacementSnapshot now)
+    {
+        var health = HealthOf.Worker(worker);
+        if (IsTrouble(health) && (before is null || HealthOf.Worker(before) != health))
+        {
+            troubled.Add(worker.Id);
+            Warn(worker, HealthNames.Of(health), Explain(worker, now.ClockUnixMs));
+        }
+        else if (health == WorkerHealth.Up && troubled.Remove(worker.Id) && MayName(Up))
+        {
+            Log.WorkerBack(logger, worker.Id, worker.GrpcAddress, worker.RaftAddress);
+        }
+
+        if (worker.IsUnsteadyAt(now.ClockUnixMs) && before?.IsUnsteadyAt(now.ClockUnixMs) != true)
+        {
+            Warn(worker, Unsteady, $"it has restarted {worker.LastReturn!.Restarts} times in a row, and gets no new replicas until it has settled");
+        }
+    }
+
+    private void Warn(Worker worker, string status, string reason)
+    {
+        if (MayName(status))
+        {
+            Log.WorkerTrouble(logger, worker.Id, worker.GrpcAddress, worker.RaftAddress, status, reason);
+        }
+    }
+
+    private bool MayName(string status)
+    {
+        if (named.GetValueOrDefault(status) < MaxNamed)
+        {
+            named[status] = named.GetValueOrDefault(status) + 1;
+            return true;
+        }
+
+        firstUnnamedAt = unnamed.Count == 0 ? time.GetTimestamp() : firstUnnamedAt;
+        unnamed[status] = unnamed.GetValueOrDefault(status) + 1;
+        return false;
+    }
+
+    private static partial class Log
+    {
+        [LoggerMessage(3230, LogLevel.Warning, "Worker {WorkerId} at {GrpcAddress} (raft {RaftAddress}) is {Status}: {Reason}")]
+        public static partial void WorkerTrouble(ILogger logger, ulong workerId, string grpcAddress, string raftAddress, string status, string reason);
+
+        [LoggerMessage(3231, LogLevel.Information, "Worker {WorkerId} at {GrpcAddress} (raft {RaftAddress}) is up again")]
+        public static partial void WorkerBack(ILogger logger, ulong workerId, string grpcAddress, string raftAddress);
+
+        [LoggerMessage(EventId = 3232, Message = "{Count} more workers are {Status}: see vectron-pd workers")]
+        public static partial void MoreWorkers(ILogger logger, LogLevel level, int count, string status);
+    }
+}

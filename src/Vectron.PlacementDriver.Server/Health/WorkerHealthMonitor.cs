@@ -1,0 +1,50 @@
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Replication;
+
+namespace Vectron.PlacementDriver.Server.Health;
+
+/// <summary>Passes the state to a <see cref="WorkerHealthLog"/> once a second, on every node.</summary>
+internal sealed class WorkerHealthMonitor(IReplica replica, TimeProvider time, ILogger<WorkerHealthLog> logger) : BackgroundService
+{
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
+
+    /// <inheritdoc/>
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        using var timer = new PeriodicTimer(Period, time);
+        try
+        {
+            var log = new WorkerHealthLog(await CatchUpAsync(timer, stoppingToken), time, logger);
+            while (await timer.WaitForNextTickAsync(stoppingToken))
+            {
+                log.Update(replica.Current);
+            }
+        }
+        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
+        {
+            // The node stops.
+        }
+    }
+
+    // A linearizable read ends only after the log has been replayed, so old failures are not logged again.
+    private async Task<PlacementSnapshot> CatchUpAsync(PeriodicTimer timer, CancellationToken stoppingToken)
+    {
+        while (true)
+        {
+            try
+            {
+                // Reading without a leader would only wait, and a stopping node should not wait for that.
+                if (replica.Status.WaitingFor.Length == 0)
+                {
+                    return await replica.ReadAsync(DateTime.MaxValue, stoppingToken);
+                }
+            }
+            catch (ReplicaException)
+            {
+                // The leader was lost again.
+            }
+
+            await timer.WaitForNextTickAsync(stoppingToken);
+        }
+    }
+}

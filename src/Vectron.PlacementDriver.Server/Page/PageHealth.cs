@@ -1,0 +1,34 @@
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Server.Health;
+
+namespace Vectron.PlacementDriver.Server.Page;
+
+/// <summary>The health of the cluster, as the page shows it.</summary>
+/// <param name="Findings">The worst findings.</param>
+/// <param name="Omitted">The number of further findings.</param>
+/// <param name="Workers">The number of workers, by status.</param>
+/// <param name="Shards">The number of shards, by status.</param>
+/// <param name="Retiring">Shards of deleted collections.</param>
+/// <param name="Leaderless">Shards without a serving leader.</param>
+/// <param name="Replicas">Replicas of the shards that serve requests.</param>
+internal sealed record PageHealth(
+    IReadOnlyList<PageFinding> Findings,
+    int Omitted,
+    IReadOnlyDictionary<string, int> Workers,
+    IReadOnlyDictionary<string, int> Shards,
+    int Retiring,
+    int Leaderless,
+    int Replicas)
+{
+    private const int MaxFindings = 30;
+
+    /// <summary>Describes the health of a state.</summary>
+    public static PageHealth Of(EvaluatedState state) => new(
+        [.. state.Report.Findings.Take(MaxFindings).Select(PageFinding.Of)],
+        Math.Max(0, state.Report.Findings.Length - MaxFindings),
+        Enum.GetValues<WorkerHealth>().ToDictionary(HealthNames.Of, state.Report.CountOf),
+        Enum.GetValues<ShardHealth>().ToDictionary(HealthNames.Of, state.Report.CountOf),
+        state.Summary.RetiringShards,
+        state.Report.LeaderlessShards,
+        state.Summary.Replicas);
+}

@@ -1,0 +1,49 @@
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Server.Health;
+using Vectron.PlacementDriver.Server.Rpc;
+
+namespace Vectron.PlacementDriver.Server.Page;
+
+/// <summary>A state with the health of each shard, shared by all browsers.</summary>
+internal sealed class PageState
+{
+    private static readonly (string Status, bool HasLeader) Sound = (HealthNames.Of(ShardHealth.Full), true);
+
+    // Holds only the exceptions, because most shards are sound.
+    private readonly Dictionary<ulong, (string Status, bool HasLeader)> unsound = [];
+
+    public PageState(EvaluatedState source)
+    {
+        Source = source;
+        Health = PageHealth.Of(source);
+        foreach (var shard in Snapshot.Shards.Values)
+        {
+            var tally = ShardTally.Of(Snapshot, shard);
+            var health = (HealthDescription.StatusOf(tally), tally.HasLeader);
+            if (health != Sound)
+            {
+                unsound[shard.Id] = health;
+            }
+        }
+    }
+
+    /// <summary>The state and its health report.</summary>
+    public EvaluatedState Source { get; }
+
+    /// <summary>The state.</summary>
+    public PlacementSnapshot Snapshot => Source.Snapshot;
+
+    /// <summary>The health of the cluster.</summary>
+    public PageHealth Health { get; }
+
+    /// <summary>The health of a shard.</summary>
+    public (string Status, bool HasLeader) HealthOf(ulong shardId) => unsound.GetValueOrDefault(shardId, Sound);
+
+    /// <summary>Finds the shards whose health differs from an earlier state. A shard can change its health through its workers alone.</summary>
+    public IEnumerable<Shard> FindChangedHealth(PageState before) => ReferenceEquals(before, this) ? [] : unsound.Keys.Union(before.unsound.Keys)
+        .Where(id => HealthOf(id) != before.HealthOf(id))
+        .Select(Snapshot.FindShard)
+        .OfType<Shard>();
+}

@@ -1,0 +1,171 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Vectron.PlacementDriver.Cluster.Tests;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Cli.Tests;
+
+/// <summary>Every view of one damaged cluster shows the same health. The expected values follow from the damage alone.</summary>
+public sealed partial class HealthAgreementTests : IAsyncLifetime, IDisposable
+{
+    private const ulong Dead = 6;
+
+    private readonly HttpClient http = new();
+    private HeartbeatScene scene = null!;
+
+    // By shard: its status, and how many of its three replicas are live and complete.
+    private Dictionary<ulong, (string Status, int Counted)> expected = [];
+    private ulong[] leaderless = [];
+    private ulong lastCopy;
+    private ulong noMajority;
+
+    private ulong[] Damaged => [.. expected.Keys.Where(id => expected[id].Status != "full").Order()];
+
+    private Dictionary<string, int> ShardCounts => ((string[])["full", "reduced", "no majority", "none"])
+        .ToDictionary(status => status, status => expected.Values.Count(shard => shard.Status == status));
+
+    public async Task InitializeAsync() => scene = await HeartbeatScene.StartAsync("", "", "", "", "", "");
+
+    public async Task DisposeAsync() => await scene.DisposeAsync();
+
+    public void Dispose() => http.Dispose();
+
+    [Fact]
+    public async Task AllViews_OfADeadWorkerAStoppedReplicaAndAnIncompleteCopy_Agree()
+    {
+        await DamageAsync();
+
+        var findings = await CheckDoctorAsync();
+        await CheckStatusAsync(findings);
+        await CheckListsAsync();
+        await CheckExplainAsync();
+        await CheckPageAsync(findings);
+        await CheckMetricsAsync();
+        await Eventually.TrueAsync(
+            () => Task.FromResult(scene.Log.Contains("is \\\"down\\\"", StringComparison.Ordinal) && scene.Log.Contains("worker-6:9190", StringComparison.Ordinal)),
+            () => scene.Log);
+    }
+
+    private static string Text(JsonElement element, string name) => element.GetProperty(name).GetString()!;
+
+    private static ulong[] Ids(JsonElement element, string name) => [.. element.GetProperty(name).EnumerateArray().Select(id => id.GetUInt64())];
+
+    private async Task DamageAsync()
+    {
+        await scene.KillAsync(Dead);
+        var shards = (await scene.PictureAsync()).Shards.Values.ToArray();
+        var hit = shards.Where(shard => shard.Replicas.Contains(Dead)).ToArray();
+        var spared = shards.Except(hit).First();
+        (lastCopy, noMajority) = (hit[0].ShardId, hit[1].ShardId);
+        leaderless = [.. hit.Where(shard => shard.Replicas[0] == Dead).Select(shard => shard.ShardId)];
+
+        scene.Stopped.Add((spared.Replicas[^1], spared.ShardId));
+        scene.Stopped.Add((hit[1].Replicas.Last(id => id != Dead), noMajority));
+        await scene.BeatAsync();
+        await scene.Client.Admin.MarkCopiesAsync(new MarkCopiesRequest { WorkerId = $"{hit[0].Replicas.Last(id => id != Dead)}", ShardIds = { lastCopy } });
+
+        expected = shards.ToDictionary(shard => shard.ShardId, shard => hit.Contains(shard) || shard == spared ? ("reduced", 2) : ("full", 3));
+        (expected[lastCopy], expected[noMajority]) = (("reduced", 1), ("no majority", 1));
+    }
+
+    private async Task<JsonElement[]> CheckDoctorAsync()
+    {
+        (await scene.RunAsync("doctor")).ExitCode.Should().Be(7);
+
+        // Only doctor reports on the driver's own node and machine.
+        JsonElement[] findings = [.. (await scene.JsonAsync("doctor")).GetProperty("findings").EnumerateArray()
+            .Where(one => Text(one, "check") is not ("node-redundancy" or "disk" or "disk-slow"))];
+        Ids(Single("shards-under-replicated"), "shardIds").Should().Equal(Damaged);
+        Ids(Single("shards-no-majority"), "shardIds").Should().Equal(noMajority);
+        Ids(Single("last-copy"), "shardIds").Should().Equal(lastCopy, noMajority);
+        Ids(Single("copies-marked"), "shardIds").Should().Equal(lastCopy);
+        Ids(Single("worker-down"), "workerIds").Should().Equal(Dead);
+        Text(Single("worker-down"), "what").Should().Contain("is down");
+        return findings;
+
+        JsonElement Single(string check) => findings.Single(finding => Text(finding, "check") == check);
+    }
+
+    private async Task CheckStatusAsync(JsonElement[] findings)
+    {
+        var status = await scene.JsonAsync("status");
+
+        Text(status, "health").Should().Be("degraded");
+        status.GetProperty("underReplicatedShards").GetInt32().Should().Be(Damaged.Length);
+        status.GetProperty("leaderlessShards").GetInt32().Should().Be(leaderless.Length);
+        status.GetProperty("shardHealth").EnumerateArray().ToDictionary(one => Text(one, "status"), one => one.GetProperty("count").GetInt32())
+            .Should().Equal(ShardCounts);
+        status.GetProperty("problems").EnumerateArray().Concat(status.GetProperty("warnings").EnumerateArray()).Select(text => WithoutAge(text.GetString()!))
+            .Should().BeEquivalentTo(findings.Select(finding => WithoutAge(Text(finding, "what"))));
+        (await scene.RunAsync("status")).Output.Should().Contain("6 (5 up, 1 down)").And.Contain($"{Damaged.Length} with too few replicas");
+    }
+
+    private async Task CheckListsAsync()
+    {
+        (await scene.JsonAsync("shards")).GetProperty("shards").EnumerateArray()
+            .ToDictionary(shard => shard.GetProperty("shardId").GetUInt64(), shard => Text(shard, "health"))
+            .Should().Equal(expected.ToDictionary(shard => shard.Key, shard => shard.Value.Status));
+        var problems = (await scene.JsonAsync("shards", "--problems")).GetProperty("shards").EnumerateArray()
+            .ToDictionary(shard => shard.GetProperty("shardId").GetUInt64(), shard => Text(shard, "problem"));
+        problems.Keys.Should().Equal(Damaged);
+        problems.Should().OnlyContain(shard => shard.Value.Contains($"{expected[shard.Key].Counted} of 3 replicas"));
+        problems[lastCopy].Should().Contain("only one complete copy").And.Contain("incomplete copy");
+
+        (await scene.JsonAsync("workers")).GetProperty("workers").EnumerateArray().Select(worker => Text(worker, "health"))
+            .Should().Equal("up", "up", "up", "up", "up", "down");
+        var docs = (await scene.JsonAsync("collections")).GetProperty("collections")[0];
+        (docs.GetProperty("underReplicatedShards").GetInt32(), docs.GetProperty("ledShards").GetInt32())
+            .Should().Be((Damaged.Length, expected.Count - leaderless.Length));
+    }
+
+    private async Task CheckExplainAsync()
+    {
+        foreach (var (id, shard) in expected)
+        {
+            (await scene.RunAsync("explain", $"{id}")).Output.Split('\n')[0].Should().Contain($"{shard.Counted} of 3 replicas", "of shard {0}", id);
+        }
+    }
+
+    private async Task CheckPageAsync(JsonElement[] findings)
+    {
+        using var feed = new StreamReader(await http.GetStreamAsync(new Uri(scene.Http, "/ui/api/feed")));
+        var page = JsonElement.Parse((await feed.ReadLineAsync())!["data: ".Length..]);
+        var health = page.GetProperty("health");
+
+        health.GetProperty("shards").EnumerateObject().ToDictionary(one => one.Name, one => one.Value.GetInt32()).Should().Equal(ShardCounts);
+        health.GetProperty("findings").EnumerateArray().Select(finding => WithoutAge(Text(finding, "problem")))
+            .Should().Equal(findings.Select(finding => WithoutAge(Text(finding, "what"))));
+        page.GetProperty("shards").EnumerateArray().Select(shard => Text(shard, "h")).Should().Equal(expected.Values.Select(shard => shard.Status));
+        page.GetProperty("workers").EnumerateArray().Select(worker => Text(worker, "health")).Should().Equal("up", "up", "up", "up", "up", "down");
+
+        var details = JsonElement.Parse(await http.GetStringAsync(new Uri(scene.Http, $"/ui/api/shards/{lastCopy}")));
+        Text(details, "summary").Should().Be("Serving with reduced redundancy: 1 of 3 replicas.");
+        details.GetProperty("replicas").EnumerateArray().Select(replica => $"{Text(replica, "health")} {Text(replica, "copy")}")
+            .Should().BeEquivalentTo("live complete", "live incomplete", "dead complete");
+    }
+
+    private async Task CheckMetricsAsync()
+    {
+        var lines = (await http.GetStringAsync(new Uri(scene.Http, "/metrics"))).Split('\n');
+
+        ShardCounts.Keys.ToDictionary(status => status, status => Value("shards_redundancy", $"level=\"{status.Replace(' ', '_')}\"")).Should().Equal(ShardCounts);
+        Value("shards_under_replicated").Should().Be(Damaged.Length);
+        Value("shards_without_leader").Should().Be(leaderless.Length);
+        Value("degraded").Should().Be(1);
+        (Value("workers_health", "status=\"up\""), Value("workers_health", "status=\"down\"")).Should().Be((5, 1));
+        Value("violations", "check=\"shards-under-replicated\",severity=\"warning\"").Should().Be(Damaged.Length);
+        Value("violations", "check=\"last-copy\",severity=\"error\"").Should().Be(2);
+        Value("violations", "check=\"frozen\",severity=\"error\"").Should().Be(0);
+
+        int Value(string name, string labels = "") => int.Parse(
+            lines.Single(line => line.StartsWith($"vectron_pd_{name}{{", StringComparison.Ordinal) && line.Contains(labels, StringComparison.Ordinal)).Split(' ')[1],
+            CultureInfo.InvariantCulture);
+    }
+
+    // The cluster's clock may advance between two views.
+    private static string WithoutAge(string text) => Age().Replace(text, "");
+
+    [GeneratedRegex("(?<=no heartbeat for ).*(?= and holds)")]
+    private static partial Regex Age();
+}

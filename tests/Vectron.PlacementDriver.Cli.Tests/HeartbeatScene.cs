@@ -1,0 +1,106 @@
+using System.Text.Json;
+using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Client.Watching;
+using Vectron.PlacementDriver.Cluster.Tests;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Protocol.V1;
+
+namespace Vectron.PlacementDriver.Cli.Tests;
+
+/// <summary>
+/// A node as a real process, with the collection <c>docs</c> on workers that exist only as heartbeats. Scheduling is paused and the
+/// timeouts are long, so the state changes only when a test changes it.
+/// </summary>
+internal sealed class HeartbeatScene(ProcessCluster cluster) : IAsyncDisposable
+{
+    private readonly HashSet<ulong> dead = [];
+
+    public PlacementDriverClient Client { get; } = new(
+        new PlacementDriverClientOptions { Addresses = [cluster.Nodes[0].Addresses.Grpc], CallTimeout = Eventually.Limit });
+
+    /// <summary>The replicas that their workers do not run.</summary>
+    public HashSet<(ulong Worker, ulong Shard)> Stopped { get; } = [];
+
+    /// <summary>What the node has logged.</summary>
+    public string Log => cluster.Nodes[0].Output;
+
+    /// <summary>The node's HTTP address.</summary>
+    public Uri Http => new($"http://{cluster.Nodes[0].Addresses.Http}");
+
+    /// <summary>Starts a scene with one worker in each of the given zones.</summary>
+    public static async Task<HeartbeatScene> StartAsync(params string[] zones)
+    {
+        var scene = new HeartbeatScene(await ProcessCluster.StartAsync(1, "-unhealthy-after", "1h", "-shards-per-collection", "8"));
+        await Eventually.ResultAsync(() => scene.Client.Admin.GetClusterStatusAsync(), status => status.Value.FeatureLevel == status.Value.NewestFeatureLevel);
+        foreach (var kind in new[] { "repair", "drain", "rebalance", "leader-balance" })
+        {
+            await scene.Client.Admin.PauseSchedulingAsync(new PauseSchedulingRequest { Kind = kind });
+        }
+
+        foreach (var (index, zone) in zones.Index())
+        {
+            await scene.Client.RegisterWorkerAsync(new RegisterWorkerRequest
+            {
+                GrpcAddress = $"worker-{index + 1}:9190",
+                RaftAddress = $"worker-{index + 1}:9191",
+                Zone = zone,
+                Capabilities = { "write", "full_snapshots" },
+            });
+        }
+
+        await scene.BeatAsync();
+        await scene.Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
+        await scene.BeatAsync();
+        return scene;
+    }
+
+    public Task<CliRun> RunAsync(params string[] arguments) =>
+        InProcess.RunAsync([.. arguments, "--address", cluster.Nodes[0].Addresses.Grpc, "--timeout", "1m"]);
+
+    public async Task<JsonElement> JsonAsync(params string[] arguments) => JsonElement.Parse((await RunAsync([.. arguments, "-o", "json"])).Output);
+
+    public Task<ClusterPicture> PictureAsync() => Client.GetPictureAsync(new WatchRequest());
+
+    /// <summary>Sends a heartbeat from every worker that lives. The first replica of each shard leads it.</summary>
+    public async Task BeatAsync()
+    {
+        var picture = await PictureAsync();
+        foreach (var worker in picture.Workers.Keys.Except(dead))
+        {
+            var running = picture.Shards.Values.Where(shard => shard.Replicas.Contains(worker) && !Stopped.Contains((worker, shard.ShardId))).ToArray();
+            await Client.HeartbeatAsync(new HeartbeatRequest
+            {
+                WorkerId = $"{worker}",
+                RunningShards = { running.Select(shard => shard.ShardId) },
+                ShardLeaderInfo = { running.Select(shard => new ShardLeaderInfo { ShardId = shard.ShardId, LeaderId = shard.Replicas[0] }) },
+            });
+        }
+    }
+
+    /// <summary>Stops the heartbeats of a worker until the node marks it as down.</summary>
+    public async Task KillAsync(ulong worker)
+    {
+        dead.Add(worker);
+        await SetTimeoutsAsync(2_000);
+        await Eventually.TrueAsync(
+            async () =>
+            {
+                await BeatAsync();
+                return (await PictureAsync()).Workers[worker].State == "down";
+            },
+            () => $"worker {worker} should be down");
+
+        // On a slow machine the others may have timed out too. The last heartbeats bring them back.
+        await SetTimeoutsAsync(3_600_000);
+        await BeatAsync();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Client.DisposeAsync();
+        await cluster.DisposeAsync();
+    }
+
+    private async Task SetTimeoutsAsync(long milliseconds) => await Client.Admin.UpdateSettingsAsync(
+        new UpdateSettingsRequest { By = "test", Values = { ["unhealthy_after_ms"] = milliseconds, ["down_after_ms"] = milliseconds } });
+}
