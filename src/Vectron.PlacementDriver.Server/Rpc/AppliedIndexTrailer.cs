@@ -39,9 +39,6 @@ internal static class AppliedIndexTrailer
         call.ResponseTrailers.Add(TrailerOf(snapshot.AppliedIndex));
     }
 
-    /// <summary>A log index as text for the trailer.</summary>
-    public static string TextOf(long index) => TrailerOf(index).Value;
-
     private static Metadata.Entry TrailerOf(long index)
     {
         var known = Volatile.Read(ref newest);

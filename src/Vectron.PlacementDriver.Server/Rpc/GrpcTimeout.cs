@@ -39,8 +39,4 @@ internal static class GrpcTimeout
             _ => null,
         };
     }
-
-    /// <summary>Writes the header in whole milliseconds, at least one.</summary>
-    public static string Format(TimeSpan timeout) => string.Create(
-        CultureInfo.InvariantCulture, $"{Math.Clamp(Math.Ceiling(timeout.TotalMilliseconds), 1, 99_999_999)}m");
 }

@@ -7,7 +7,6 @@ namespace Vectron.PlacementDriver.Server.Rpc;
 
 internal sealed partial class PlacementService
 {
-    // GetWorkerFastPath answers most of these calls.
     /// <inheritdoc/>
     public override async Task<GetWorkerResponse> GetWorker(GetWorkerRequest request, ServerCallContext context)
     {

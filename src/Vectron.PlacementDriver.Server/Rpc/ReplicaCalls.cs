@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using System.Runtime.ExceptionServices;
 using System.Security.Cryptography;
 using System.Text;
 using Google.Protobuf;
@@ -25,11 +24,6 @@ internal sealed class ReplicaCalls(IReplica replica, TimeProvider time, ILogger<
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<PlacementSnapshot> ReadAsync(ServerCallContext call)
     {
-        if (call.GetHttpContext().Features.Get<FastPathOutcome>() is { Failure: { } known })
-        {
-            ExceptionDispatchInfo.Throw(known);
-        }
-
         var snapshot = RpcMetadata.WantsLocal(call)
             ? Local()
             : await replica.ReadAsync(call.Deadline, DeadlineOf(call));

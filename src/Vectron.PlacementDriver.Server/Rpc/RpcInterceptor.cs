@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Vectron.PlacementDriver.Replication;
@@ -28,12 +26,14 @@ internal sealed partial class RpcInterceptor(
     public override async Task<TResponse> UnaryServerHandler<TRequest, TResponse>(
         TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> continuation)
     {
-        var http = context.GetHttpContext();
-        var entry = Enter(context.Method, http.Features.Get<FastPathOutcome>()?.Began);
+        var began = time.GetTimestamp();
+        var limiter = limiters.Find(context.Method)?.Limiter;
+        limiter?.Enter();
+        var isAdmitted = gate.TryEnter();
         var status = StatusCode.OK;
         try
         {
-            return entry.IsAdmitted
+            return isAdmitted
                 ? await continuation(request, context)
                 : throw CallGate.Stopping();
         }
@@ -43,56 +43,20 @@ internal sealed partial class RpcInterceptor(
         {
             var error = RpcStatus.From(exception, context, DeadlinePassed(context));
             status = error.StatusCode;
-            Report(entry.Method, context.Peer, error, exception);
+            Report(context, error, exception);
             throw error;
         }
         finally
         {
             SetTrailers(context);
-            Leave(entry, status, http);
-        }
-    }
+            if (isAdmitted)
+            {
+                gate.Leave();
+            }
 
-    /// <summary>Registers an incoming call. Each must be followed by <see cref="Leave"/> or <see cref="Withdraw"/>.</summary>
-    /// <param name="path">The call, as <c>/package.Service/Method</c>.</param>
-    /// <param name="began">When the call arrived; null for now.</param>
-    public CallEntry Enter(string path, long? began = null)
-    {
-        var limiter = limiters.Find(path)?.Limiter;
-        limiter?.Enter();
-        return new CallEntry(path[(path.LastIndexOf('/') + 1)..], limiter, began ?? time.GetTimestamp(), gate.TryEnter());
-    }
-
-    /// <summary>A call has ended.</summary>
-    public void Leave(in CallEntry entry, StatusCode status, HttpContext context)
-    {
-        if (entry.IsAdmitted)
-        {
-            gate.Leave();
-        }
-
-        var ended = time.GetTimestamp();
-        entry.Limiter?.Leave(ended);
-        var elapsed = time.GetElapsedTime(entry.Began, ended);
-        metrics.CallEnded(entry.Method, status, elapsed);
-        if (status != StatusCode.Cancelled)
-        {
-            context.Features.Get<FrameBudget>()?.Earn();
-        }
-
-        if (status == StatusCode.OK && elapsed > Slow)
-        {
-            Log.SlowCall(logger, entry.Method, PeerOf(context.Connection), (long)elapsed.TotalMilliseconds);
-        }
-    }
-
-    /// <summary>Takes back a call that was not answered here and will enter again.</summary>
-    public void Withdraw(in CallEntry entry)
-    {
-        entry.Limiter?.Withdraw();
-        if (entry.IsAdmitted)
-        {
-            gate.Leave();
+            var ended = time.GetTimestamp();
+            limiter?.Leave(ended);
+            Record(context, status, time.GetElapsedTime(began, ended));
         }
     }
 
@@ -121,17 +85,26 @@ internal sealed partial class RpcInterceptor(
 #pragma warning restore CA1031
         {
             var error = RpcStatus.From(exception, context, DeadlinePassed(context));
-            Report(context.Method[(context.Method.LastIndexOf('/') + 1)..], context.Peer, error, exception);
+            Report(context, error, exception);
             throw error;
         }
     }
 
-    // The same format as the gRPC library's: https://github.com/grpc/grpc/blob/master/doc/naming.md.
-    private static string PeerOf(ConnectionInfo connection)
+    private static string MethodOf(ServerCallContext context) => context.Method[(context.Method.LastIndexOf('/') + 1)..];
+
+    private void Record(ServerCallContext context, StatusCode status, TimeSpan elapsed)
     {
-        var address = connection.RemoteIpAddress ?? IPAddress.None;
-        var scheme = address.AddressFamily == AddressFamily.InterNetworkV6 ? "ipv6" : "ipv4";
-        return $"{scheme}:{new IPEndPoint(address, connection.RemotePort)}";
+        var method = MethodOf(context);
+        metrics.CallEnded(method, status, elapsed);
+        if (status != StatusCode.Cancelled)
+        {
+            context.GetHttpContext().Features.Get<FrameBudget>()?.Earn();
+        }
+
+        if (status == StatusCode.OK && elapsed > Slow)
+        {
+            Log.SlowCall(logger, method, context.Peer, (long)elapsed.TotalMilliseconds);
+        }
     }
 
     private bool DeadlinePassed(ServerCallContext context) =>
@@ -143,8 +116,9 @@ internal sealed partial class RpcInterceptor(
         context.ResponseTrailers.Add(RoleTrailers[(int)replica.Role]);
     }
 
-    private void Report(string method, string peer, RpcException error, Exception exception)
+    private void Report(ServerCallContext context, RpcException error, Exception exception)
     {
+        var (method, peer) = (MethodOf(context), context.Peer);
         if (error.StatusCode == StatusCode.Internal)
         {
             Log.BrokenCall(logger, exception, method, peer);

@@ -53,7 +53,6 @@ internal static class RpcSetup
             .AddSingleton<AdmissionLimiters>()
             .AddSingleton<LoadShedding>()
             .AddSingleton<RpcInterceptor>()
-            .AddSingleton<GetWorkerFastPath>()
             .AddSingleton<PlacementService>()
             .AddSingleton<WorkerService>()
             .AddSingleton<CollectionService>()
@@ -72,7 +71,7 @@ internal static class RpcSetup
     /// <summary>Maps the placement service, health and reflection.</summary>
     public static void MapPlacementRpc(this IEndpointRouteBuilder endpoints)
     {
-        endpoints.ServiceProvider.GetRequiredService<GetWorkerFastPath>().Attach(endpoints.MapGrpcService<PlacementService>());
+        endpoints.MapGrpcService<PlacementService>();
         endpoints.MapGrpcService<MemberService>();
         endpoints.MapGrpcService<ClusterService>();
         endpoints.MapGrpcService<WorkerService>();
@@ -83,7 +82,7 @@ internal static class RpcSetup
         endpoints.MapGrpcService<ImportService>();
         endpoints.MapGrpcService<DryRunService>();
 
-        // Created now, to follow the state from the beginning, not from the first watcher on.
+        // Create the feed now, so that it records changes before the first watcher connects.
         _ = endpoints.ServiceProvider.GetRequiredService<WatchFeed>();
         endpoints.MapGrpcHealthChecksService();
         endpoints.MapGrpcService<ReflectionServiceImpl>();

@@ -72,9 +72,6 @@ internal sealed class AdmissionLimiter(string what, TimeProvider time)
     /// <summary>Counts a call as in flight.</summary>
     public void Enter() => Interlocked.Increment(ref inFlight);
 
-    /// <summary>Undoes <see cref="Enter"/> without counting the call as finished.</summary>
-    public void Withdraw() => Interlocked.Decrement(ref inFlight);
-
     /// <summary>Counts a call as finished at the given timestamp.</summary>
     public void Leave(long now)
     {
