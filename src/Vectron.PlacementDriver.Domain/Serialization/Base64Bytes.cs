@@ -11,7 +11,7 @@ internal sealed class Base64Bytes : JsonConverter<ImmutableArray<byte>>
     public override ImmutableArray<byte> Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
         reader.TokenType == JsonTokenType.String && reader.TryGetBytesFromBase64(out var bytes)
             ? ImmutableCollectionsMarshal.AsImmutableArray(bytes)
-            : throw new JsonException("bytes are a string of base64");
+            : throw new JsonException("expected a base64 string");
 
     public override void Write(Utf8JsonWriter writer, ImmutableArray<byte> value, JsonSerializerOptions options) =>
         writer.WriteBase64StringValue(value.AsSpan());

@@ -1,26 +1,25 @@
 using System.Buffers.Text;
 using System.Collections.Immutable;
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
 /// <summary>
-/// Reads JSON that is laid out exactly as this program writes it, several times as fast as the serializer. At anything else it
-/// fails, and the serializer has to read the text instead.
+/// Reads JSON that is laid out exactly as this program writes it, several times as fast as the serializer. It fails on any other
+/// layout, and the caller then falls back to the serializer.
 /// </summary>
 /// <remarks>Where a method takes a prefix, that text must come before the value.</remarks>
 internal ref struct CanonicalScanner(ReadOnlySpan<byte> json)
 {
-    private const int MostIds = 16;
+    private const int MaxIds = 16;
 
     private ReadOnlySpan<byte> rest = json;
 
     /// <summary>Reads one element of an array.</summary>
     public delegate T ElementReader<out T>(ref CanonicalScanner next);
 
-    /// <summary>Whether anything was not as expected. The values read are meaningless then.</summary>
+    /// <summary>Whether the input had an unexpected layout. If so, the values read are meaningless.</summary>
     public bool HasFailed { get; private set; }
 
     /// <summary>Skips a text if it comes next.</summary>
@@ -93,16 +92,16 @@ internal ref struct CanonicalScanner(ReadOnlySpan<byte> json)
     /// <summary>Reads an array of objects. <paramref name="read"/> reads each up to its closing brace.</summary>
     public ImmutableArray<T> ReadObjects<T>(ReadOnlySpan<byte> prefix, ElementReader<T> read) => ReadArray(prefix, read, "}"u8);
 
-    /// <summary>Reads a few ids.</summary>
+    /// <summary>Reads a short array of ids.</summary>
     /// <param name="likely">Returned instead of a new array if it has the same ids.</param>
     public ImmutableArray<ulong> ReadIds(ImmutableArray<ulong> likely)
     {
         Skip("["u8);
-        Span<ulong> ids = stackalloc ulong[MostIds];
+        Span<ulong> ids = stackalloc ulong[MaxIds];
         var count = 0;
         while (!HasFailed && !TrySkip("]"u8))
         {
-            HasFailed |= count == MostIds || (count > 0 && !TrySkip(","u8));
+            HasFailed |= count == MaxIds || (count > 0 && !TrySkip(","u8));
             if (!HasFailed)
             {
                 ids[count++] = ReadNumber();
@@ -112,38 +111,7 @@ internal ref struct CanonicalScanner(ReadOnlySpan<byte> json)
         return likely.AsSpan().SequenceEqual(ids[..count]) ? likely : ImmutableArray.Create<ulong>(ids[..count]);
     }
 
-    /// <summary>Reads any number of ids.</summary>
-    /// <param name="buffer">Used meanwhile.</param>
-    public ImmutableSortedSet<ulong> ReadIdSet(List<ulong> buffer)
-    {
-        buffer.Clear();
-        Skip("["u8);
-        while (!HasFailed && !TrySkip("]"u8))
-        {
-            HasFailed |= buffer.Count > 0 && !TrySkip(","u8);
-            buffer.Add(ReadNumber());
-        }
-
-        return ImmutableSortedSet.CreateRange(buffer);
-    }
-
-    /// <summary>Reads a text without escapes.</summary>
-    public string ReadText()
-    {
-        Skip("\""u8);
-        var length = rest.IndexOf((byte)'"');
-        if (length < 0 || rest[..length].ContainsAnyExceptInRange((byte)' ', (byte)'~') || rest[..length].Contains((byte)'\\'))
-        {
-            HasFailed = true;
-            return "";
-        }
-
-        var text = Encoding.ASCII.GetString(rest[..length]);
-        rest = rest[(length + 1)..];
-        return text;
-    }
-
-    /// <summary>Has the serializer read the next value, and returns its JSON as well.</summary>
+    /// <summary>Reads the next value with the serializer, and returns its JSON as well.</summary>
     public (ReadOnlyMemory<byte> Json, T? Value) ReadWithJson<T>(JsonTypeInfo<T> type)
     {
         var before = rest;
@@ -151,8 +119,7 @@ internal ref struct CanonicalScanner(ReadOnlySpan<byte> json)
         return (before[..(before.Length - rest.Length)].ToArray(), value);
     }
 
-    /// <summary>Has the serializer read the next value.</summary>
-    public T? Read<T>(JsonTypeInfo<T> type)
+    private T? Read<T>(JsonTypeInfo<T> type)
     {
         try
         {

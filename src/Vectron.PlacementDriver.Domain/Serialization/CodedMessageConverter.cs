@@ -18,7 +18,7 @@ internal sealed class CodedMessageConverter(int readerLevel) : JsonConverter<Cod
     private static readonly ImmutableSortedDictionary<string, MessageCode> Codes = Enum.GetValues<MessageCode>()
         .ToImmutableSortedDictionary(NameOf, code => code, StringComparer.Ordinal);
 
-    /// <summary>Writes codes as codes.</summary>
+    /// <summary>Creates a converter for a reader that knows all codes.</summary>
     public CodedMessageConverter()
         : this(FeatureLevels.Newest)
     {
@@ -36,7 +36,7 @@ internal sealed class CodedMessageConverter(int readerLevel) : JsonConverter<Cod
             || reader.TokenType != JsonTokenType.String
             || !Codes.TryGetValue(reader.GetString()!, out var code))
         {
-            throw new JsonException("a message is a string, or an array that begins with a known code");
+            throw new JsonException("a message must be a string, or an array that starts with a known code");
         }
 
         var arguments = ReadArguments(ref reader, options);
@@ -80,7 +80,7 @@ internal sealed class CodedMessageConverter(int readerLevel) : JsonConverter<Cod
                 JsonTokenType.Number => reader.TryGetUInt64(out var number) ? number : reader.GetInt64(),
                 JsonTokenType.StartArray => Read(ref reader, typeof(CodedMessage), options),
                 JsonTokenType.StartObject => ReadList(ref reader, options),
-                _ => throw new JsonException("an argument of a message is a number, a string, a message or a list"),
+                _ => throw new JsonException("a message argument must be a number, a string, a message or a list"),
             });
         }
 
@@ -91,13 +91,13 @@ internal sealed class CodedMessageConverter(int readerLevel) : JsonConverter<Cod
     {
         if (!reader.Read() || !reader.ValueTextEquals(ListName) || !reader.Read() || reader.TokenType != JsonTokenType.StartArray)
         {
-            throw new JsonException($"a list in a message has one member, '{ListName}'");
+            throw new JsonException($"a list in a message must have exactly one member, '{ListName}'");
         }
 
         var list = ReadArguments(ref reader, options);
         return reader.Read() && reader.TokenType == JsonTokenType.EndObject
             ? list
-            : throw new JsonException($"a list in a message has one member, '{ListName}'");
+            : throw new JsonException($"a list in a message must have exactly one member, '{ListName}'");
     }
 
     private static void Write(Utf8JsonWriter writer, MessageArgument argument)

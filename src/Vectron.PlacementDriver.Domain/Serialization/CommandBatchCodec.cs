@@ -37,7 +37,7 @@ public static class CommandBatchCodec
         }
 
         var document = VersionedJson.Read(utf8, DomainJson.Default.BatchDocument, "log entry", FeatureLevels.Newest);
-        RequireWhole(document.Proposals, "log entry");
+        RequireValid(document.Proposals, "log entry");
         return new CommandBatch(document.UnixMs, document.Proposals);
     }
 
@@ -60,7 +60,7 @@ public static class CommandBatchCodec
         }
 
         var document = VersionedJson.Read(utf8, DomainJson.Default.ProposalsDocument, "forwarded proposals", FeatureLevels.Newest);
-        RequireWhole(document.Proposals, "forwarded proposals");
+        RequireValid(document.Proposals, "forwarded proposals");
         return document.Proposals;
     }
 
@@ -75,7 +75,7 @@ public static class CommandBatchCodec
         var document = VersionedJson.Read(utf8, DomainJson.Default.OutcomesDocument, "forwarded outcomes", FeatureLevels.Newest);
         if (document.Outcomes.Contains(null!))
         {
-            throw new UnreadableStateException("forwarded outcomes hold a null");
+            throw new UnreadableStateException("the forwarded outcomes contain a null");
         }
 
         return document.Outcomes;
@@ -102,16 +102,16 @@ public static class CommandBatchCodec
     {
         if (proposals.IsDefaultOrEmpty)
         {
-            throw new ArgumentException("a batch holds at least one proposal", nameof(proposals));
+            throw new ArgumentException("a batch must contain at least one proposal", nameof(proposals));
         }
     }
 
-    private static void RequireWhole(ImmutableArray<Proposal> proposals, string name)
+    private static void RequireValid(ImmutableArray<Proposal> proposals, string name)
     {
         // The serializer does not check the nullability of array elements.
         if (proposals.IsEmpty || proposals.Contains(null!))
         {
-            throw new UnreadableStateException($"{name}: no proposal, or a null in place of one");
+            throw new UnreadableStateException($"{name}: there are no proposals, or one of them is null");
         }
     }
 }

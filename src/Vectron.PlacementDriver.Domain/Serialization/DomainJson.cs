@@ -25,8 +25,6 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
     RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true,
     Converters = [
-        typeof(IdArrayConverter),
-        typeof(KeyRangeConverter),
         typeof(LeaderReportConverter),
         typeof(ProgressReportConverter),
         typeof(EnumByName<Distance>),

@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
 /// <summary>
-/// Reads batches of nothing but heartbeats, which most batches are. The serializer takes four times as long to read a heartbeat as the
+/// Reads batches that contain only heartbeats, as most batches do. The serializer takes four times as long to read a heartbeat as the
 /// state machine takes to apply it.
 /// </summary>
 /// <remarks>Returns null when the serializer has to read the batch: it has another command or an idempotency key, or is damaged.</remarks>

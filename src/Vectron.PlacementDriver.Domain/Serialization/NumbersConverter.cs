@@ -22,20 +22,22 @@ internal abstract class NumbersConverter<T>(params string[] members) : JsonConve
             while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName && Find(ref reader, known) is >= 0 and var member)
             {
                 _ = reader.Read();
-                numbers[member] = IdArrayConverter.ReadId(ref reader);
+                numbers[member] = reader.TokenType == JsonTokenType.Number && reader.TryGetUInt64(out var number)
+                    ? number
+                    : throw new JsonException($"expected a whole number from 0 to {ulong.MaxValue}");
                 known |= 1 << member;
             }
         }
 
         return reader.TokenType == JsonTokenType.EndObject && known == (1 << names.Length) - 1
             ? Create(numbers)
-            : throw new JsonException($"an object with each of these members once is missing: {string.Join(", ", members)}");
+            : throw new JsonException($"expected an object with exactly these members: {string.Join(", ", members)}");
     }
 
     public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options)
     {
         Span<ulong> numbers = stackalloc ulong[names.Length];
-        Take(value, numbers);
+        CopyMembers(value, numbers);
         writer.WriteStartObject();
         for (var i = 0; i < names.Length; i++)
         {
@@ -49,9 +51,9 @@ internal abstract class NumbersConverter<T>(params string[] members) : JsonConve
     protected abstract T Create(ReadOnlySpan<ulong> numbers);
 
     /// <summary>Copies the members of a value.</summary>
-    protected abstract void Take(T value, Span<ulong> numbers);
+    protected abstract void CopyMembers(T value, Span<ulong> numbers);
 
-    // Members mostly come in the order in which they are written, so the first unknown one is the right one.
+    // Members mostly come in the order in which they are written, so the first unread one usually matches.
     private int Find(ref Utf8JsonReader reader, int known)
     {
         for (var i = 0; i < names.Length; i++)

@@ -9,6 +9,6 @@ internal sealed class ProgressReportConverter() : NumbersConverter<ShardProgress
     protected override ShardProgressReport Create(ReadOnlySpan<ulong> numbers) => new(numbers[0], numbers[1], numbers[2]);
 
     /// <inheritdoc/>
-    protected override void Take(ShardProgressReport value, Span<ulong> numbers) =>
+    protected override void CopyMembers(ShardProgressReport value, Span<ulong> numbers) =>
         (numbers[0], numbers[1], numbers[2]) = (value.ShardId, value.AppliedIndex, value.ShardEpoch);
 }

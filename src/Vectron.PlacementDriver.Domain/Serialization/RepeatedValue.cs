@@ -9,7 +9,7 @@ internal sealed class RepeatedValue<T>(JsonTypeInfo<T> type)
     private ReadOnlyMemory<byte> json;
     private T? last;
 
-    /// <summary>Reads the next value; null only if that has failed.</summary>
+    /// <summary>Reads the next value; null only on failure.</summary>
     public T? Read(ref CanonicalScanner next)
     {
         if (json.IsEmpty || !next.TrySkip(json.Span))
@@ -20,7 +20,7 @@ internal sealed class RepeatedValue<T>(JsonTypeInfo<T> type)
         return last;
     }
 
-    /// <summary>Returns the last value instead of an equal one.</summary>
+    /// <summary>Returns the previous value if it is equal, so that both share one instance.</summary>
     public T Share(T value)
     {
         if (last is null || !last.Equals(value))

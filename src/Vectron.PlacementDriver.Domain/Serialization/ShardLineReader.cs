@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.Routing;
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
 /// <summary>
-/// Reads the lines of ordinary shards, which are most of a large snapshot. Values that adjacent shards mostly have in common are
+/// Reads the lines of ordinary shards, which make up most of a large snapshot. Values that adjacent shards mostly have in common are
 /// read once and shared, which saves time and memory.
 /// </summary>
 internal sealed class ShardLineReader
@@ -18,9 +18,9 @@ internal sealed class ShardLineReader
 
     /// <summary>
     /// Returns the shard of a line with its line feed, or null if the serializer has to read the line: it is another object, a shard
-    /// with members that few shards have, or damaged.
+    /// with rare members, or damaged.
     /// </summary>
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)] // A start is too short for the compiler to learn from measuring.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)] // Start-up is too short for tiered compilation to help.
     public Shard? TryRead(ReadOnlySpan<byte> line)
     {
         var next = new CanonicalScanner(line);
@@ -63,7 +63,7 @@ internal sealed class ShardLineReader
         return next.HasFailed ? null : shard;
     }
 
-    /// <summary>Lets a shard that the serializer has read share its values too.</summary>
+    /// <summary>Deduplicates the values of a shard that the serializer has read.</summary>
     public Shard Share(Shard shard) => shard with
     {
         Collection = collection.Share(shard.Collection),

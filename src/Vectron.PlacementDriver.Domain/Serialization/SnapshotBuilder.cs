@@ -100,7 +100,7 @@ internal sealed class SnapshotBuilder
                 incoming = incoming.With(part.Data);
                 break;
             default:
-                throw new ArgumentException("it says nothing that is due here");
+                throw new ArgumentException("its content is not expected at this position");
         }
     }
 
@@ -192,5 +192,5 @@ internal sealed class SnapshotBuilder
 
     private KeyRange RangeOf(ulong shardId) => shards.GetValueOrDefault(shardId) is { } shard
         ? shard.Range
-        : throw new ArgumentException($"its shard {shardId} is on no line before it");
+        : throw new ArgumentException($"its shard {shardId} is not on an earlier line");
 }

@@ -13,7 +13,7 @@ public static class SnapshotCodec
     /// <param name="snapshot">The state.</param>
     /// <param name="output">Receives the bytes.</param>
     /// <param name="newestLevel">
-    /// The highest feature level that the reader supports. What came with later levels is left out, and messages become
+    /// The highest feature level that the reader supports. Members of later levels are left out, and messages become
     /// text.
     /// </param>
     public static void Write(PlacementSnapshot snapshot, Stream output, int newestLevel = FeatureLevels.Newest)

@@ -40,7 +40,7 @@ internal static class SnapshotFormat
 
     private static JsonTypeInfo<SnapshotLine> Create(int level, bool withMessages)
     {
-        // The last modifier of a member decides. What came with later levels must stay out whatever its value is.
+        // The last modifier of a member decides. Members of later levels must be left out regardless of their values.
         IJsonTypeInfoResolver all = DomainJson.Default;
         var resolver = (level < FeatureLevels.ShortSnapshots ? all : all.WithAddedModifier(LeaveOutFirstValues))
             .WithAddedModifier(type => LeaveOutLater(type, level));

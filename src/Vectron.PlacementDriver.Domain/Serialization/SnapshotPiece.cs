@@ -19,7 +19,6 @@ public sealed class SnapshotPiece
     private readonly List<int> ends = [];
     private readonly List<SnapshotLine> lines = [];
     private readonly ShardLineReader shards = new();
-    private readonly WorkerLineReader workers = new();
     private readonly bool isShort;
     private long linesBefore;
     private long bytesBefore;
@@ -89,11 +88,6 @@ public sealed class SnapshotPiece
         if (isShort && shards.TryRead(BytesOf(line)) is { } shard)
         {
             return new SnapshotLine { Shard = shard };
-        }
-
-        if (isShort && workers.TryRead(BytesOf(line)) is { } worker)
-        {
-            return new SnapshotLine { Worker = worker };
         }
 
         try

@@ -28,7 +28,7 @@ internal sealed class SnapshotReader(
             {
                 if (state is not null)
                 {
-                    throw piece.DamageOf(i, "it follows the last one");
+                    throw piece.DamageOf(i, "it comes after the end line");
                 }
 
                 if (piece.Lines[i].End is { } end)
@@ -68,13 +68,13 @@ internal sealed class SnapshotReader(
             newest);
         if (header.Format != SnapshotHeader.FormatName)
         {
-            throw new UnreadableStateException("snapshot: this is a file of another kind");
+            throw new UnreadableStateException("snapshot: the file is not a snapshot");
         }
 
         version = header.Version;
     }
 
-    // What cannot be read is reported after the lines before it, which may be damaged too.
+    // A read error is reported only after the earlier lines are parsed, because they may be damaged too.
     private IEnumerable<SnapshotPiece> ReadPieces()
     {
         SnapshotPiece piece;
@@ -121,7 +121,7 @@ internal sealed class SnapshotReader(
             var snapshot = builder.Build();
             return snapshot.FeatureLevel == version
                 ? snapshot
-                : throw piece.DamageOf(line, $"the state is at feature level {snapshot.FeatureLevel}, the first line says {version}");
+                : throw piece.DamageOf(line, $"the state is at feature level {snapshot.FeatureLevel}, but the header says {version}");
         }
         catch (ArgumentException damage)
         {
@@ -133,12 +133,12 @@ internal sealed class SnapshotReader(
     {
         if (end.Lines != piece.NumberOf(line) - 1)
         {
-            throw piece.DamageOf(line, $"it counts {end.Lines} lines before itself, there are {piece.NumberOf(line) - 1}");
+            throw piece.DamageOf(line, $"it expects {end.Lines} earlier lines, but there are {piece.NumberOf(line) - 1}");
         }
 
         if (end.Sha256 != Convert.ToHexStringLower(hash.GetCurrentHash()))
         {
-            throw piece.DamageOf(line, "the lines before it do not have the checksum that it names");
+            throw piece.DamageOf(line, "its checksum does not match the earlier lines");
         }
     }
 }

@@ -19,10 +19,10 @@ internal static class VersionedJson
         try
         {
             RequireVersion(utf8, name, newest);
-            var reader = new Utf8JsonReader(utf8);
-            var document = JsonSerializer.Deserialize(ref reader, type)
+
+            // The overload for a reader would scan the whole document once more, to find its end.
+            return JsonSerializer.Deserialize(utf8.IsSingleSegment ? utf8.FirstSpan : utf8.ToArray(), type)
                 ?? throw new UnreadableStateException($"{name} is null");
-            return reader.Read() ? throw new UnreadableStateException($"{name} goes on after its end") : document;
         }
         catch (JsonException damage)
         {
@@ -33,8 +33,8 @@ internal static class VersionedJson
         }
         catch (Exception damage) when (damage is NotSupportedException or InvalidOperationException)
         {
-            // Thrown for a command without its type, and for half a surrogate pair in a name, which the parser takes
-            // for the caller's mistake.
+            // Thrown for a command without its type, and for half a surrogate pair in a name, which the parser treats
+            // as a programming error.
             throw new UnreadableStateException($"{name} is damaged: {damage.Message}", damage);
         }
     }
