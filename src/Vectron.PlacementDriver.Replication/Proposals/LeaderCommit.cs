@@ -1,5 +1,5 @@
-using System.Buffers;
 using System.Collections.Immutable;
+using DotNext.Buffers;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Replication.Heartbeats;
@@ -13,14 +13,14 @@ internal sealed class LeaderCommit(IConsensus node, ClusterClock clock, Func<int
     /// <summary>The cluster's feature level, as far as this node has applied its log.</summary>
     public int FeatureLevel => featureLevel();
 
-    /// <summary>Proposes a batch in this node's current leadership, and in no later one.</summary>
+    /// <summary>Proposes a batch in this node's current term as leader, never in a later one.</summary>
     /// <returns>The result, and the outcomes and index when the batch was applied.</returns>
     public Task<(SendResult Result, PendingBatch.Stamp? Applied)> CommitAsync(
         ImmutableArray<Proposal> proposals, CancellationToken cancellationToken) => heartbeats is null
         ? AppendAsync(proposals, cancellationToken)
         : heartbeats.AppendAsync(proposals, AppendAsync, cancellationToken);
 
-    /// <summary>Does the same for a follower's batch, whose steady heartbeats are answered without a log entry.</summary>
+    /// <summary>Proposes a follower's batch. Its steady heartbeats are answered without a log entry.</summary>
     public Task<(SendResult Result, PendingBatch.Stamp? Applied)> CommitForPeerAsync(
         ImmutableArray<Proposal> proposals, CancellationToken cancellationToken) => heartbeats is null
         ? AppendAsync(proposals, cancellationToken)
@@ -29,20 +29,18 @@ internal sealed class LeaderCommit(IConsensus node, ClusterClock clock, Func<int
     private async Task<(SendResult Result, PendingBatch.Stamp? Applied)> AppendAsync(
         ImmutableArray<Proposal> proposals, CancellationToken cancellationToken)
     {
-        // G1: the term of this node's leadership, never the log's, which may already belong to a successor.
+        // G1: use the term in which this node became leader. The log's term may already be a successor's.
         var term = node.LeadershipTerm;
         if (!node.IsLeader)
         {
             return (SendResult.NotAppended, null);
         }
 
-        var batch = new CommandBatch(clock.NowUnixMs, proposals);
-        var entry = new ArrayBufferWriter<byte>();
-        CommandBatchCodec.Write(batch, FeatureLevel, entry);
+        var entry = Encode(new CommandBatch(clock.NowUnixMs, proposals));
         using var span = ReplicationTracing.Source.StartActivity("commit entry");
-        span?.SetTag("vectron.term", term).SetTag("vectron.proposals", proposals.Length).SetTag("vectron.entry.bytes", entry.WrittenCount);
+        span?.SetTag("vectron.term", term).SetTag("vectron.proposals", proposals.Length).SetTag("vectron.entry.bytes", entry.Length);
         var pending = new PendingBatch(term, proposals[0].Id) { Trace = span };
-        var outcome = await node.ReplicateAsync(entry.WrittenMemory, term, pending, cancellationToken);
+        var outcome = await node.ReplicateAsync(entry, term, pending, cancellationToken);
         if (pending.Applied is { } applied)
         {
             span?.SetTag("vectron.index", applied.Index);
@@ -50,5 +48,13 @@ internal sealed class LeaderCommit(IConsensus node, ClusterClock clock, Func<int
         }
 
         return (outcome == ReplicationOutcome.NotLeader ? SendResult.NotAppended : SendResult.Unknown, null);
+    }
+
+    // The log keeps the entry in memory for a while, so it gets an array of the exact size instead of the larger buffer.
+    private byte[] Encode(CommandBatch batch)
+    {
+        using var buffer = new PoolingArrayBufferWriter<byte>();
+        CommandBatchCodec.Write(batch, FeatureLevel, buffer);
+        return buffer.WrittenMemory.ToArray();
     }
 }

@@ -10,13 +10,13 @@ namespace Vectron.PlacementDriver.Replication.Proposals;
 
 /// <summary>
 /// Handles a follower's batch on the leader: it becomes a log entry here or is refused. It is never forwarded, so that two
-/// nodes that take each other for the leader cannot pass it back and forth.
+/// nodes that each think the other leads cannot pass it back and forth.
 /// </summary>
 internal sealed class PeerProposals(LeaderCommit commit)
 {
     /// <summary>Commits a follower's proposals.</summary>
     /// <exception cref="RpcException">
-    /// FAILED_PRECONDITION: this node does not lead and appended nothing. UNKNOWN: leadership was lost meanwhile.
+    /// FAILED_PRECONDITION: this node is not the leader and appended nothing. UNKNOWN: leadership was lost meanwhile.
     /// INVALID_ARGUMENT: the request does not contain proposals.
     /// </exception>
     public async Task<ProposeResponse> HandleAsync(ProposeRequest request, CancellationToken cancellationToken)
@@ -26,7 +26,7 @@ internal sealed class PeerProposals(LeaderCommit commit)
         if (applied is null)
         {
             throw new RpcException(result == SendResult.NotAppended
-                ? new Status(StatusCode.FailedPrecondition, "this node does not lead; nothing was appended")
+                ? new Status(StatusCode.FailedPrecondition, "this node is not the leader; nothing was appended")
                 : new Status(StatusCode.Unknown, "leadership was lost; the outcome is unknown"));
         }
 
@@ -45,7 +45,7 @@ internal sealed class PeerProposals(LeaderCommit commit)
         {
             var read = CommandBatchCodec.ReadProposals(new ReadOnlySequence<byte>(proposals));
             return read.IsEmpty
-                ? throw new RpcException(new Status(StatusCode.InvalidArgument, "proposals: empty, at least one is needed"))
+                ? throw new RpcException(new Status(StatusCode.InvalidArgument, "proposals: must not be empty"))
                 : read;
         }
         catch (UnreadableStateException unreadable)

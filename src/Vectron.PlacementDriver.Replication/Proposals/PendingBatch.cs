@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.Domain;
 namespace Vectron.PlacementDriver.Replication.Proposals;
 
 /// <summary>
-/// Accompanies a log entry from the proposer to this node's state machine and brings the outcomes back. The log may pass an old
-/// batch along with another leader's entry at the same index, so the outcomes are recorded only when term and id match too.
+/// Travels with a log entry from the proposer to the local state machine, and receives the outcomes. The log may attach an old
+/// batch to another leader's entry at the same index, so the outcomes are recorded only if the term and the id match too.
 /// </summary>
 /// <param name="term">The leadership term that the entry was proposed in.</param>
 /// <param name="firstId">The id of the entry's first proposal.</param>
@@ -17,7 +17,7 @@ internal sealed class PendingBatch(long term, Guid firstId)
     /// <summary>The span under which the entry is committed; null when it is not traced.</summary>
     public Activity? Trace { get; init; }
 
-    /// <summary>Outcomes and index, once this very entry was applied here.</summary>
+    /// <summary>The outcomes and the index, once this entry has been applied locally.</summary>
     public Stamp? Applied => Volatile.Read(ref stamp);
 
     /// <summary>Records the outcomes if the applied entry is the proposed one.</summary>
@@ -29,6 +29,6 @@ internal sealed class PendingBatch(long term, Guid firstId)
         }
     }
 
-    /// <summary>The proof that the entry was applied.</summary>
+    /// <summary>The result of the applied entry.</summary>
     internal sealed record Stamp(long Index, ImmutableArray<CommandOutcome> Outcomes);
 }

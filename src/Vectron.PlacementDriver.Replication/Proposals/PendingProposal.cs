@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Replication.Proposals;
 /// <summary>A proposal whose caller is waiting. Completed once: by its outcome, a failure, or the caller giving up.</summary>
 internal sealed class PendingProposal : IDisposable
 {
-    // Continuations run elsewhere: the applier completes proposals and must not run their callers' code.
+    // Continuations run on the thread pool, because the applier must not run their callers' code.
     private readonly TaskCompletionSource<AppliedProposal> completion =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenRegistration registration;
@@ -26,7 +26,7 @@ internal sealed class PendingProposal : IDisposable
     /// <summary>Its approximate size in a log entry.</summary>
     public int Bytes { get; }
 
-    /// <summary>Whether someone waits for the result. A worker that sends a heartbeat goes on working meanwhile.</summary>
+    /// <summary>Whether latency matters. It does not for a heartbeat, because the worker keeps serving meanwhile.</summary>
     public bool IsUrgent => Proposal.Command is not RecordHeartbeat;
 
     /// <summary>A <see cref="TimeProvider"/> timestamp.</summary>

@@ -9,8 +9,8 @@ namespace Vectron.PlacementDriver.Replication.Proposals;
 /// single write is sent at once. Under load the batches grow by themselves, because a batch is sent only when a slot is free.
 /// </summary>
 /// <remarks>
-/// A follower sends heartbeats alone only when its previous ones are answered, because each batch costs the leader as much as
-/// several heartbeats. Any other proposal takes the waiting heartbeats along.
+/// A follower keeps only one batch of heartbeats in flight, because each batch costs the leader as much as several heartbeats.
+/// Any other proposal is sent at once, together with the waiting heartbeats.
 /// </remarks>
 internal sealed partial class ProposalBatcher(
     ProposalQueue queue, ProposalRoute route, LeaderWatch leaders, TimeProvider time, ILogger logger) : IAsyncDisposable
@@ -22,8 +22,8 @@ internal sealed partial class ProposalBatcher(
     private const int MaxPerBatch = 2_048;
 
     /// <summary>
-    /// Approximate bytes per entry. An entry goes to each follower in one piece and must be there and on disk well within an
-    /// election timeout; otherwise no leader with this entry in its log stays leader.
+    /// Approximate bytes per entry. An entry goes to each follower in one piece and must reach its disk well within an
+    /// election timeout. Otherwise every leader that has this entry would lose its leadership.
     /// </summary>
     private const long MaxBytesPerBatch = 4 << 20;
 
@@ -99,21 +99,21 @@ internal sealed partial class ProposalBatcher(
             LogStoppedWithWaiting(logger, queue.Count);
         }
 
-        Refuse(queue.Take(int.MaxValue), "this node is stopping; ask another one");
+        Refuse(queue.Take(int.MaxValue), "this node is stopping; try another node");
         for (var i = 0; i < MaxInFlight; i++)
         {
             await slots.WaitAsync(CancellationToken.None);
         }
     }
 
-    // Refuses meanwhile whoever has waited long enough for a leader. The token must end the wait for the turn too.
+    // While it waits, refuses proposals that have waited too long for a leader. The token must also cancel the awaited task.
     private async Task WaitForAsync(Task turn, CancellationToken cancellationToken)
     {
         while (!turn.IsCompleted)
         {
             await Task.WhenAny(turn, Task.Delay(RetryDelay, time, cancellationToken));
-            var nobodyLeads = !route.IsLeaderKnown;
-            Refuse(queue.TakeHeads(pending => nobodyLeads && IsOverdue(pending.EnqueuedAt, pending.Deadline, time)), route.WhyUnavailable);
+            var hasNoLeader = !route.IsLeaderKnown;
+            Refuse(queue.TakeHeads(pending => hasNoLeader && IsOverdue(pending.EnqueuedAt, pending.Deadline, time)), route.WhyUnavailable);
         }
 
         await turn;
@@ -135,7 +135,7 @@ internal sealed partial class ProposalBatcher(
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            Refuse(batch, "this node is stopping; ask another one");
+            Refuse(batch, "this node is stopping; try another node");
         }
 #pragma warning disable CA1031 // Nobody awaits this task, so the failure must reach the callers that wait for the batch.
         catch (Exception failure)

@@ -29,7 +29,7 @@ internal sealed class ProposalForwarder(IConsensus node, LeaderWatch leaders, Fu
         CommandBatchCodec.WriteProposals(proposals, featureLevel(), request);
         try
         {
-            // A leader that hangs is replaced; then nobody needs to wait for its answer.
+            // Stop waiting when the leader changes, because the old one may hang.
             using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, leaders.UntilChange);
             var response = await leader.ProposeAsync(
                 new ProposeRequest { Proposals = UnsafeByteOperations.UnsafeWrap(request.WrittenMemory) },
@@ -44,12 +44,12 @@ internal sealed class ProposalForwarder(IConsensus node, LeaderWatch leaders, Fu
         }
         catch (Exception lost) when (lost is RpcException or OperationCanceledException or NodeBrokenException)
         {
-            // This includes a node that stops before it has applied what the leader has.
+            // This includes a node that stops before it has applied the committed entry.
             return (SendResult.Unknown, null);
         }
     }
 
-    /// <summary>The leader said so, or the call never left this node.</summary>
+    /// <summary>Whether the leader refused the batch, or the call never left this node.</summary>
     private static bool NothingWasAppended(RpcException refused) =>
         refused.StatusCode == StatusCode.FailedPrecondition
         || UnsentCall.Is(refused);

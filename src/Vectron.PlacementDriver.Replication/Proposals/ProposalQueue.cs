@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Replication.Proposals;
 
 /// <summary>
 /// A bounded first-in, first-out queue of proposals that wait for a log entry. Bulk operations get at most half of the
-/// places, so that heartbeats still find one under overload.
+/// capacity, so that heartbeats still fit under overload.
 /// </summary>
 internal sealed class ProposalQueue(int capacity, TimeProvider time)
 {
@@ -19,7 +19,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
     private int urgent;
     private TaskCompletionSource urgentCame = new();
 
-    /// <summary>The most bytes that may wait, measured as in the log. A proposal that waits alone may be larger.</summary>
+    /// <summary>The most bytes that may wait, measured as in the log. A single proposal may be larger.</summary>
     public const long ByteCapacity = 256 << 20;
 
     public int Count => waiting.Reader.Count;
@@ -66,7 +66,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
         pending.Dispose();
         if (waiting.Reader.Completion.IsCompleted || closed)
         {
-            throw new ReplicaException(ReplicaFailure.Unavailable, "this node is stopping; ask another one");
+            throw new ReplicaException(ReplicaFailure.Unavailable, "this node is stopping; try another node");
         }
 
         ReplicationMetrics.QueueFull.Add(1);
@@ -90,7 +90,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
     public ValueTask<bool> WaitAsync(CancellationToken cancellationToken) =>
         waiting.Reader.WaitToReadAsync(cancellationToken);
 
-    /// <summary>Waits until a proposal is in the queue that is not a heartbeat.</summary>
+    /// <summary>Waits until the queue contains a proposal other than a heartbeat.</summary>
     public Task WaitForUrgentAsync()
     {
         var source = new TaskCompletionSource();
@@ -130,7 +130,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
     }
 
     /// <summary>
-    /// Removes proposals from the head of the queue: drops those whose callers gave up, so that they do not hold places, and
+    /// Removes proposals from the head of the queue: drops those whose callers gave up, to free their capacity, and
     /// returns those that have waited long enough.
     /// </summary>
     public List<PendingProposal> TakeHeads(Predicate<PendingProposal> isOverdue)

@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Replication.Proposals;
 internal sealed class ProposalRoute(
     IConsensus node, LeaderCommit commit, ProposalForwarder forwarder, Func<string> whyUnavailable)
 {
-    /// <summary>The reason given to callers that waited in vain.</summary>
+    /// <summary>The reason given to callers that time out waiting for a leader.</summary>
     public string WhyUnavailable => whyUnavailable();
 
     /// <summary>Whether this node leads, so that batches go to its own log.</summary>

@@ -21,11 +21,11 @@ internal sealed class ReplicatedPlacement : IReplicatedState
     private volatile PlacementSnapshot current = PlacementSnapshot.Empty;
 
     private Action<string>? identified;
-    private bool toldIdentity;
+    private bool isIdentityNotified;
 
     /// <summary>Creates an empty state.</summary>
     /// <param name="digests">Notified of every applied entry; null for none.</param>
-    /// <param name="maxFeatureLevel">The highest level of a cluster that this node may take part in.</param>
+    /// <param name="maxFeatureLevel">The highest feature level that this node supports.</param>
     public ReplicatedPlacement(StateDigests? digests = null, int maxFeatureLevel = FeatureLevels.Newest) =>
         (this.digests, this.maxFeatureLevel) = (digests, maxFeatureLevel);
 
@@ -35,7 +35,7 @@ internal sealed class ReplicatedPlacement : IReplicatedState
         set
         {
             identified = value;
-            TellIdentity();
+            NotifyIdentity();
         }
     }
 
@@ -65,7 +65,7 @@ internal sealed class ReplicatedPlacement : IReplicatedState
         RequireSupported(machine.Current);
         digests?.Applied(before, machine.Current);
         Publish();
-        TellIdentity();
+        NotifyIdentity();
         (entry.Context as PendingBatch)?.Offer(entry.Term, entry.Index, batch, outcomes);
         Measure(began, outcomes);
     }
@@ -83,7 +83,7 @@ internal sealed class ReplicatedPlacement : IReplicatedState
             requireSound?.Invoke();
             machine.Restore(restored);
             Publish();
-            TellIdentity();
+            NotifyIdentity();
         }
         catch (UnreadableStateException unreadable)
         {
@@ -91,20 +91,20 @@ internal sealed class ReplicatedPlacement : IReplicatedState
         }
     }
 
-    // Keeps every core busy while this thread puts the state together.
+    // Keeps every core busy while this thread assembles the state.
     private static IEnumerable<SnapshotPiece> ParseAhead(IEnumerable<SnapshotPiece> pieces)
     {
-        var underWay = new Queue<Task<SnapshotPiece>>();
+        var parsing = new Queue<Task<SnapshotPiece>>();
         foreach (var piece in pieces)
         {
-            underWay.Enqueue(Task.Run(piece.Parse));
-            if (underWay.Count > 4 * Environment.ProcessorCount)
+            parsing.Enqueue(Task.Run(piece.Parse));
+            if (parsing.Count > 4 * Environment.ProcessorCount)
             {
-                yield return underWay.Dequeue().GetAwaiter().GetResult();
+                yield return parsing.Dequeue().GetAwaiter().GetResult();
             }
         }
 
-        while (underWay.TryDequeue(out var next))
+        while (parsing.TryDequeue(out var next))
         {
             yield return next.GetAwaiter().GetResult();
         }
@@ -152,12 +152,12 @@ internal sealed class ReplicatedPlacement : IReplicatedState
         }
     }
 
-    private void TellIdentity()
+    private void NotifyIdentity()
     {
-        if (!toldIdentity && identified is not null && current.Identity is { } identity)
+        if (!isIdentityNotified && identified is not null && current.Identity is { } identity)
         {
             identified(identity.Uid);
-            toldIdentity = true;
+            isIdentityNotified = true;
         }
     }
 

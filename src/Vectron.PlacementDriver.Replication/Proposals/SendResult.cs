@@ -6,9 +6,9 @@ internal enum SendResult
     /// <summary>Committed and applied; every proposal was completed.</summary>
     Applied,
 
-    /// <summary>There was no leader to take it and nothing was appended: another attempt is safe.</summary>
+    /// <summary>No leader accepted the batch and nothing was appended, so a retry is safe.</summary>
     NotAppended,
 
-    /// <summary>Appended, or perhaps appended, but the outcome is unknown: the batch must not be sent again.</summary>
+    /// <summary>The batch may have been appended, so it must not be sent again.</summary>
     Unknown,
 }

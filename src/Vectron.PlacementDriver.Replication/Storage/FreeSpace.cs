@@ -9,14 +9,26 @@ internal sealed class FreeSpace
     /// <summary>The number of bytes that must stay free. It is well above the size of all writes in flight.</summary>
     public const long Reserve = 16 * 1024 * 1024;
 
+    /// <summary>With this many free bytes, <see cref="Require"/> reuses its result for <see cref="RecheckInterval"/>.</summary>
+    public const long Plenty = 1L << 30;
+
+    /// <summary>Too short for the log to write <see cref="Plenty"/>.</summary>
+    public static readonly TimeSpan RecheckInterval = TimeSpan.FromMilliseconds(100);
+
+    private const long Never = long.MinValue;
+
     private readonly string directory;
     private readonly Func<long> available;
+    private readonly TimeProvider time;
+    private long plentyAt = Never;
 
     /// <summary>Watches the disk of a directory.</summary>
     /// <param name="directory">An existing directory.</param>
     /// <param name="available">Returns the free bytes; null to ask the disk.</param>
-    public FreeSpace(string directory, Func<long>? available = null)
+    /// <param name="time">The clock; null for the system's.</param>
+    public FreeSpace(string directory, Func<long>? available = null, TimeProvider? time = null)
     {
+        this.time = time ?? TimeProvider.System;
         this.directory = directory;
         var disk = new DriveInfo(Path.GetFullPath(directory));
         this.available = available ?? (() => disk.AvailableFreeSpace);
@@ -29,7 +41,13 @@ internal sealed class FreeSpace
     /// <exception cref="IOException">Fewer than <see cref="Reserve"/> bytes are free.</exception>
     public void Require()
     {
+        if (Volatile.Read(ref plentyAt) is not Never and var checkedAt && time.GetElapsedTime(checkedAt) < RecheckInterval)
+        {
+            return;
+        }
+
         var free = available();
+        Volatile.Write(ref plentyAt, free >= Plenty ? time.GetTimestamp() : Never);
         if (free < Reserve)
         {
             throw new IOException(

@@ -15,6 +15,7 @@ internal sealed class MemberConfiguration : IClusterConfiguration<PeerIdentity>
     private const int FormatVersion = 1;
 
     private readonly ImmutableSortedDictionary<string, PeerIdentity> members;
+    private readonly ImmutableArray<PeerIdentity> sorted;
     private readonly ReadOnlyMemory<byte> bytes;
 
     /// <summary>Creates a configuration from members in any order.</summary>
@@ -22,7 +23,8 @@ internal sealed class MemberConfiguration : IClusterConfiguration<PeerIdentity>
     {
         Version = version;
         this.members = members.ToImmutableSortedDictionary(KeyOf, member => member, StringComparer.Ordinal);
-        bytes = CheckedFile.Encode(Kind, FormatVersion, new EntryContent([.. Sorted]), StorageJson.Default.EntryContent);
+        sorted = [.. this.members.Values];
+        bytes = CheckedFile.Encode(Kind, FormatVersion, new EntryContent(sorted), StorageJson.Default.EntryContent);
     }
 
     /// <summary>The empty list of a node that has not been admitted yet.</summary>
@@ -35,7 +37,7 @@ internal sealed class MemberConfiguration : IClusterConfiguration<PeerIdentity>
     public long Version { get; }
 
     /// <summary>The members in order of node id.</summary>
-    public IEnumerable<PeerIdentity> Sorted => members.Values;
+    public IEnumerable<PeerIdentity> Sorted => sorted;
 
     /// <summary>The configuration in the format of the log.</summary>
     public ReadOnlyMemory<byte> Bytes => bytes;
@@ -64,7 +66,19 @@ internal sealed class MemberConfiguration : IClusterConfiguration<PeerIdentity>
         : new MemberConfiguration(members, version);
 
     /// <summary>The member with this node id, whatever its incarnation; null when there is none.</summary>
-    public PeerIdentity? Find(ulong nodeId) => members.Values.FirstOrDefault(member => member.NodeId == nodeId);
+    public PeerIdentity? Find(ulong nodeId)
+    {
+        // Every call of a client gets here several times, so this must not allocate.
+        foreach (var member in sorted)
+        {
+            if (member.NodeId == nodeId)
+            {
+                return member;
+            }
+        }
+
+        return null;
+    }
 
     /// <inheritdoc />
     public IClusterConfiguration<PeerIdentity> Add(PeerIdentity address) =>

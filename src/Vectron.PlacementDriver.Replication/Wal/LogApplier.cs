@@ -4,13 +4,12 @@ using Vectron.PlacementDriver.Replication.Storage;
 namespace Vectron.PlacementDriver.Replication.Wal;
 
 /// <summary>
-/// Applies committed entries to the state machine, one after the other, on whichever thread has signalled first, and completes those
-/// who wait for them.
+/// Applies committed entries to the state machine in order, on the thread that signals first, and wakes the callers that wait for them.
 /// </summary>
 /// <param name="machine">The state machine, already restored.</param>
 /// <param name="next">Returns the entry at an index once it is committed and on this node's disk; null before that.</param>
 /// <param name="applied">Called with the last index that was applied.</param>
-#pragma warning disable CA1001 // The semaphore is never disposed: late signals may still ask for it, and it holds no handle.
+#pragma warning disable CA1001 // The semaphore is never disposed: late signals may still use it, and it holds no handle.
 internal sealed class LogApplier(ReplicatedStateMachine machine, Func<long, LogEntry?> next, Action<long> applied)
 #pragma warning restore CA1001
 {
@@ -27,10 +26,10 @@ internal sealed class LogApplier(ReplicatedStateMachine machine, Func<long, LogE
     /// <summary>Completes with the first error.</summary>
     public Task<Exception> Failed => failed.Task;
 
-    /// <summary>Whether nothing more is applied, because of an error or because the log was closed.</summary>
+    /// <summary>Whether applying has stopped, because of an error or because the log was closed.</summary>
     public bool IsEnded => ended is not null;
 
-    /// <summary>Throws when nothing more is applied.</summary>
+    /// <summary>Throws if applying has stopped.</summary>
     /// <exception cref="IOException">The log or the state machine has failed, or was closed.</exception>
     public void ThrowIfEnded()
     {
@@ -40,7 +39,7 @@ internal sealed class LogApplier(ReplicatedStateMachine machine, Func<long, LogE
         }
     }
 
-    /// <summary>Applies what is due. Another thread may already be doing so; then it goes on with what is new.</summary>
+    /// <summary>Applies the committed entries. If another thread is already applying, it picks up the new ones.</summary>
     public void Signal()
     {
         _ = Interlocked.Increment(ref signals);
@@ -50,7 +49,7 @@ internal sealed class LogApplier(ReplicatedStateMachine machine, Func<long, LogE
         }
     }
 
-    /// <summary>Replaces the state while no entry is applied.</summary>
+    /// <summary>Replaces the state while no entry is being applied.</summary>
     public async ValueTask InstallAsync(Func<ValueTask> install, CancellationToken cancellationToken)
     {
         await turn.WaitAsync(cancellationToken);
@@ -91,14 +90,14 @@ internal sealed class LogApplier(ReplicatedStateMachine machine, Func<long, LogE
         return new ValueTask(WaitAsync(waiter, cancellationToken));
     }
 
-    /// <summary>Ends everything with an error: those who wait, and those who will.</summary>
+    /// <summary>Stops applying, and fails all current and future waiters.</summary>
     public void Fail(Exception error)
     {
         End(error);
         _ = failed.TrySetResult(error);
     }
 
-    /// <summary>Ends everything, and waits until nothing is being applied.</summary>
+    /// <summary>Stops applying, and waits for the entry in progress.</summary>
     public async Task CloseAsync()
     {
         End(new ObjectDisposedException(nameof(SegmentLog)));
@@ -157,14 +156,14 @@ internal sealed class LogApplier(ReplicatedStateMachine machine, Func<long, LogE
 
                 applied(AppliedIndex);
             }
-#pragma warning disable CA1031 // Whatever it is, the node must end with it.
+#pragma warning disable CA1031 // Any exception here must stop the node.
             catch (Exception e)
 #pragma warning restore CA1031
             {
                 Fail(e);
             }
 
-            // Not within the turn: what they do next runs on this thread.
+            // Release the semaphore first, because the waiters continue on this thread.
             _ = turn.Release();
             CompleteWaiters();
         }

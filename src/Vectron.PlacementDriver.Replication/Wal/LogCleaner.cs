@@ -3,17 +3,17 @@ using Vectron.PlacementDriver.Replication.Storage;
 
 namespace Vectron.PlacementDriver.Replication.Wal;
 
-/// <summary>Deletes old segments and snapshots in the background. Deleting a large file can take long, and no write may wait for that.</summary>
+/// <summary>Deletes old segments and snapshots in the background. Deleting a large file can be slow, and writes must not wait for it.</summary>
 internal sealed class LogCleaner(ReplicatedStateMachine machine, ILogger logger)
 {
     private readonly Queue<string> segments = new();
     private volatile Task done = Task.CompletedTask;
 
-    /// <summary>Completes when everything that was asked for so far has been tried.</summary>
+    /// <summary>Completes when all deletions requested so far have been attempted.</summary>
     public Task Done => done;
 
-    /// <summary>Has files deleted. Only one caller at a time may call this.</summary>
-    /// <param name="released">Segments, the oldest first; null for none.</param>
+    /// <summary>Schedules files for deletion. Not thread-safe.</summary>
+    /// <param name="released">The segments to delete, oldest first; null for none.</param>
     /// <param name="snapshotIndex">The snapshots below this index are deleted.</param>
     public void Delete(List<string>? released, long snapshotIndex) =>
         done = done.ContinueWith(_ => Run(released ?? [], snapshotIndex), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
@@ -25,7 +25,7 @@ internal sealed class LogCleaner(ReplicatedStateMachine machine, ILogger logger)
         Try(DeleteSegments);
     }
 
-    // The oldest first, and none after a failure: what is left must have no gap.
+    // Deletes the oldest first and stops at a failure, so that the remaining log has no gap.
     private void DeleteSegments()
     {
         while (segments.TryPeek(out var oldest))

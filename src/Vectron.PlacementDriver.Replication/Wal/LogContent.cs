@@ -2,11 +2,14 @@ using System.Runtime.InteropServices;
 
 namespace Vectron.PlacementDriver.Replication.Wal;
 
-/// <summary>What the log holds: the entries that no snapshot has replaced yet, and this node's vote. Not synchronized.</summary>
+/// <summary>The log in memory: the entries that no snapshot has replaced yet, and this node's vote. Not thread-safe.</summary>
 internal sealed class LogContent
 {
-    /// <summary>Payloads are kept in memory up to this many bytes. A follower that lags further behind gets them from disk.</summary>
-    public const long MostBytes = 16 << 20;
+    /// <summary>
+    /// Applied payloads stay in memory up to this many bytes, and are read from disk for a follower that lags further behind. A small
+    /// limit lets most of them be collected before they reach the oldest generation.
+    /// </summary>
+    public const long MaxBytes = 2 << 20;
 
     private readonly List<LogEntry> entries = [];
     private long bytes;
@@ -33,9 +36,7 @@ internal sealed class LogContent
     /// <summary>The term of the entry at an index from <see cref="BaseIndex"/> on.</summary>
     public long TermOf(long index) => index == BaseIndex ? BaseTerm : this[index].Term;
 
-    /// <summary>
-    /// The entries from an index to another, both included. Of the one at <see cref="BaseIndex"/>, only the term is left.
-    /// </summary>
+    /// <summary>Returns an inclusive range of entries. The entry at <see cref="BaseIndex"/> has only its term.</summary>
     public LogEntry[] CopyOf(long first, long last)
     {
         if (first > last)
@@ -47,7 +48,7 @@ internal sealed class LogContent
         return first > BaseIndex ? [.. known] : [new LogEntry(default) { Term = BaseTerm }, .. known];
     }
 
-    /// <summary>Puts an entry in its place. Those that were there and after it are gone.</summary>
+    /// <summary>Stores an entry, and removes any existing entries from its index on.</summary>
     public void Put(long index, LogEntry entry)
     {
         var kept = (int)(index - BaseIndex - 1);
@@ -64,7 +65,7 @@ internal sealed class LogContent
         (BaseIndex, BaseTerm) = (index, term);
     }
 
-    /// <summary>Begins anew after an entry that is not in the log.</summary>
+    /// <summary>Empties the log, so that it continues after the given entry.</summary>
     public void Reset(long index, long term)
     {
         entries.Clear();
@@ -72,10 +73,10 @@ internal sealed class LogContent
         (BaseIndex, BaseTerm) = (index, term);
     }
 
-    /// <summary>Forgets the oldest payloads while there are too many, up to an index.</summary>
+    /// <summary>Drops the oldest payloads from memory until they fit the limit, but none beyond an index.</summary>
     public void Shrink(long upTo, LogSegments segments)
     {
-        while (bytes > MostBytes && BaseIndex + onDiskOnly < upTo)
+        while (bytes > MaxBytes && BaseIndex + onDiskOnly < upTo)
         {
             bytes -= entries[onDiskOnly].Length;
             entries[onDiskOnly] = entries[onDiskOnly].WithoutPayload(segments);

@@ -6,9 +6,8 @@ using Vectron.PlacementDriver.Replication.Storage;
 namespace Vectron.PlacementDriver.Replication.Wal;
 
 /// <summary>
-/// A small file that says how far the log was certainly written, and up to which entry it is committed. It is written without
-/// waiting for the disk, except the first time, so after a power failure it may be behind. If the log ends before the position here,
-/// it was cut off.
+/// A small file that records how far the log was certainly written, and the last applied entry. Only its first write is flushed, so it
+/// may be behind after a power failure. A log that ends before the recorded position was truncated.
 /// </summary>
 internal sealed class LogEnd : IDisposable
 {
@@ -43,7 +42,7 @@ internal sealed class LogEnd : IDisposable
     /// <summary>Entries up to here are committed.</summary>
     public long CommitIndex { get; private set; }
 
-    /// <summary>Records what is known now. Smaller values change nothing.</summary>
+    /// <summary>Advances the recorded values. Smaller values are ignored.</summary>
     public void Reach(long position, long commitIndex)
     {
         lock (sync)

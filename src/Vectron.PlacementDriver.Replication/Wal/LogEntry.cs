@@ -6,7 +6,7 @@ using DotNext.Net.Cluster.Consensus.Raft;
 
 namespace Vectron.PlacementDriver.Replication.Wal;
 
-/// <summary>One entry of the log. Its payload is in memory, or is read from disk whenever somebody needs it.</summary>
+/// <summary>One entry of the log. Its payload is in memory, or is read from disk on demand.</summary>
 internal sealed class LogEntry : IRaftLogEntry
 {
     private readonly ReadOnlyMemory<byte> kept;
@@ -37,7 +37,7 @@ internal sealed class LogEntry : IRaftLogEntry
     public int Length { get; }
 
     /// <summary>The payload.</summary>
-    /// <exception cref="IOException">It is no longer on disk as it was written.</exception>
+    /// <exception cref="IOException">The payload on disk is missing or damaged.</exception>
     public ReadOnlyMemory<byte> Payload => segments is null ? kept : segments.Read(Position, Length, hash);
 
     /// <summary>Whether the payload has to be read from disk.</summary>
@@ -46,10 +46,10 @@ internal sealed class LogEntry : IRaftLogEntry
     /// <summary>Where the payload begins in the log, once it is on disk.</summary>
     public long Position { get; set; }
 
-    /// <summary>What the proposer on this node passed along; null once the entry is applied.</summary>
+    /// <summary>The local proposer's context; null once the entry is applied.</summary>
     public object? Context { get; set; }
 
-    /// <summary>Counts the entries written since the log was opened; 0 for those that were there before.</summary>
+    /// <summary>The entry's number among those written since the log was opened; 0 for older entries.</summary>
     public long Sequence { get; set; }
 
     bool ILogEntry.IsSnapshot => false;
@@ -58,7 +58,7 @@ internal sealed class LogEntry : IRaftLogEntry
 
     long? IDataTransferObject.Length => Length;
 
-    /// <summary>Copies an entry of another kind. A payload that is in memory is shared, so it must not change any more.</summary>
+    /// <summary>Copies an entry of another type. An in-memory payload is shared, so the caller must not modify it.</summary>
     public static async ValueTask<LogEntry> CopyAsync<TEntry>(TEntry entry, CancellationToken cancellationToken)
         where TEntry : IRaftLogEntry
     {
@@ -72,7 +72,7 @@ internal sealed class LogEntry : IRaftLogEntry
         };
     }
 
-    /// <summary>The same entry without its payload in memory. It must be on disk and applied.</summary>
+    /// <summary>Returns a copy that reads its payload from disk. The entry must be written and applied.</summary>
     public LogEntry WithoutPayload(LogSegments files) => new(this, files);
 
     bool IDataTransferObject.TryGetMemory(out ReadOnlyMemory<byte> memory)

@@ -6,14 +6,14 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 
 /// <summary>
 /// One write to the log: the length of its records, their hash, and the records. The hash includes the position in the log, so a
-/// frame is valid in one place only.
+/// frame is valid only at its own position.
 /// </summary>
 internal static class LogFrame
 {
     /// <summary>Bytes before the records.</summary>
     public const int HeaderSize = sizeof(int) + sizeof(ulong);
 
-    /// <summary>Begins a frame: records can be written into it.</summary>
+    /// <summary>Creates an empty frame to write records into.</summary>
     public static ArrayBufferWriter<byte> New()
     {
         var frame = new ArrayBufferWriter<byte>(HeaderSize);

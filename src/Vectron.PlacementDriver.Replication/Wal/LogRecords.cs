@@ -4,7 +4,7 @@ using DotNext.Net.Cluster;
 
 namespace Vectron.PlacementDriver.Replication.Wal;
 
-/// <summary>The records of the log in bytes. Numbers are little-endian.</summary>
+/// <summary>Encodes and decodes the log's records. Numbers are little-endian.</summary>
 internal static class LogRecords
 {
     private const byte Version = 1;
@@ -18,7 +18,7 @@ internal static class LogRecords
     private const int VoteSize = 1 + sizeof(long) + 1 + MemberIdSize;
     private const int EntryHeaderSize = 1 + 1 + (2 * sizeof(long)) + (2 * sizeof(int));
 
-    /// <summary>Bytes of the record that begins a segment.</summary>
+    /// <summary>The size of the record that begins a segment.</summary>
     public const int StartSize = 2 + (2 * sizeof(long)) + VoteSize;
 
     /// <summary>Writes the record that begins a segment.</summary>
@@ -64,9 +64,9 @@ internal static class LogRecords
 
     /// <summary>Reads the records of a frame into the log.</summary>
     /// <param name="records">The records.</param>
-    /// <param name="position">Where they begin in the log.</param>
-    /// <param name="log">Gets what they say.</param>
-    /// <exception cref="DataDirectoryException">They were written by a newer version, or contradict what came before.</exception>
+    /// <param name="position">Their position in the log.</param>
+    /// <param name="log">Receives their content.</param>
+    /// <exception cref="DataDirectoryException">They were written by a newer version, or conflict with earlier records.</exception>
     public static void Read(ReadOnlyMemory<byte> records, long position, LogContent log)
     {
         for (var at = 0; at < records.Length;)
@@ -77,7 +77,7 @@ internal static class LogRecords
                 Start => ReadStart(bytes, log),
                 Vote => ReadVote(bytes, log),
                 Entry => ReadEntry(records[at..], position + at, log),
-                _ => throw new DataDirectoryException("the log was written by a newer version of the program: run that one"),
+                _ => throw new DataDirectoryException("the log was written by a newer version of the program: start that version instead"),
             };
         }
     }
@@ -86,7 +86,7 @@ internal static class LogRecords
     {
         if (bytes[1] > Version)
         {
-            throw new DataDirectoryException("the log was written by a newer version of the program: run that one");
+            throw new DataDirectoryException("the log was written by a newer version of the program: start that version instead");
         }
 
         var (index, term) = (BinaryPrimitives.ReadInt64LittleEndian(bytes[2..]), BinaryPrimitives.ReadInt64LittleEndian(bytes[10..]));
@@ -119,7 +119,7 @@ internal static class LogRecords
 
         if (index <= log.BaseIndex)
         {
-            // It replaced an entry of an earlier segment, which a snapshot has replaced since, as it has this one.
+            // This entry overwrote one in an earlier segment. A snapshot has since replaced both.
             log.Reset(index, term);
             return EntryHeaderSize + length;
         }

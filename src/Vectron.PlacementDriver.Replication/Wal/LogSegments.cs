@@ -13,9 +13,10 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 /// write. A write is on disk when it returns.
 /// </summary>
 /// <remarks>
-/// Only the last frame can be incomplete after a power failure, because each write waits for the one before. It was not acknowledged,
-/// so it is cut off. Any other invalid frame is damage. A last frame that looks whole may be one that the disk has refused: the kernel
-/// goes on showing it until the next boot. Writing it again in its place may not help, so its file is then replaced by a copy.
+/// Only the last frame can be incomplete after a power failure, because each write waits for the previous one. That frame was never
+/// acknowledged, so it is removed. Any other invalid frame is damage. The last frame may also look valid although its write failed,
+/// because the kernel keeps it in the page cache until the next boot. Rewriting it in place may not help, so its file is replaced
+/// with a copy.
 /// </remarks>
 internal sealed class LogSegments : IDisposable
 {
@@ -39,7 +40,7 @@ internal sealed class LogSegments : IDisposable
     /// <summary>Bytes in the last segment.</summary>
     public long BytesOfLast => End - segments[^1].Position;
 
-    /// <summary>Whether the next frame should begin a segment.</summary>
+    /// <summary>Whether the next frame should start a new segment.</summary>
     public bool IsFull => BytesOfLast >= FullBytes;
 
     /// <summary>Whether a folder holds more than an empty log.</summary>
@@ -50,9 +51,9 @@ internal sealed class LogSegments : IDisposable
     public static bool Exist(string folder) => FilesIn(folder).Length > 0;
 
     /// <summary>Checks all files and reads them.</summary>
-    /// <param name="folder">The log's folder. Without files in it, an empty log begins.</param>
-    /// <param name="known">The position up to which the log was certainly written; null if it was begun but the record of that is lost.</param>
-    /// <param name="log">Gets the content.</param>
+    /// <param name="folder">The log's folder. If it has no files, an empty log is created.</param>
+    /// <param name="known">The position up to which the log was certainly written; null if the log exists but its end file is lost.</param>
+    /// <param name="log">Receives the content.</param>
     /// <param name="logger">Where to report an incomplete write.</param>
     /// <exception cref="DataDirectoryException">A file is missing or damaged; the message names it.</exception>
     public static LogSegments Open(string folder, long? known, LogContent log, ILogger logger)
@@ -61,7 +62,7 @@ internal sealed class LogSegments : IDisposable
         var files = FilesIn(folder);
         if (files.Length == 0 && known != 0)
         {
-            throw new DataDirectoryException($"the log in {folder} has lost its files. {DataDirectoryException.Advice}");
+            throw new DataDirectoryException($"the log files in {folder} are missing. {DataDirectoryException.Advice}");
         }
 
         var positions = Array.ConvertAll(files, PositionOf);
@@ -82,7 +83,7 @@ internal sealed class LogSegments : IDisposable
         return opened;
     }
 
-    /// <summary>Begins a new segment.</summary>
+    /// <summary>Starts a new segment.</summary>
     public void Begin(LogStart start)
     {
         var path = PathOf(End);
@@ -99,8 +100,8 @@ internal sealed class LogSegments : IDisposable
         DurableFile.SynchronizeDirectory(folder);
     }
 
-    /// <summary>Writes a frame, whose header is filled in here, and waits until it is on disk.</summary>
-    /// <returns>Where it begins in the log.</returns>
+    /// <summary>Fills in a frame's header, writes the frame, and waits until it is on disk.</summary>
+    /// <returns>The frame's position in the log.</returns>
     public long Write(ArrayBufferWriter<byte> frame)
     {
         var position = End;
@@ -112,27 +113,27 @@ internal sealed class LogSegments : IDisposable
     }
 
     /// <summary>Reads bytes that were written before.</summary>
-    /// <exception cref="IOException">They do not have the expected hash.</exception>
+    /// <exception cref="IOException">The bytes do not match the hash.</exception>
     public byte[] Read(long position, int length, ulong hash)
     {
         var bytes = new byte[length];
         lock (sync)
         {
-            var segment = segments.FindLast(each => each.Position <= position) ?? throw new IOException($"the log in {folder} no longer has position {position}");
+            var segment = segments.FindLast(each => each.Position <= position) ?? throw new IOException($"the log in {folder} no longer contains position {position}");
             return RandomAccess.Read(OpenForReading(segment.Position), bytes, position - segment.Position) == length && XxHash3.HashToUInt64(bytes) == hash
                 ? bytes
                 : throw new IOException($"{PathOf(segment.Position)} was damaged while this node was running");
         }
     }
 
-    /// <summary>Keeps <see cref="ReleaseUpTo"/> from giving up anything until <see cref="EndReading"/>.</summary>
+    /// <summary>Prevents <see cref="ReleaseUpTo"/> from releasing segments until <see cref="EndReading"/>.</summary>
     public void BeginReading() => Interlocked.Increment(ref readers);
 
     /// <inheritdoc cref="BeginReading"/>
     public void EndReading() => Interlocked.Decrement(ref readers);
 
-    /// <summary>Gives up the segments that hold only entries up to an index, unless somebody is reading.</summary>
-    /// <returns>Their files, the oldest first, for the caller to delete; null for none.</returns>
+    /// <summary>Releases the segments that hold only entries up to an index, unless a read is in progress.</summary>
+    /// <returns>Their files, oldest first, for the caller to delete; null for none.</returns>
     public List<string>? ReleaseUpTo(long index)
     {
         List<string>? released = null;
@@ -159,7 +160,7 @@ internal sealed class LogSegments : IDisposable
         }
     }
 
-    /// <summary>The segments in a folder, the oldest first.</summary>
+    /// <summary>The segments in a folder, oldest first.</summary>
     public static string[] FilesIn(string folder) => Directory.Exists(folder)
         ? [.. Directory.EnumerateFiles(folder, "*" + Extension).Order(StringComparer.Ordinal)]
         : [];
@@ -198,7 +199,7 @@ internal sealed class LogSegments : IDisposable
         if (segments.Count > 0 && position != End)
         {
             throw DataDirectoryException.Damaged(
-                $"the log has a gap before {path}: {PathOf(End)} is missing, or {PathOf(segments[^1].Position)} was cut off");
+                $"the log has a gap before {path}: {PathOf(End)} is missing, or {PathOf(segments[^1].Position)} was truncated");
         }
 
         var bytes = File.ReadAllBytes(path);
@@ -211,27 +212,27 @@ internal sealed class LogSegments : IDisposable
         }
 
         End = position + read;
-        var isLost = read == 0 && segments.Count == 0 && position > 0; // Earlier files go only once this one was begun.
+        var isLost = read == 0 && segments.Count == 0 && position > 0; // Earlier files are deleted only after this one has a frame.
         if (isLast && End < known && read > 0 && read == bytes.Length)
         {
-            throw DataDirectoryException.Damaged($"the log has lost its last {known - End} bytes: {PathOf(End)} is missing, or {path} was cut off");
+            throw DataDirectoryException.Damaged($"the last {known - End} bytes of the log are lost: {PathOf(End)} is missing, or {path} was truncated");
         }
 
         if (isLost || (isLast && End < known) || (read < bytes.Length && (!isLast || LogFrame.FollowsIn(bytes.AsSpan(read), End))))
         {
-            throw DataDirectoryException.Damaged($"the log is damaged: {path} is not whole after byte {read}");
+            throw DataDirectoryException.Damaged($"the log is damaged: {path} is invalid after byte {read}");
         }
 
         if (known is null && (read == 0 || read < bytes.Length))
         {
             throw DataDirectoryException.Damaged(
-                $"{path} is not whole after byte {read}, and {Path.Combine(folder, LogEnd.FileName)}, which says how far the log went, is missing or " +
+                $"{path} is invalid after byte {read}, and {Path.Combine(folder, LogEnd.FileName)}, which records the end of the log, is missing or " +
                 $"damaged. Acknowledged writes may be lost. To accept that, {(read == 0 ? "remove the first file" : $"truncate the first file to {read} bytes")}");
         }
 
         if (read == 0)
         {
-            File.Delete(path); // The power failed while it was begun.
+            File.Delete(path); // The power failed while this file was being created.
             DurableFile.SynchronizeDirectory(folder);
             return;
         }

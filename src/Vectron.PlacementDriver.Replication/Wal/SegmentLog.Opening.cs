@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Replication.Storage;
 
 namespace Vectron.PlacementDriver.Replication.Wal;
 
-/// <summary>How the log is opened.</summary>
+/// <summary>Opens and verifies the log.</summary>
 internal sealed partial class SegmentLog
 {
     /// <summary>Opens the log and checks all of it. Nothing is applied yet.</summary>
@@ -54,7 +54,7 @@ internal sealed partial class SegmentLog
         }
     }
 
-    // Anew each time: whatever was in it does not matter.
+    // Recreated on every open.
     private static string MakeUnusedFolder(string folder)
     {
         var unused = Path.Combine(folder, "unused");

@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication.Wal;
 
-/// <summary>How entries are read, mostly to send them to followers.</summary>
+/// <summary>Reads entries, mostly to send them to followers.</summary>
 internal sealed partial class SegmentLog
 {
     /// <inheritdoc/>

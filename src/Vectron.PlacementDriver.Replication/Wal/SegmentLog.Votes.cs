@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Replication.Storage;
 
 namespace Vectron.PlacementDriver.Replication.Wal;
 
-/// <summary>This node's term and vote. Both are on disk before anybody hears of them.</summary>
+/// <summary>Stores this node's term and vote. Both are on disk before any other node learns of them.</summary>
 internal sealed partial class SegmentLog
 {
     private VoteCandidate? expected;
@@ -50,15 +50,15 @@ internal sealed partial class SegmentLog
         return ValueTask.CompletedTask;
     }
 
-    // The library stores the term first and the vote second. With the vote already here, its second write has nothing to do. The library
-    // still decides whether to grant the vote, and a vote that is stored but never granted elects nobody.
+    // DotNext stores the term first and the vote second. Storing the likely vote with the term saves the second write. DotNext still
+    // decides whether to grant the vote, and a stored vote that is never granted is harmless.
     private ClusterMemberId? FindLikelyVote(long term) =>
         Volatile.Read(ref expected) is { } candidate && candidate.Term == term && term > content.Vote.Term
         && (candidate.LastTerm, candidate.LastIndex).CompareTo((content.LastTerm, content.LastIndex)) >= 0
             ? candidate.Id
             : null;
 
-    // The library makes one such call at a time.
+    // DotNext never calls this concurrently.
     private long Vote(Func<LogVote, LogVote> change)
     {
         LogVote vote;
@@ -73,7 +73,7 @@ internal sealed partial class SegmentLog
             }
         }
 
-        // Also when nothing has changed: an earlier write may have failed.
+        // Write even if nothing changed, because an earlier write may have failed.
         Write();
         isWritingVote = false;
         return vote.Term;

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Vectron.PlacementDriver.Replication.Wal;
 
-/// <summary>How records get to disk, and how a snapshot replaces entries.</summary>
+/// <summary>Writes records to disk, commits entries, and removes those that a snapshot replaces.</summary>
 internal sealed partial class SegmentLog
 {
     private const int LargestBuffer = 4 << 20;
@@ -40,14 +40,14 @@ internal sealed partial class SegmentLog
         {
             Write();
         }
-#pragma warning disable CA1031 // The watchdog learns it from Failed, and whoever waits for these entries gets an error.
+#pragma warning disable CA1031 // The watchdog sees the error in Failed, and callers that wait for these entries get it too.
         catch (Exception)
 #pragma warning restore CA1031
         {
         }
     }
 
-    // Returns once everything that was put before is on disk, whoever wrote it.
+    // Returns once all records added so far are on disk, even if another thread wrote them.
     private void Write()
     {
         try
@@ -57,7 +57,7 @@ internal sealed partial class SegmentLog
             {
                 BeginWriting();
 
-                // Reset here and not before: while the disk stalls, one more thread waits for it, not one for each entry.
+                // Reset inside the lock, so that a stalled disk blocks only one more thread, not one per entry.
                 Volatile.Write(ref isWriteDue, 0);
                 WriteWaiting();
                 RemoveReplaced();
@@ -71,7 +71,7 @@ internal sealed partial class SegmentLog
         }
         finally
         {
-            // Not within the lock: what waits for it runs on this thread.
+            // Completed outside the lock, because continuations run on this thread.
             _ = Interlocked.Exchange(ref nextWrite, new TaskCompletionSource()).TrySetResult();
         }
     }
@@ -86,7 +86,7 @@ internal sealed partial class SegmentLog
             count = Math.Max(0, endIndex - commitIndex);
             if (count > 0)
             {
-                isSmall = leads && count == 1 && content[endIndex].Length <= MostBytesAtOnce;
+                isSmall = leads && count == 1 && content[endIndex].Length <= MaxInlineBytes;
                 Volatile.Write(ref commitIndex, endIndex);
             }
         }
@@ -103,12 +103,12 @@ internal sealed partial class SegmentLog
         return count;
     }
 
-    // Called by the holder of the lock. After a failed write the files may end anywhere, so nothing may follow it.
+    // The caller holds the lock. After a failed write the files may end anywhere, so no further write is allowed.
     private void BeginWriting()
     {
         if (isWriting)
         {
-            throw new IOException("an earlier write into the log has failed");
+            throw new IOException("an earlier write to the log failed");
         }
 
         isWriting = true;
@@ -173,10 +173,10 @@ internal sealed partial class SegmentLog
         }
     }
 
-    // Snapshots are written in the background. The entries that one replaces go with the next write.
+    // Snapshots are written in the background. The entries that they replace are removed after the next write.
     private void RemoveReplaced()
     {
-        // One that is just being installed is not followed yet.
+        // Skip a snapshot that is still being installed.
         var index = machine.Snapshot?.Index ?? 0;
         if (index > applier.AppliedIndex)
         {
@@ -205,7 +205,7 @@ internal sealed partial class SegmentLog
         }
     }
 
-    // After the start, and when a leader's snapshot was installed. It may be from after the end of this log, or from another history.
+    // Aligns the log with the snapshot, at start-up and after an install. The snapshot may be ahead of the log or conflict with it.
     private void FollowSnapshot()
     {
         var (index, term) = machine.Snapshot is { } snapshot ? (snapshot.Index, snapshot.Term) : (0, 0);
@@ -223,7 +223,7 @@ internal sealed partial class SegmentLog
                         break;
                     }
 
-                    // Records that are still waiting belong before the new beginning.
+                    // Pending records must be written before the log is reset.
                     if (waiting.WrittenCount == LogFrame.HeaderSize)
                     {
                         content.Reset(index, term);

@@ -10,17 +10,17 @@ using Vectron.PlacementDriver.Replication.Storage;
 namespace Vectron.PlacementDriver.Replication.Wal;
 
 /// <summary>
-/// The write-ahead log: entries, terms and votes in one stream. Everything that waits is written with one write. A leader's entry is
+/// The write-ahead log: entries, terms and votes in one stream. All pending records share one write. A leader's entry is
 /// sent to the followers while it is written here; a follower's is on disk before it is acknowledged.
 /// </summary>
 /// <remarks>
-/// The library's Raft accepts only logs that derive from its own. The base class is therefore given an empty log in a folder of its
-/// own, which is never used.
+/// DotNext accepts only logs that derive from its own. The base class therefore gets an empty log in a separate folder, which is
+/// never used.
 /// </remarks>
 internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
 {
-    // Applied on the thread that commits them. More than that would keep it from its own work for too long.
-    private const int MostBytesAtOnce = 64 * 1024;
+    // An entry up to this size is applied on the committing thread. A larger one would block that thread for too long.
+    private const int MaxInlineBytes = 64 * 1024;
 
     private readonly Lock sync = new();
     private readonly Lock writing = new();
@@ -150,7 +150,7 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
             Traced.Add(index, trace.Context);
         }
 
-        // The caller goes on at once and sends the entry to the followers.
+        // Write in the background, so that the caller can send the entry to the followers meanwhile.
         if (Interlocked.Exchange(ref isWriteDue, 1) == 0)
         {
             _ = ThreadPool.UnsafeQueueUserWorkItem(static log => log.WriteForLeader(), this, preferLocal: false);
@@ -204,7 +204,7 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
             PutAll(copies, startIndex, skipCommitted);
         }
 
-        // Also when nothing was new: entries that an earlier, abandoned call appended may not be on disk yet.
+        // Write even without new entries: those of an earlier, abandoned call may not be on disk yet.
         var began = Stopwatch.GetTimestamp();
         if (beforeFlush is not null)
         {
@@ -218,8 +218,8 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
     /// <inheritdoc/>
     public new async ValueTask<long> CommitAsync(long endIndex, CancellationToken cancellationToken)
     {
-        // The leader counts itself for an entry that it is still writing. Nobody may hear of the commit before that is done: a majority
-        // with this node would not have the entry if the power failed now.
+        // The leader counts itself toward the majority while it is still writing the entry. The commit must wait for that write, or a
+        // power failure could leave the entry on fewer nodes than a majority.
         for (var next = Volatile.Read(ref nextWrite); !IsOnDisk(endIndex); next = Volatile.Read(ref nextWrite))
         {
             applier.ThrowIfEnded();

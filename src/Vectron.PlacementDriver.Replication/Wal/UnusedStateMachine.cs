@@ -2,7 +2,7 @@ using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 
 namespace Vectron.PlacementDriver.Replication.Wal;
 
-/// <summary>What the library's own log, which stays empty, would apply entries to.</summary>
+/// <summary>A placeholder for DotNext's own log, which stays empty.</summary>
 internal sealed class UnusedStateMachine : IStateMachine
 {
     /// <inheritdoc/>

@@ -14,12 +14,20 @@ internal static class LibraryMetrics
 
     private static readonly double[] Milliseconds = [0.1, 0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1000, 2500];
 
-    /// <summary>How an instrument is exported; null for one that does not belong to the library.</summary>
+    // The exporter allocates all series of an instrument up front, 2,000 by default. Most instruments have only a few.
+    private const int MaxSeries = 100;
+
+    // These have labels with many values: methods, status codes, or types of errors.
+    private static readonly string[] WithManySeries = ["vectron.pd.rpc.duration", "kestrel.", "dotnet.exceptions"];
+
+    /// <summary>Returns how an instrument of any meter is exported; null for the defaults.</summary>
     public static MetricStreamConfiguration? Configure(Instrument instrument) =>
         // Drop this Kestrel metric: it is updated twice per call with four labels, and requests never wait in that
         // queue.
         instrument.Name == "kestrel.queued_requests" ? MetricStreamConfiguration.Drop
-        : !instrument.Meter.Name.StartsWith("DotNext.", StringComparison.Ordinal) ? null : instrument.Name switch
+        : Array.Exists(WithManySeries, name => instrument.Name.StartsWith(name, StringComparison.Ordinal)) ? null
+        : !instrument.Meter.Name.StartsWith("DotNext.", StringComparison.Ordinal) ? new() { CardinalityLimit = MaxSeries }
+        : instrument.Name switch
         {
             "entries-flush-duration" => Histogram(
                 "vectron.pd.wal.flush.duration", "One flush of the log to disk, in milliseconds.", Milliseconds),
@@ -34,8 +42,8 @@ internal static class LibraryMetrics
 
     // Drops the library's tags. They hold the node's address or folder, which never change within a process.
     private static MetricStreamConfiguration Named(string name, string description) =>
-        new() { Name = name, Description = description, TagKeys = [] };
+        new() { Name = name, Description = description, TagKeys = [], CardinalityLimit = MaxSeries };
 
     private static ExplicitBucketHistogramConfiguration Histogram(string name, string description, double[] boundaries) =>
-        new() { Name = name, Description = description, TagKeys = [], Boundaries = boundaries };
+        new() { Name = name, Description = description, TagKeys = [], CardinalityLimit = MaxSeries, Boundaries = boundaries };
 }

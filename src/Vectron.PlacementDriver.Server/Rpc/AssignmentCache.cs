@@ -8,8 +8,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Server.Rpc;
 
 /// <summary>
-/// Caches the last assignment list told to each worker, so that a heartbeat need not build it again while nothing changed
-/// for its worker. Bounded: the cache is cleared when it outgrows its limit.
+/// Caches the last assignment list sent to each worker, so that a heartbeat need not rebuild it while the worker's
+/// assignments are unchanged. The cache is cleared when it outgrows its limit.
 /// </summary>
 internal sealed class AssignmentCache
 {

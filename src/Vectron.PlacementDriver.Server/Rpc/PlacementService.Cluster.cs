@@ -20,7 +20,7 @@ internal sealed partial class PlacementService
             ? new GetLeaderResponse { LeaderAddress = peer.GrpcAddress }
             : throw RpcStatus.Unavailable(leader == 0
                 ? "no leader is known at the moment"
-                : $"node {leader} leads, but has not made its address known yet");
+                : $"node {leader} is the leader, but has not published its address yet");
     }
 
     /// <inheritdoc/>
@@ -38,7 +38,7 @@ internal sealed partial class PlacementService
                 RejectionReason.FailedPrecondition, "rebalancing is paused: resume it first"));
         }
 
-        // Moves that the state machine refuses by now were allowed when planned, so a round has run.
+        // The round counts as started even if the state machine refuses some moves, because they were valid when planned.
         var moves = MovePlanner.PlanRebalance(snapshot);
         if (!moves.IsEmpty)
         {

@@ -41,8 +41,8 @@ internal sealed partial class PlacementService
             return Refuse(WorkerRule.NotFound(command.WorkerId), snapshot);
         }
 
-        // A frozen state is outdated: a shard that it does not know may well be the worker's own. The same may be true when this is
-        // the first worker that shows a later state: it gets an empty list.
+        // A frozen state is outdated, so an unknown shard may really belong to the worker. The same may be true for the first worker
+        // that reports a later state, which gets an empty list.
         if (worker.ShowsLaterState == true && snapshot.Freeze is null)
         {
             Log.LaterState(logger, worker.Id, worker.RaftAddress);
@@ -63,7 +63,7 @@ internal sealed partial class PlacementService
         };
     }
 
-    // Workers stop reading at ok=false. The reason is for their log, and an assignment list would only do harm.
+    // With ok=false, workers only log the message, so it carries the reason instead of an assignment list.
     private static HeartbeatResponse Refuse(string reason, PlacementSnapshot snapshot) =>
         new() { Message = reason, AssignmentsEpoch = snapshot.AssignmentsEpoch };
 
@@ -94,7 +94,7 @@ internal sealed partial class PlacementService
 
     private static partial class Log
     {
-        [LoggerMessage(3112, LogLevel.Error, "Worker {WorkerId} at {RaftAddress} reports a worker, shard or epoch that this state has not reached: either its data directory belongs to another cluster, or this state is an old copy. It gets empty lists, and the cluster freezes when a second worker reports such a thing")]
+        [LoggerMessage(3112, LogLevel.Error, "Worker {WorkerId} at {RaftAddress} reports a worker, shard or epoch that this state has not reached: either its data directory belongs to another cluster, or this state is an old copy. It gets empty lists, and the cluster freezes if a second worker reports the same problem")]
         public static partial void LaterState(ILogger logger, ulong workerId, string raftAddress);
 
         [LoggerMessage(3110, LogLevel.Error, "Worker {WorkerId} at {RaftAddress} runs shard {ShardId}, which was never assigned to it: it is refused until its data directory is corrected")]

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using Google.Protobuf.Collections;
 using Vectron.PlacementDriver.Domain.SplitMerge;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Protocol.V1;
@@ -39,16 +41,30 @@ internal static class WorkerRequests
                 check.MilliRate("queries_per_second", request.QueriesPerSecond),
                 check.NotNegative("active_shards", request.ActiveShards)),
             [.. request.RunningShards.Distinct()], // They are counted, so a repeated one would hide one that has stopped.
-            [.. request.ShardLeaderInfo.Select(info => new ShardLeaderReport(info.ShardId, info.LeaderId))],
-            [.. request.ShardMembership.Select(
-                info => new ShardMembershipReport(info.ShardId, info.ConfigChangeId, [.. info.NodeIds]))],
-            [.. request.ShardProgress.Select(
-                info => new ShardProgressReport(info.ShardId, info.AppliedIndex, info.ShardEpoch))])
+            Map(request.ShardLeaderInfo, info => new ShardLeaderReport(info.ShardId, info.LeaderId)),
+            Map(request.ShardMembership, info => new ShardMembershipReport(info.ShardId, info.ConfigChangeId, [.. info.NodeIds])),
+            Map(request.ShardProgress, info => new ShardProgressReport(info.ShardId, info.AppliedIndex, info.ShardEpoch)))
         {
-            ShardLoads = [.. request.ShardMetrics.Where(IsSane).Select(ToLoad)],
-            Origins = [.. request.ShardOrigins.Select(
-                info => new OriginReport(info.ShardId, info.OriginId, info.Following, info.SealedEpoch))],
+            ShardLoads = request.ShardMetrics.Count == 0 ? [] : [.. request.ShardMetrics.Where(IsSane).Select(ToLoad)],
+            Origins = Map(request.ShardOrigins, info => new OriginReport(info.ShardId, info.OriginId, info.Following, info.SealedEpoch)),
         });
+    }
+
+    // Unlike LINQ, this allocates only the result.
+    private static ImmutableArray<TResult> Map<T, TResult>(RepeatedField<T> items, Func<T, TResult> map)
+    {
+        if (items.Count == 0)
+        {
+            return [];
+        }
+
+        var mapped = ImmutableArray.CreateBuilder<TResult>(items.Count);
+        for (var i = 0; i < items.Count; i++)
+        {
+            mapped.Add(map(items[i]));
+        }
+
+        return mapped.MoveToImmutable();
     }
 
     private static bool IsSane(ShardMetrics metrics) =>

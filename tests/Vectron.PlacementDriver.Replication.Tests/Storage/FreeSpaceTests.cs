@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using Vectron.PlacementDriver.Replication.Storage;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Storage;
@@ -22,5 +23,29 @@ public sealed class FreeSpaceTests
         var require = space.Require;
 
         require.Should().NotThrow();
+    }
+
+    [Fact]
+    public void Require_WithPlentyOfSpace_ChecksAgainOnlyAfterTheInterval()
+    {
+        var (time, free) = (new FakeTimeProvider(), FreeSpace.Plenty);
+        var require = new FreeSpace(Path.GetTempPath(), () => free, time).Require;
+        require();
+        free = 0;
+
+        require.Should().NotThrow();
+        time.Advance(FreeSpace.RecheckInterval);
+        require.Should().Throw<IOException>();
+    }
+
+    [Fact]
+    public void Require_WithLittleSpace_ChecksEveryTime()
+    {
+        var free = FreeSpace.Plenty - 1;
+        var require = new FreeSpace(Path.GetTempPath(), () => free, new FakeTimeProvider()).Require;
+        require();
+        free = 0;
+
+        require.Should().Throw<IOException>();
     }
 }

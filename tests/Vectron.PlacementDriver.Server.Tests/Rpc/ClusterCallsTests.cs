@@ -13,7 +13,7 @@ public sealed class ClusterCallsTests : ServiceFixture
 
     [Theory]
     [InlineData(0, "no leader is known")]
-    [InlineData(2, "node 2 leads, but has not made its address known yet")]
+    [InlineData(2, "node 2 is the leader, but has not published its address yet")]
     public async Task GetLeader_WhileUnknown_IsUnavailable(ulong leader, string expected)
     {
         Replica.Become(status => status with { Role = ReplicaRole.Follower, LeaderNodeId = leader });
