@@ -23,7 +23,8 @@ switch (args)
         return 0;
     default:
         var root = new RootCommand(
-            "Measures the placement driver. 'scenario NAME...' with real processes, 'micro' one function at a time, 'empty-call PORT' serves the reference for reads, 'rotation TIMES' and 'abuse SECONDS' measure the figures of security.");
+            "Measures the placement driver. 'scenario NAME...' runs real processes, and 'micro' single functions. "
+            + "'rotation TIMES' and 'abuse SECONDS' measure the security figures. 'empty-call PORT' serves the baseline for reads.");
         root.Subcommands.Add(ScenarioCommand.Create());
         return await root.Parse(args).InvokeAsync();
 }

@@ -3,12 +3,12 @@ using System.Net.Http.Headers;
 
 namespace Vectron.PlacementDriver.Benchmarks.Load;
 
-/// <summary>Makes one call by hand, to know that it is answered and how many bytes a good answer has.</summary>
+/// <summary>Makes a single call, to check that it succeeds and to learn the size of its response.</summary>
 internal static class AnswerSize
 {
     private static readonly HttpClient Http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromSeconds(10) };
 
-    /// <summary>Bytes of the answer's message and its frame.</summary>
+    /// <summary>Returns the size of the framed response message in bytes.</summary>
     /// <exception cref="InvalidOperationException">The call was refused.</exception>
     public static async Task<int> OfAsync(string address, GrpcPayload payload, CancellationToken cancellationToken)
     {
@@ -24,7 +24,7 @@ internal static class AnswerSize
         var bytes = await response.Content.ReadAsByteArrayAsync(cancellationToken);
         return Status(response) == "0"
             ? bytes.Length
-            : throw new InvalidOperationException($"{payload.Path} at {address} answers grpc-status {Status(response)}");
+            : throw new InvalidOperationException($"{payload.Path} at {address} returned grpc-status {Status(response)}");
     }
 
     private static string Status(HttpResponseMessage response) =>

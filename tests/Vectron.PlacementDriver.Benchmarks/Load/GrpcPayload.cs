@@ -3,7 +3,7 @@ using Google.Protobuf;
 
 namespace Vectron.PlacementDriver.Benchmarks.Load;
 
-/// <summary>One gRPC call as bytes: where it goes and the framed message.</summary>
+/// <summary>A gRPC request: its path and its framed message.</summary>
 /// <param name="Path">The path of the URL: /package.Service/Method.</param>
 /// <param name="Message">The message in its frame: a zero byte, four bytes of length, the message.</param>
 internal sealed record GrpcPayload(string Path, byte[] Message)
@@ -17,7 +17,7 @@ internal sealed record GrpcPayload(string Path, byte[] Message)
     /// <summary>etcd's KV.Put of a small value; fields 1 and 2 of PutRequest are key and value.</summary>
     public static GrpcPayload EtcdPut() => new("/etcdserverpb.KV/Put", Frame(Fields("key1"u8, "twenty-eight bytes of a value"u8)));
 
-    /// <summary>etcd's KV.Range of one key, linearizable as its clients get it by default.</summary>
+    /// <summary>etcd's KV.Range of one key, linearizable by default.</summary>
     public static GrpcPayload EtcdRange() => new("/etcdserverpb.KV/Range", Frame(Fields("key1"u8, default)));
 
     private static byte[] Fields(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second)

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Vectron.PlacementDriver.Benchmarks.References;
@@ -6,23 +5,17 @@ using Vectron.PlacementDriver.Benchmarks.References;
 namespace Vectron.PlacementDriver.Benchmarks.Load;
 
 /// <summary>
-/// nghttp2's load generator: not of this project, in C, one thread. It knows nothing of gRPC statuses, so answers are
-/// told apart by their bytes: a refusal carries no message.
+/// Runs h2load, nghttp2's load generator, on one thread. It ignores gRPC statuses, so successful calls are counted by their
+/// bytes: a refusal carries no message.
 /// </summary>
 internal sealed partial class H2Load(TimeSpan warmUp, TimeSpan duration, CancellationToken cancellationToken)
 {
-    /// <summary>What to say when <see cref="IsInstalled"/> is false.</summary>
-    public const string HowToInstall = "h2load is missing (Debian: apt-get install nghttp2-client)";
-
-    // A few calls are counted on one side of the warm-up's end and their bytes on the other.
+    // At the end of the warm-up, a few calls are counted without their bytes.
     private const double ByteTolerance = 0.98;
 
-    /// <summary>Whether it can be used.</summary>
-    public static bool IsInstalled => ChildProcess.IsInstalled("h2load");
-
-    /// <summary>Calls one method for the duration and checks that what came back are answers to it.</summary>
+    /// <summary>Calls one method repeatedly and checks that the calls succeed.</summary>
     /// <exception cref="InvalidOperationException">
-    /// The method does not answer, h2load failed, or many answers were refusals and <paramref name="mayRefuse"/> is false.
+    /// The first call failed, h2load failed, or many calls were refused and <paramref name="mayRefuse"/> is false.
     /// </exception>
     public async Task<LoadResult> RunAsync(string address, GrpcPayload payload, LoadShape shape, bool mayRefuse = false)
     {
@@ -32,12 +25,12 @@ internal sealed partial class H2Load(TimeSpan warmUp, TimeSpan duration, Cancell
         {
             var (message, log) = (Path.Combine(folder, "message"), Path.Combine(folder, "log"));
             await File.WriteAllBytesAsync(message, payload.Message, cancellationToken);
-            var output = await RunAsync(Arguments(address, payload, shape, message, log));
+            var output = await Programs.RunAsync(Command(address, payload, shape, message, log), cancellationToken);
             var result = Read(output, expected, shape.WithLatencies ? LatencyLog.Read(log) : null);
             return mayRefuse || (result.GoodPerSecond > 0 && result.GoodPerSecond >= ByteTolerance * result.CallsPerSecond)
                 ? result
                 : throw new InvalidOperationException(
-                    $"{payload.Path} at {address}: {result.GoodPerSecond:F0} of {result.CallsPerSecond:F0} answers a second were good:\n{output}");
+                    $"{payload.Path} at {address}: {result.GoodPerSecond:F0} of {result.CallsPerSecond:F0} calls a second succeeded:\n{output}");
         }
         finally
         {
@@ -45,10 +38,11 @@ internal sealed partial class H2Load(TimeSpan warmUp, TimeSpan duration, Cancell
         }
     }
 
-    private List<string> Arguments(string address, GrpcPayload payload, LoadShape shape, string message, string log)
+    private List<string> Command(string address, GrpcPayload payload, LoadShape shape, string message, string log)
     {
         List<string> arguments =
         [
+            Programs.Require("h2load", "install the Debian package nghttp2-client"),
             "-t1", Invariant($"-c{shape.Connections}"), Invariant($"-m{shape.Streams}"),
             Invariant($"-D{duration.TotalSeconds}"), Invariant($"--warm-up-time={warmUp.TotalSeconds}"),
             "-d", message, "-H", "content-type: application/grpc", "-H", "te: trailers",
@@ -65,31 +59,6 @@ internal sealed partial class H2Load(TimeSpan warmUp, TimeSpan duration, Cancell
 
         arguments.Add($"http://{address}{payload.Path}");
         return arguments;
-    }
-
-    private async Task<string> RunAsync(List<string> arguments)
-    {
-        using var process = new Process
-        {
-            StartInfo = new ProcessStartInfo("h2load", arguments) { RedirectStandardOutput = true, RedirectStandardError = true },
-        };
-        process.Start();
-        var complaints = process.StandardError.ReadToEndAsync(cancellationToken);
-        try
-        {
-            var output = await process.StandardOutput.ReadToEndAsync(cancellationToken);
-            await process.WaitForExitAsync(cancellationToken);
-            return process.ExitCode == 0
-                ? output
-                : throw new InvalidOperationException($"h2load ended with {process.ExitCode}: {await complaints}");
-        }
-        finally
-        {
-            if (!process.HasExited)
-            {
-                process.Kill();
-            }
-        }
     }
 
     private static LoadResult Read(string output, int expectedBytes, (double P50, double P99)? latencies)

@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Vectron.PlacementDriver.Benchmarks.Load;
 
 /// <summary>
-/// h2load's log: start in microseconds since 1970, HTTP status and duration in microseconds of each call that ended after
-/// the warm-up.
+/// Reads h2load's log. It has a line for each call after the warm-up: the start time, the HTTP status, and the duration in
+/// microseconds.
 /// </summary>
 internal static class LatencyLog
 {

@@ -5,16 +5,13 @@ using BenchmarkDotNet.Toolchains.InProcess.Emit;
 
 namespace Vectron.PlacementDriver.Benchmarks.Micro;
 
-/// <summary>
-/// How functions are measured: in this process, because the state of the largest size takes long to grow, with the memory
-/// that they allocate.
-/// </summary>
+/// <summary>Measures time and allocations in this process, because the largest state takes long to build.</summary>
 internal sealed class MicroConfig : ManualConfig
 {
     private const int WarmUps = 3;
     private const int Iterations = 8;
 
-    /// <summary>Takes the defaults for everything else.</summary>
+    /// <summary>Uses the defaults for everything else.</summary>
     public MicroConfig()
     {
         Add(DefaultConfig.Instance);

@@ -7,8 +7,8 @@ using Vectron.PlacementDriver.Domain.Scheduling;
 namespace Vectron.PlacementDriver.Benchmarks.Micro;
 
 /// <summary>
-/// What planning costs in a cluster of 10,000 workers and 100,000 shards: the moves that may begin now, as the leader
-/// plans them each second, and all moves that the state wants in the end.
+/// Measures planning for 10,000 workers and 100,000 shards: the moves that may start now, which the leader plans every second,
+/// and all moves that are needed to reach the final placement.
 /// </summary>
 public class PlanBenchmarks
 {
@@ -16,23 +16,23 @@ public class PlanBenchmarks
 
     private PlannedStates states = null!;
 
-    /// <summary>Grows the states.</summary>
+    /// <summary>Builds the states.</summary>
     [GlobalSetup]
     public void Grow() => states = new PlannedStates(Workers);
 
-    /// <summary>Nothing has to move: what every second costs.</summary>
+    /// <summary>Nothing has to move. The leader pays this every second.</summary>
     [Benchmark]
     public ImmutableArray<MoveStart> Balanced() => MovePlanner.Plan(states.Balanced);
 
-    /// <summary>Nothing has to move, and workers report loads: what every tenth second costs.</summary>
+    /// <summary>Nothing has to move, and workers report loads. The leader pays this every ten seconds.</summary>
     [Benchmark]
     public ImmutableArray<MoveStart> Weighed() => MovePlanner.Plan(states.Weighed);
 
-    /// <summary>Some shards are heavy: the moves that may begin now.</summary>
+    /// <summary>Some shards are heavy: the moves that may start now.</summary>
     [Benchmark]
     public ImmutableArray<MoveStart> HundredHeavy() => MovePlanner.Plan(states.HundredHeavy);
 
-    /// <summary>One worker died: the moves that may begin now.</summary>
+    /// <summary>One worker died: the moves that may start now.</summary>
     [Benchmark]
     public ImmutableArray<MoveStart> OneDead() => MovePlanner.Plan(states.OneDead);
 
@@ -48,11 +48,11 @@ public class PlanBenchmarks
     [Benchmark]
     public ImmutableArray<MoveStart> HundredDrainingWhole() => MovePlanner.PlanWhole(states.HundredDraining);
 
-    /// <summary>A hundred workers joined and want 2,970 replicas: the moves that may begin now.</summary>
+    /// <summary>A hundred workers joined and need 2,970 replicas: the moves that may start now.</summary>
     [Benchmark]
     public ImmutableArray<MoveStart> HundredNew() => MovePlanner.Plan(states.HundredNew);
 
-    /// <summary>A hundred workers joined and want 2,970 replicas: all moves.</summary>
+    /// <summary>A hundred workers joined and need 2,970 replicas: all moves.</summary>
     [Benchmark]
     public ImmutableArray<MoveStart> HundredNewWhole() => MovePlanner.PlanWhole(states.HundredNew);
 }

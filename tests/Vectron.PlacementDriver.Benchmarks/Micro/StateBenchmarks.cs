@@ -11,7 +11,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Benchmarks.Micro;
 
-/// <summary>What the state machine, its codecs and its queries cost at a size; ten shards and thirty replicas a worker.</summary>
+/// <summary>Measures the state machine, its codecs and its queries, with ten shards and thirty replicas per worker.</summary>
 public class StateBenchmarks
 {
     private const int BeatsPerEntry = 64;
@@ -31,7 +31,7 @@ public class StateBenchmarks
     [Params(10, 1_000, 100_000)]
     public int Workers { get; set; }
 
-    /// <summary>Grows the state.</summary>
+    /// <summary>Builds the state.</summary>
     [GlobalSetup]
     public void Grow()
     {
@@ -48,23 +48,23 @@ public class StateBenchmarks
         snapshotBytes = stream.ToArray();
     }
 
-    /// <summary>One heartbeat in an entry of its own, its publication included.</summary>
+    /// <summary>Applies an entry with one heartbeat and publishes the new state.</summary>
     [Benchmark]
     public void ApplyHeartbeat() => state.Apply(state.Entry([beat]));
 
-    /// <summary>64 heartbeats in one entry.</summary>
+    /// <summary>Applies an entry with 64 heartbeats.</summary>
     [Benchmark(OperationsPerInvoke = BeatsPerEntry)]
     public void ApplyHeartbeatOfMany() => state.Apply(beats);
 
-    /// <summary>A worker that comes back.</summary>
+    /// <summary>Applies the registration of a known worker.</summary>
     [Benchmark]
     public void ApplyRegisterWorker() => state.Apply(state.Entry([GrownState.Registration((next++ % (ulong)Workers) + 1)]));
 
-    /// <summary>A command that is refused: what an entry costs without a change.</summary>
+    /// <summary>Applies a command that is refused, which shows the fixed cost of an entry.</summary>
     [Benchmark]
     public void ApplyRefusedCreateCollection() => state.Apply(state.Entry([new CreateCollection(collection.Name, 128, Distance.Cosine)]));
 
-    /// <summary>An entry of 64 heartbeats to bytes.</summary>
+    /// <summary>Encodes an entry with 64 heartbeats.</summary>
     [Benchmark(OperationsPerInvoke = BeatsPerEntry)]
     public int EncodeHeartbeat()
     {
@@ -73,15 +73,15 @@ public class StateBenchmarks
         return output.WrittenCount;
     }
 
-    /// <summary>And back.</summary>
+    /// <summary>Decodes that entry.</summary>
     [Benchmark(OperationsPerInvoke = BeatsPerEntry)]
     public CommandBatch DecodeHeartbeat() => CommandBatchCodec.Read(beatBytes);
 
-    /// <summary>From a vector's id to its worker.</summary>
+    /// <summary>Finds the worker for a vector's id.</summary>
     [Benchmark]
     public object? Route() => ShardRouter.Find(snapshot, collection, "vector-4711").Worker;
 
-    /// <summary>The list that a heartbeat is answered with, made anew.</summary>
+    /// <summary>Builds the assignment list for a heartbeat's response.</summary>
     [Benchmark]
     public int BuildList()
     {
@@ -90,11 +90,11 @@ public class StateBenchmarks
         return output.WrittenCount;
     }
 
-    /// <summary>The whole state to bytes.</summary>
+    /// <summary>Writes a snapshot of the whole state.</summary>
     [Benchmark]
     public void WriteSnapshot() => SnapshotCodec.Write(snapshot, Stream.Null);
 
-    /// <summary>And back.</summary>
+    /// <summary>Reads that snapshot.</summary>
     [Benchmark]
     public PlacementSnapshot ReadSnapshot() => SnapshotCodec.Read(new MemoryStream(snapshotBytes));
 }

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Vectron.PlacementDriver.Benchmarks.References;
 
-/// <summary>A process that a scenario started: what it printed last is kept for the case that it fails; it goes with this.</summary>
+/// <summary>A background process that keeps its last lines of output for error messages. Disposing it kills it.</summary>
 internal sealed class ChildProcess : IAsyncDisposable
 {
     private const int KeptLines = 20;
@@ -12,8 +12,8 @@ internal sealed class ChildProcess : IAsyncDisposable
 
     private ChildProcess(Process process) => this.process = process;
 
-    /// <summary>Whether it still runs.</summary>
-    public bool IsRunning => !process.HasExited;
+    /// <summary>The process id.</summary>
+    public int Id => process.Id;
 
     /// <summary>The last lines that it printed.</summary>
     public string LastLines
@@ -42,10 +42,6 @@ internal sealed class ChildProcess : IAsyncDisposable
         process.BeginErrorReadLine();
         return child;
     }
-
-    /// <summary>Whether a program is on the path.</summary>
-    public static bool IsInstalled(string program) => (Environment.GetEnvironmentVariable("PATH") ?? "")
-        .Split(Path.PathSeparator).Any(folder => File.Exists(Path.Combine(folder, program)));
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()

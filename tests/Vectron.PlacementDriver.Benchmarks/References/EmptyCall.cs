@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Benchmarks.References;
 
-/// <summary>The cheapest answer that this stack can give: the same proto on the same server, and nothing behind it.</summary>
+/// <summary>The baseline for reads: the same web server and gRPC service, returning a constant.</summary>
 internal static class EmptyCall
 {
     public static async Task RunAsync(int port)

@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Cluster.Tests;
 
 namespace Vectron.PlacementDriver.Benchmarks.References;
 
-/// <summary>The empty call in a process of its own, as the nodes have.</summary>
+/// <summary>Runs <see cref="EmptyCall"/> in its own process, like a node.</summary>
 internal sealed class EmptyCallProcess : IAsyncDisposable
 {
     private readonly ChildProcess process;

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Cluster.Tests;
 
 namespace Vectron.PlacementDriver.Benchmarks.References;
 
-/// <summary>Three etcd nodes with default settings, on this machine's disk as the placement driver is.</summary>
+/// <summary>Three etcd nodes with default settings, on the same disk as the driver's nodes.</summary>
 internal sealed class EtcdCluster : IAsyncDisposable
 {
     private const int Size = 3;
@@ -15,18 +15,16 @@ internal sealed class EtcdCluster : IAsyncDisposable
     private readonly string[] clientAddresses = [.. Enumerable.Range(0, Size).Select(_ => $"127.0.0.1:{FreePorts.Take()}")];
     private readonly string[] peerAddresses = [.. Enumerable.Range(0, Size).Select(_ => $"127.0.0.1:{FreePorts.Take()}")];
 
-    /// <summary>What to say when <see cref="IsInstalled"/> is false.</summary>
-    public const string HowToInstall = "etcd is missing (Debian: apt-get install etcd-server)";
+    /// <summary>The process ids of the nodes.</summary>
+    public IReadOnlyList<int> ProcessIds => [.. nodes.Select(node => node.Id)];
 
-    /// <summary>Whether there is an etcd to compare with.</summary>
-    public static bool IsInstalled => ChildProcess.IsInstalled("etcd");
-
-    /// <summary>The address of the node that leads.</summary>
+    /// <summary>The leader's client address.</summary>
     public string Leader { get; private set; } = "";
 
-    /// <summary>Starts the nodes and waits until one leads.</summary>
+    /// <summary>Starts the nodes and waits until each passes its health check, which includes a read through the leader.</summary>
     public static async Task<EtcdCluster> StartAsync()
     {
+        _ = Programs.Require("etcd", "install the Debian packages etcd-server and etcd-client");
         var cluster = new EtcdCluster();
         for (var i = 0; i < Size; i++)
         {
@@ -35,8 +33,8 @@ internal sealed class EtcdCluster : IAsyncDisposable
 
         try
         {
-            await Eventually.TrueAsync(
-                cluster.FindLeaderAsync, () => $"etcd should elect a leader; it printed:\n{cluster.nodes[0].LastLines}");
+            await Task.WhenAll(cluster.clientAddresses.Select((address, i) => Eventually.TrueAsync(
+                () => cluster.CheckAsync(address), () => $"etcd should become healthy; it printed:\n{cluster.nodes[i].LastLines}")));
             return cluster;
         }
         catch
@@ -67,19 +65,22 @@ internal sealed class EtcdCluster : IAsyncDisposable
             "--initial-cluster", members));
     }
 
-    private async Task<bool> FindLeaderAsync()
+    // Also records the node's address if it is the leader.
+    private async Task<bool> CheckAsync(string address)
     {
-        foreach (var address in clientAddresses)
+        using var health = await Http.GetAsync(new Uri($"http://{address}/health"));
+        if (!health.IsSuccessStatusCode)
         {
-            using var answer = await Http.PostAsJsonAsync(new Uri($"http://{address}/v3/maintenance/status"), new object());
-            var status = await answer.Content.ReadFromJsonAsync<JsonElement>();
-            if (status.TryGetProperty("leader", out var leader)
-                && leader.GetString() == status.GetProperty("header").GetProperty("member_id").GetString())
-            {
-                Leader = address;
-            }
+            return false;
         }
 
-        return Leader.Length > 0;
+        using var answer = await Http.PostAsJsonAsync(new Uri($"http://{address}/v3/maintenance/status"), new object());
+        var status = await answer.Content.ReadFromJsonAsync<JsonElement>();
+        if (status.GetProperty("leader").GetString() == status.GetProperty("header").GetProperty("member_id").GetString())
+        {
+            Leader = address;
+        }
+
+        return true;
     }
 }

@@ -14,7 +14,6 @@ internal static class ChartFile
     /// <summary>Writes one file per curve into a folder.</summary>
     public static void WriteAll(string folder, IEnumerable<Curve> curves)
     {
-        Directory.CreateDirectory(folder);
         foreach (var curve in curves)
         {
             using var file = File.Create(Path.Combine(folder, curve.Name + ".svg"));
@@ -26,12 +25,12 @@ internal static class ChartFile
     {
         var model = new PlotModel { Title = curve.Title, Background = OxyColors.White };
         model.Legends.Add(new Legend { LegendPosition = LegendPosition.LeftTop });
-        model.Axes.Add(Axis(AxisPosition.Bottom, curve.AcrossTitle, curve.IsLogarithmic));
-        model.Axes.Add(Axis(AxisPosition.Left, curve.UpTitle, curve.IsLogarithmic));
+        model.Axes.Add(Axis(AxisPosition.Bottom, curve.XTitle, curve.IsLogarithmic));
+        model.Axes.Add(Axis(AxisPosition.Left, curve.YTitle, curve.IsLogarithmic));
         foreach (var line in curve.Lines)
         {
             var series = new LineSeries { Title = line.Name, MarkerType = MarkerType.Circle };
-            series.Points.AddRange(line.Points.Select(point => new DataPoint(point.Across, point.Up)));
+            series.Points.AddRange(line.Points.Select(point => new DataPoint(point.X, point.Y)));
             model.Series.Add(series);
         }
 

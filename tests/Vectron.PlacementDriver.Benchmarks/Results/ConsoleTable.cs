@@ -1,23 +1,17 @@
-using System.Globalization;
 using Spectre.Console;
 
 namespace Vectron.PlacementDriver.Benchmarks.Results;
 
-/// <summary>The results on the console.</summary>
+/// <summary>Prints results on the console.</summary>
 internal static class ConsoleTable
 {
-    /// <summary>Prints results and how they stand to their targets.</summary>
+    /// <summary>Prints the figures and the notes.</summary>
     public static void Print(IAnsiConsole console, IReadOnlyList<ScenarioResult> results)
     {
-        var table = new Table().AddColumns("scenario", "row", "measured", "median", "least", "most", "target");
-        foreach (var result in results)
+        var table = new Table().AddColumns([.. Figure.Headings]);
+        foreach (var figure in results.SelectMany(result => result.Figures))
         {
-            foreach (var figure in result.Figures)
-            {
-                table.AddRow(
-                    Markup.Escape(result.Scenario), result.Row, Markup.Escape(figure.Name), Number(figure.Value),
-                    Number(figure.Values.DefaultIfEmpty().Min()), Number(figure.Values.DefaultIfEmpty().Max()), Verdict(figure));
-            }
+            table.AddRow([.. figure.ToCells().Select(Markup.Escape)]);
         }
 
         console.Write(table);
@@ -26,17 +20,4 @@ internal static class ConsoleTable
             console.WriteLine(note);
         }
     }
-
-    private static string Verdict(Figure figure)
-    {
-        var bound = figure.AtLeast is { } least ? $"≥ {Number(least)}" : figure.AtMost is { } most ? $"≤ {Number(most)}" : "";
-        return figure.IsMet switch
-        {
-            true => $"[green]{bound} met[/]",
-            false => $"[red]{bound} missed[/]",
-            null => "",
-        };
-    }
-
-    private static string Number(double value) => value.ToString(value >= 100 ? "N0" : "0.###", CultureInfo.InvariantCulture);
 }

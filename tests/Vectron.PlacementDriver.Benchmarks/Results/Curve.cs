@@ -1,11 +1,11 @@
 namespace Vectron.PlacementDriver.Benchmarks.Results;
 
-/// <summary>Lines to be drawn as one chart.</summary>
-/// <param name="Name">The chart's file name without its end.</param>
-/// <param name="Title">Above it.</param>
-/// <param name="AcrossTitle">What goes to the right, with its unit.</param>
-/// <param name="UpTitle">What goes up, with its unit.</param>
-/// <param name="IsLogarithmic">Whether both axes are, for sizes that grow by factors.</param>
-/// <param name="Lines">Points by line.</param>
+/// <summary>A line chart.</summary>
+/// <param name="Name">The file name without its extension.</param>
+/// <param name="Title">The heading.</param>
+/// <param name="XTitle">The label of the horizontal axis, with its unit.</param>
+/// <param name="YTitle">The label of the vertical axis, with its unit.</param>
+/// <param name="IsLogarithmic">Whether both axes are logarithmic.</param>
+/// <param name="Lines">The lines.</param>
 internal sealed record Curve(
-    string Name, string Title, string AcrossTitle, string UpTitle, bool IsLogarithmic, IReadOnlyList<CurveLine> Lines);
+    string Name, string Title, string XTitle, string YTitle, bool IsLogarithmic, IReadOnlyList<CurveLine> Lines);

@@ -3,50 +3,73 @@ using System.Text.Json.Serialization;
 
 namespace Vectron.PlacementDriver.Benchmarks.Results;
 
-/// <summary>One thing that was measured, round by round.</summary>
-/// <param name="Name">What it is, as it reads after the number: "× empty call".</param>
-/// <param name="Values">One per round.</param>
-internal sealed record Figure(string Name, IReadOnlyList<double> Values)
+/// <summary>One measured quantity: a row of the table.</summary>
+/// <param name="Name">What was measured.</param>
+/// <param name="Values">The value of each round.</param>
+/// <param name="Unit">The unit; empty for a count or a rate that the name describes.</param>
+internal sealed record Figure(string Name, IReadOnlyList<double> Values, string Unit = "")
 {
-    /// <summary>The least that the target asks for; null when it asks for no least.</summary>
+    /// <summary>The same quantity for etcd; empty if it was not measured.</summary>
+    public IReadOnlyList<double> Etcd { get; init; } = [];
+
+    /// <summary>If set, the goal applies to the ratio of this figure to the baseline.</summary>
+    public Baseline? Baseline { get; init; }
+
+    /// <summary>The goal's lower limit; null for none.</summary>
     public double? AtLeast { get; init; }
 
-    /// <summary>The most that the target allows; null when it allows any.</summary>
+    /// <summary>The goal's upper limit; null for none.</summary>
     public double? AtMost { get; init; }
 
-    /// <summary>What is held against the target: the median, unless the target speaks of another.</summary>
-    public double Value => Quantile(Values, Percentile);
-
-    /// <summary>Which part of the values the target speaks of: 0.5 is the median.</summary>
+    /// <summary>The quantile of the rounds that is reported: 0.5 is the median, and 1 the maximum.</summary>
     public double Percentile { get; init; } = 0.5;
 
-    /// <summary>Whether the target is met; null for what is told for information.</summary>
+    /// <summary>The reported value.</summary>
+    public double Value => Quantile(Values, Percentile);
+
+    /// <summary>Whether the goal is met; null without a goal.</summary>
     [JsonIgnore]
-    public bool? IsMet => AtLeast is null && AtMost is null ? null : Value >= (AtLeast ?? Value) && Value <= (AtMost ?? Value);
+    public bool? IsMet => AtLeast is null && AtMost is null
+        ? null
+        : (Ratio ?? Value) is var value && value >= (AtLeast ?? value) && value <= (AtMost ?? value);
 
-    /// <summary>The quotients of two series of the same rounds.</summary>
-    public static Figure Ratio(string name, IReadOnlyList<double> values, IReadOnlyList<double> references) =>
-        new(name, [.. values.Zip(references, (value, reference) => reference == 0 ? 0 : value / reference)]);
+    private double? Ratio => Baseline is null ? null : Value / Quantile(Baseline.Values, Percentile);
 
-    /// <summary>"0.83 × empty call (0.80 to 0.86)".</summary>
-    public override string ToString() => Values.Count > 1
-        ? $"{Short(Value)} {Name} ({Short(Values.Min())} to {Short(Values.Max())})"
-        : $"{Short(Value)} {Name}";
+    /// <summary>The headings of <see cref="ToCells"/>.</summary>
+    public static IReadOnlyList<string> Headings { get; } = ["what", "driver", "etcd", "ratio", "goal", "met"];
 
-    private static double Quantile(IReadOnlyList<double> values, double part)
+    /// <summary>Returns a quantile of some values; 0 if there are none.</summary>
+    public static double Quantile(IReadOnlyList<double> values, double part = 0.5)
     {
         double[] sorted = [.. values.Order()];
         return sorted.Length == 0 ? 0 : sorted[Math.Max(0, (int)Math.Ceiling(sorted.Length * part) - 1)];
     }
 
-    // Three digits say all that a small noisy machine knows.
-    private static string Short(double value) => value switch
-    {
-        >= 1000 => (Math.Round(value / Magnitude(value)) * Magnitude(value)).ToString("N0", CultureInfo.InvariantCulture),
-        >= 100 => value.ToString("F0", CultureInfo.InvariantCulture),
-        >= 10 => value.ToString("F1", CultureInfo.InvariantCulture),
-        _ => value.ToString("F2", CultureInfo.InvariantCulture),
-    };
+    /// <summary>Adds etcd's values and makes them the baseline.</summary>
+    public Figure AgainstEtcd(IReadOnlyList<double> etcd) => this with { Etcd = etcd, Baseline = new Baseline("etcd", etcd) };
 
-    private static double Magnitude(double value) => Math.Pow(10, Math.Floor(Math.Log10(value)) - 2);
+    /// <summary>Formats the row.</summary>
+    public string[] ToCells() =>
+    [
+        Name,
+        WithUnit(Round(Value)),
+        Etcd.Count == 0 ? "" : WithUnit(Round(Quantile(Etcd, Percentile))),
+        Ratio is { } ratio ? string.Create(CultureInfo.InvariantCulture, $"{ratio:F2} × {Baseline!.Name}") : "",
+        AtLeast is { } least ? Goal('≥', least) : AtMost is { } most ? Goal('≤', most) : "",
+        IsMet switch { true => "yes", false => "no", null => "" },
+    ];
+
+    // A small, noisy machine does not support more than three significant digits.
+    private static string Round(double value)
+    {
+        var step = value == 0 ? 1 : Math.Pow(10, Math.Floor(Math.Log10(Math.Abs(value))) - 2);
+        return Format(Math.Round(value / step) * step);
+    }
+
+    private static string Format(double value) => value.ToString("#,0.###", CultureInfo.InvariantCulture);
+
+    private string Goal(char sign, double limit) =>
+        $"{sign} {(Baseline is null ? WithUnit(Format(limit)) : $"{Format(limit)} × {Baseline.Name}")}";
+
+    private string WithUnit(string number) => $"{number} {Unit}".TrimEnd();
 }

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Vectron.PlacementDriver.Benchmarks.Results;
 
-/// <summary>The results file's form.</summary>
+/// <summary>Serializes <c>results.json</c>.</summary>
 [JsonSourceGenerationOptions(WriteIndented = true, PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
-[JsonSerializable(typeof(List<ScenarioResult>))]
+[JsonSerializable(typeof(RunResult))]
 internal sealed partial class ResultsJson : JsonSerializerContext;

@@ -4,10 +4,10 @@ using Vectron.PlacementDriver.Cluster.Tests;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
-/// <summary>P8: the leader is killed again and again while clients write through all nodes.</summary>
-internal sealed class Failover() : Scenario("failover", "P8", "the leader of three nodes killed under writes")
+/// <summary>Kills the leader repeatedly while clients write through all nodes.</summary>
+internal sealed class Failover() : Scenario("failover", "the pause in writes when the leader of three nodes is killed")
 {
-    private const int KillsPerRound = 3;
+    private const int KillsPerRound = 5;
     private const int WritesBetweenKills = 60;
 
     /// <inheritdoc/>
@@ -19,12 +19,12 @@ internal sealed class Failover() : Scenario("failover", "P8", "the leader of thr
             violations += await KillLeadersAsync(run, gaps);
         }
 
-        run.Keep(new Figure("s without an acknowledged write, median", gaps) { AtMost = 1.2 });
-        run.Keep(new Figure("s, 99th percentile", gaps) { AtMost = 2, Percentile = 0.99 });
-        run.Keep(new Figure("stale or lost", [violations]) { AtMost = 0 });
+        run.Keep(new Figure("pause in writes when the leader is killed", gaps, "s") { AtMost = 1.2 });
+        run.Keep(new Figure($"longest pause in {gaps.Count} kills", gaps, "s") { AtMost = 2, Percentile = 1 });
+        run.Keep(new Figure("stale reads or lost writes in these kills", [violations]) { AtMost = 0 });
     }
 
-    // Each write adds a shard to the only worker, which can hold about 12,000. So every round has a cluster of its own.
+    // Each write adds a shard to the only worker, which can hold about 12,000. So each round uses a new cluster.
     private static async Task<int> KillLeadersAsync(ScenarioRun run, List<double> gaps)
     {
         await using var cluster = await ProcessCluster.StartAsync(3, "-shards-per-collection", "1", "-unhealthy-after", "1h");

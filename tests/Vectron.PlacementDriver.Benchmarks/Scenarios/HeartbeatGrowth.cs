@@ -8,10 +8,10 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
 /// <summary>
-/// P5: what a heartbeat costs a node's processor as the cluster grows, every worker hosting as much as before. An entry
-/// of 64 heartbeats of workers far apart is decoded and applied, as each node does after its commit.
+/// Measures a heartbeat's processor time as the cluster grows, with the same number of replicas per worker. It decodes and
+/// applies entries of 64 heartbeats, as each node does after a commit.
 /// </summary>
-internal sealed class HeartbeatGrowth() : Scenario("heartbeat-growth", "P5", "a heartbeat's cost from 10 to 100,000 workers")
+internal sealed class HeartbeatGrowth() : Scenario("heartbeat-growth", "a heartbeat's cost from 10 to 100,000 workers")
 {
     private const int BeatsPerEntry = 64;
     private const int EntriesPerRound = 64;
@@ -33,16 +33,19 @@ internal sealed class HeartbeatGrowth() : Scenario("heartbeat-growth", "P5", "a 
             var state = GrownState.Of(size, run.Say);
             largest = Measure(state, run.Rounds);
             smallest ??= largest;
-            var median = new Figure("", largest).Value;
+            var median = Figure.Quantile(largest);
             byWorkers.Add(new CurvePoint(size, median));
             byShards.Add(new CurvePoint(state.Machine.Current.Shards.Count, median));
-            run.Say(FormattableString.Invariant($"{size} workers: {median:F1} µs a heartbeat"));
+            run.Say(FormattableString.Invariant($"{size} workers: {median:F1} µs per heartbeat"));
         }
 
-        run.Keep(Figure.Ratio(FormattableString.Invariant($"× the cost at {Sizes[0]} workers, at {run.MaxWorkers:N0} workers and {run.MaxWorkers * 10:N0} shards"), largest, smallest!) with { AtMost = 1.5 });
-        run.Keep(new Figure("µs a heartbeat that reports 30 replicas, at the largest", largest));
+        run.Keep(new Figure(FormattableString.Invariant($"heartbeat with 30 replicas among {run.MaxWorkers:N0} workers"), largest, "µs")
+        {
+            Baseline = new($"{Sizes[0]} workers", smallest!),
+            AtMost = 1.5,
+        });
         run.Keep(new Curve(
-            "heartbeat-growth", "A heartbeat's cost, 30 replicas a worker", "how many", "µs of processor time", true,
+            "heartbeat-growth", "A heartbeat's cost, 30 replicas a worker", "count", "µs of processor time", true,
             [new CurveLine("workers", byWorkers), new CurveLine("shards", byShards)]));
         return Task.CompletedTask;
     }
@@ -58,7 +61,7 @@ internal sealed class HeartbeatGrowth() : Scenario("heartbeat-growth", "P5", "a 
             entries[i] = bytes.WrittenSpan.ToArray();
         }
 
-        // Until the code is compiled for good; afterwards the smallest size would be measured with worse code than the largest.
+        // Let the JIT compiler finish, or the smallest size would be measured with slower code than the largest.
         for (var warmUp = Stopwatch.StartNew(); warmUp.Elapsed < WarmUp;)
         {
             ApplyAll(state, entries);
@@ -84,6 +87,6 @@ internal sealed class HeartbeatGrowth() : Scenario("heartbeat-growth", "P5", "a 
         }
     }
 
-    // Workers that stand far apart in every order, so that no cache line helps.
+    // Picks workers that are far apart, so that the processor cache does not help.
     private static ulong Spread(int i, int workers) => (ulong)((i * 7_919L % workers) + 1);
 }

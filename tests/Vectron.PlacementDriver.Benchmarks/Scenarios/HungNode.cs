@@ -4,15 +4,15 @@ using Vectron.PlacementDriver.Cluster.Tests;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
-/// <summary>P9: a follower is stopped with SIGSTOP: its connections stay open and nothing answers.</summary>
-internal sealed class HungNode() : LoadScenario("hung-node", "P9", "commits beside a hung follower")
+/// <summary>Stops a follower with SIGSTOP, so that its connections stay open but it never answers.</summary>
+internal sealed class HungNode() : Scenario("hung-node", "commit latency while a follower hangs")
 {
     private static readonly LoadShape Shape = new(Connections: 4, Streams: 4, WithLatencies: true);
 
     /// <inheritdoc/>
     public override async Task RunAsync(ScenarioRun run)
     {
-        await using var lab = await Lab.StartAsync(run);
+        await using var lab = await Lab.StartAsync();
         var leader = lab.Leader.Addresses.Grpc;
         var (healthy, hung, hungP99) = (run.Series(), run.Series(), run.Series());
         await run.RoundsAsync(async () =>
@@ -34,7 +34,7 @@ internal sealed class HungNode() : LoadScenario("hung-node", "P9", "commits besi
             return FormattableString.Invariant($"median {hung[^1]:F2} ms, healthy {healthy[^1]:F2} ms");
         });
         await lab.CheckLeaderAsync(run);
-        run.Keep(Figure.Ratio("× the healthy median", hung, healthy) with { AtMost = 1.5 });
-        run.Keep(new Figure("ms p99 beside the hung node", hungP99));
+        run.Keep(new Figure("median commit while a follower hangs", hung, "ms") { Baseline = new("healthy", healthy), AtMost = 1.5 });
+        run.Keep(new Figure("p99 commit while a follower hangs", hungP99, "ms"));
     }
 }

@@ -1,38 +1,54 @@
+using System.Diagnostics;
+using Vectron.PlacementDriver.Benchmarks.References;
 using Vectron.PlacementDriver.Benchmarks.Results;
-using Vectron.PlacementDriver.Cluster.Tests;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
-/// <summary>P11: what three nodes use that nobody asks anything.</summary>
-internal sealed class Idle() : Scenario("idle", "P11", "processor and memory of an idle cluster of three")
+/// <summary>Measures the memory and processor time of idle nodes, and then how long the status command takes.</summary>
+internal sealed class Idle() : Scenario("idle", "an idle cluster of three and its status command, compared with etcd")
 {
     private const double Percent = 100;
+    private const int CommandsPerRound = 5;
 
-    // What nobody asks anything still calls its own methods ten times a second, and each is compiled twice more on the way.
-    private static readonly TimeSpan CompileTime = TimeSpan.FromSeconds(45);
+    // An idle node calls its methods rarely, so the JIT compiler needs longer to finish than under load.
+    private const int WarmUps = 2;
 
     /// <inheritdoc/>
     public override async Task RunAsync(ScenarioRun run)
     {
-        await using var cluster = await ProcessCluster.StartAsync(3);
-        await cluster.EnrollWorkerAsync();
-        run.Say("waiting until the nodes have compiled what they use");
-        await Task.Delay(CompileTime, run.Cancellation);
-        var (processor, memory) = (run.Series(), run.Series());
-        await run.RoundsAsync(async () =>
-        {
-            var before = cluster.Nodes.Select(node => ProcessUsage.ProcessorSeconds(node.ProcessId)).ToArray();
-            await Task.Delay(run.Duration, run.Cancellation);
-            for (var i = 0; i < cluster.Nodes.Count; i++)
-            {
-                var node = cluster.Nodes[i].ProcessId;
-                processor.Add((ProcessUsage.ProcessorSeconds(node) - before[i]) / run.Duration.TotalSeconds * Percent);
-                memory.Add(ProcessUsage.ResidentMegabytes(node));
-            }
+        await using var lab = await Lab.StartAsync();
+        await using var etcd = await EtcdCluster.StartAsync();
+        int[] nodes = [.. lab.Cluster.Nodes.Select(node => node.ProcessId)];
+        run.Say("waiting");
+        await Task.Delay(run.WarmUp * WarmUps, run.Cancellation);
+        var period = run.Duration * run.Rounds;
+        var shares = await Task.WhenAll(MeasureProcessorAsync(run, nodes, period), MeasureProcessorAsync(run, etcd.ProcessIds, period));
+        run.Keep(new Figure("resident memory of an idle node", Resident(nodes), "MB") { Etcd = Resident(etcd.ProcessIds), AtMost = 60 });
+        run.Keep(new Figure("processor time of an idle node", shares[0], "% of a core") { Etcd = shares[1], AtMost = 3 });
 
-            return FormattableString.Invariant($"{processor.TakeLast(cluster.Nodes.Count).Max():F1} % of a core, {memory.TakeLast(cluster.Nodes.Count).Max():F0} MB");
-        });
-        run.Keep(new Figure("% of a core per node", processor) { AtMost = 3 });
-        run.Keep(new Figure("MB resident per node", memory) { AtMost = 150 });
+        List<double> status = [], etcdStatus = [];
+        while (status.Count < run.Rounds * CommandsPerRound)
+        {
+            status.Add(await TimeAsync([Programs.Cli, "status", "--address", lab.Leader.Addresses.Grpc]));
+            etcdStatus.Add(await TimeAsync(["etcdctl", "endpoint", "status", "--cluster", "--endpoints", etcd.Leader]));
+        }
+
+        run.Keep(new Figure("`vectron-pd status`", status, "ms") { Etcd = etcdStatus, AtMost = 60 });
+    }
+
+    private static double[] Resident(IEnumerable<int> processIds) => [.. processIds.Select(id => ProcessUsage.ResidentMegabytes(id))];
+
+    private static async Task<double[]> MeasureProcessorAsync(ScenarioRun run, IReadOnlyList<int> processIds, TimeSpan period)
+    {
+        double[] before = [.. processIds.Select(ProcessUsage.ProcessorSeconds)];
+        await Task.Delay(period, run.Cancellation);
+        return [.. processIds.Select((id, i) => (ProcessUsage.ProcessorSeconds(id) - before[i]) / period.TotalSeconds * Percent)];
+    }
+
+    private static async Task<double> TimeAsync(string[] command)
+    {
+        var watch = Stopwatch.StartNew();
+        _ = await Programs.RunAsync(command);
+        return watch.Elapsed.TotalMilliseconds;
     }
 }

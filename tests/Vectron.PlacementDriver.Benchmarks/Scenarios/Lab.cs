@@ -1,66 +1,50 @@
 using Vectron.PlacementDriver.Benchmarks.Load;
-using Vectron.PlacementDriver.Benchmarks.References;
 using Vectron.PlacementDriver.Cluster.Tests;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
-/// <summary>Three real nodes with one worker and one collection, and beside them what they are compared with.</summary>
+/// <summary>Three real nodes with one worker and one collection of 16 shards.</summary>
 internal sealed class Lab : IAsyncDisposable
 {
-    private readonly ProcessCluster cluster;
-    private readonly EmptyCallProcess empty;
-    private readonly EtcdCluster? etcd;
-
-    private Lab(ProcessCluster cluster, EmptyCallProcess empty, EtcdCluster? etcd, DriverProcess leader)
-    {
-        this.cluster = cluster;
-        this.empty = empty;
-        this.etcd = etcd;
-        Leader = leader;
-    }
+    private Lab(ProcessCluster cluster, DriverProcess leader) => (Cluster, Leader) = (cluster, leader);
 
     /// <summary>A lookup by vector id.</summary>
     public static GrpcPayload GetWorker { get; } = GrpcPayload.Placement(
         nameof(PlacementService.PlacementServiceClient.GetWorker), new GetWorkerRequest { Collection = "docs", VectorId = "vec-1" });
 
-    /// <summary>A sign of life of the one worker, which runs none of its shards: that is written.</summary>
+    /// <summary>The worker registers again, as it does after a restart.</summary>
+    public static GrpcPayload Registration { get; } = GrpcPayload.Placement(
+        nameof(PlacementService.PlacementServiceClient.RegisterWorker),
+        new RegisterWorkerRequest { GrpcAddress = "127.0.0.1:6201", RaftAddress = "127.0.0.1:7201" });
+
+    /// <summary>A heartbeat that reports none of the worker's shards as running, so it must be written to the log.</summary>
     public static GrpcPayload Heartbeat { get; } = GrpcPayload.Placement(
         nameof(PlacementService.PlacementServiceClient.Heartbeat), new HeartbeatRequest { WorkerId = "1" });
 
-    /// <summary>The node that led when the scenario began.</summary>
+    /// <summary>The node that was the leader at the start.</summary>
     public DriverProcess Leader { get; }
 
-    /// <summary>A node that did not lead.</summary>
-    public DriverProcess Follower => cluster.Nodes.First(node => node != Leader);
+    /// <summary>A node that was a follower at the start.</summary>
+    public DriverProcess Follower => Cluster.Nodes.First(node => node != Leader);
 
     /// <summary>The nodes.</summary>
-    public ProcessCluster Cluster => cluster;
+    public ProcessCluster Cluster { get; }
 
-    /// <summary>The empty call's address.</summary>
-    public string EmptyCall => empty.Address;
-
-    /// <summary>The address of etcd's leader; null when there is no etcd.</summary>
-    public string? Etcd => etcd?.Leader;
-
-    /// <summary>Starts everything.</summary>
-    /// <param name="run">Told progress; told when etcd was wanted and is missing.</param>
-    /// <param name="withEtcd">Whether the scenario compares with etcd.</param>
-    public static async Task<Lab> StartAsync(ScenarioRun run, bool withEtcd = false)
+    /// <summary>Starts the nodes, registers the worker and creates the collection.</summary>
+    public static async Task<Lab> StartAsync()
     {
-        run.Say("starting three nodes");
         var cluster = await ProcessCluster.StartAsync(3, "-unhealthy-after", "1h");
         try
         {
+            // A new cluster starts at the first feature level, and raises it a moment later.
+            _ = await Eventually.ResultAsync(
+                () => cluster.Nodes[0].Operator.GetClusterStatusAsync(new GetClusterStatusRequest()).ResponseAsync,
+                status => status.FeatureLevel == status.NewestFeatureLevel);
             await cluster.EnrollWorkerAsync();
             await cluster.Nodes[0].Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
-            var etcd = withEtcd && EtcdCluster.IsInstalled ? await EtcdCluster.StartAsync() : null;
-            if (withEtcd && etcd is null)
-            {
-                run.Note(EtcdCluster.HowToInstall);
-            }
-
-            return new Lab(cluster, await EmptyCallProcess.StartAsync(), etcd, await cluster.LeaderAsync());
+            return new Lab(cluster, await cluster.LeaderAsync());
         }
         catch
         {
@@ -69,8 +53,8 @@ internal sealed class Lab : IAsyncDisposable
         }
     }
 
-    /// <summary>The one worker runs and leads all of its shards from now on.</summary>
-    /// <returns>What it reports with every beat.</returns>
+    /// <summary>Reports that the worker runs and leads all its shards.</summary>
+    /// <returns>That heartbeat. Repeating it changes nothing.</returns>
     public async Task<GrpcPayload> LeadAllAsync()
     {
         var status = await Leader.Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "docs" });
@@ -85,24 +69,15 @@ internal sealed class Lab : IAsyncDisposable
         return GrpcPayload.Placement(nameof(PlacementService.PlacementServiceClient.Heartbeat), heartbeat);
     }
 
-    /// <summary>Says so when leadership moved meanwhile: what was measured on the leader was not.</summary>
+    /// <summary>Adds a note if leadership has moved, because the load then went to a follower.</summary>
     public async Task CheckLeaderAsync(ScenarioRun run)
     {
-        if (await cluster.LeaderAsync() != Leader)
+        if (await Cluster.LeaderAsync() != Leader)
         {
             run.Note("leadership moved during the run");
         }
     }
 
     /// <inheritdoc/>
-    public async ValueTask DisposeAsync()
-    {
-        await empty.DisposeAsync();
-        if (etcd is not null)
-        {
-            await etcd.DisposeAsync();
-        }
-
-        await cluster.DisposeAsync();
-    }
+    public ValueTask DisposeAsync() => Cluster.DisposeAsync();
 }

@@ -6,12 +6,12 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
-/// <summary>P7, second half: a real node that holds 100,000 workers and 1,000,000 shards, its memory and its restart.</summary>
-internal sealed class LargeRestart() : Scenario("large-restart", "P7", "memory and restart of a node with 100,000 workers and 1,000,000 shards")
+/// <summary>Measures the memory and restart time of one node with 100,000 workers and 1,000,000 shards.</summary>
+internal sealed class LargeRestart() : Scenario("large-restart", "memory and restart of a node with 100,000 workers and 1,000,000 shards")
 {
     private const int ShardsPerWorker = 10;
     private const int MaxShardsPerCollection = 4_000;
-    private const int MaxRestarts = 2;
+    private const int MaxRestarts = 3;
     private const int CallsAtOnce = 512;
     private const double MaxMegabytes = 1_500;
     private const double MaxSeconds = 6;
@@ -26,7 +26,7 @@ internal sealed class LargeRestart() : Scenario("large-restart", "P7", "memory a
         await FillAsync(run, node.Client);
         var filled = ProcessUsage.ResidentMegabytes(node.ProcessId);
         await RestAsync(run, node);
-        List<double> seconds = [], resident = [], highest = [];
+        List<double> seconds = [], highest = [];
         for (var i = 1; i <= Math.Min(run.Rounds, MaxRestarts); i++)
         {
             await node.KillAsync();
@@ -34,25 +34,24 @@ internal sealed class LargeRestart() : Scenario("large-restart", "P7", "memory a
             node.Start();
             await node.WaitUntilReadyAsync();
             seconds.Add(watch.Elapsed.TotalSeconds);
-            resident.Add(ProcessUsage.ResidentMegabytes(node.ProcessId));
             highest.Add(ProcessUsage.ResidentMegabytes(node.ProcessId, most: true));
-            run.Say(FormattableString.Invariant($"restart {i}: {seconds[^1]:F1} s, {resident[^1]:F0} MB"));
+            run.Say(FormattableString.Invariant($"restart {i}: {seconds[^1]:F1} s, {highest[^1]:F0} MB"));
         }
 
-        run.Keep(new Figure("MB resident after the restart", resident) { AtMost = MaxMegabytes });
-        run.Keep(new Figure("MB resident at most", highest) { AtMost = MaxMegabytes });
-        run.Keep(new Figure("MB resident after all was written", [filled]) { AtMost = MaxMegabytes });
-        run.Keep(new Figure("s from start to serving", seconds) { AtMost = MaxSeconds });
+        var size = FormattableString.Invariant($"node with {run.MaxWorkers:N0} workers and {run.MaxWorkers * ShardsPerWorker:N0} shards");
+        run.Keep(new Figure($"{size}: restart", seconds, "s") { AtMost = MaxSeconds });
+        run.Keep(new Figure("its peak memory during a restart", highest, "MB") { AtMost = MaxMegabytes });
+        run.Keep(new Figure("its memory after all shards were created", [filled], "MB") { AtMost = MaxMegabytes });
     }
 
     private static int ShardsPerCollection(ScenarioRun run) => Math.Min(run.MaxWorkers * ShardsPerWorker, MaxShardsPerCollection);
 
-    // A flag allows no more workers than fit a list of the clients' message size; a setting of the running cluster does.
+    // The flag only allows as many workers as fit into one ListWorkers response. The cluster setting allows more.
     private static async Task AllowAsync(ScenarioRun run, DriverProcess node) => await node.Operator.UpdateSettingsAsync(
         new UpdateSettingsRequest { Values = { ["max_workers"] = run.MaxWorkers }, By = "benchmark" },
         cancellationToken: run.Cancellation);
 
-    // Writes a little, as every cluster does, until a snapshot has replaced the log of the creations.
+    // Keeps writing a little, as a real cluster does, until a snapshot covers all shards.
     private static async Task RestAsync(ScenarioRun run, DriverProcess node)
     {
         run.Say("waiting for a snapshot of everything");

@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
-/// <summary>Who led each shard of a collection at each revision, by one node's stream of everything.</summary>
+/// <summary>Records the leader of each shard of a collection at each revision, from one node's watch stream.</summary>
 internal sealed class LeaderWitness : IAsyncDisposable
 {
     private readonly CancellationTokenSource end = new();
@@ -21,7 +21,7 @@ internal sealed class LeaderWitness : IAsyncDisposable
         watching = WatchAsync(collection);
     }
 
-    /// <summary>How many routes of these tables name another worker than the one that led at their revision.</summary>
+    /// <summary>Counts the routes that do not name the shard's leader at their table's revision.</summary>
     public async Task<long> CountWrongAsync(IReadOnlyList<RoutingTable> tables, IReadOnlyDictionary<ulong, string> addresses)
     {
         await Eventually.TrueAsync(
@@ -67,7 +67,7 @@ internal sealed class LeaderWitness : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // Told to end.
+            // The witness was disposed.
         }
     }
 }

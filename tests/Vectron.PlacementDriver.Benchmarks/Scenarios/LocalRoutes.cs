@@ -9,11 +9,10 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
 /// <summary>
-/// W2: lookups of a gateway by the client library, on one thread, while shard leaders change ten times a second. Each
-/// answer's shard is held against what the driver answered for that vector; each table, and so each address, against another
-/// node's stream of everything at the table's revision.
+/// Measures lookups in the client library's routing table, on one thread, while shard leaders change ten times a second.
+/// Each shard is checked against the driver's answer, and each table against another node's watch stream at the same revision.
 /// </summary>
-internal sealed class LocalRoutes() : Scenario("local-routes", "W2", "lookups by the client library's table of routes")
+internal sealed class LocalRoutes() : Scenario("local-routes", "lookups in the client library's routing table")
 {
     private const string Collection = "routes";
     private const int Vectors = 2_000;
@@ -46,9 +45,9 @@ internal sealed class LocalRoutes() : Scenario("local-routes", "W2", "lookups by
             wrong.Add(mistaken + await witness.CountWrongAsync(seen, workers));
             return FormattableString.Invariant($"{lookups[^1]:F0} lookups/s by {tables[^1]} tables, {wrong[^1]} wrong");
         });
-        run.Keep(new Figure("lookups/s on one thread", lookups) { AtLeast = 1_000_000 });
+        run.Keep(new Figure("local lookups a second on one thread", lookups) { AtLeast = 1_000_000 });
         run.Keep(new Figure("wrong answers", wrong) { AtMost = 0, Percentile = 1 });
-        run.Keep(new Figure("tables, one per change", tables));
+        run.Keep(new Figure("routing tables seen", tables));
     }
 
     private static (long Count, double Seconds, long Wrong, List<RoutingTable> Tables) Look(
@@ -106,7 +105,7 @@ internal sealed class LocalRoutes() : Scenario("local-routes", "W2", "lookups by
         return (vectors, owners);
     }
 
-    // All workers hold all shards: any of them can be said to lead.
+    // All workers hold all shards: any of them can be reported as the leader.
     private static async Task ChangeLeadersAsync(
         PlacementService.PlacementServiceClient driver, Dictionary<ulong, string> workers, ulong[] shards, CancellationToken end)
     {
@@ -117,13 +116,13 @@ internal sealed class LocalRoutes() : Scenario("local-routes", "W2", "lookups by
             for (var i = 0; await timer.WaitForNextTickAsync(end); i++)
             {
                 var leader = ids[(i + (i / shards.Length)) % ids.Length];
-                var told = new HeartbeatRequest
+                var heartbeat = new HeartbeatRequest
                 {
                     WorkerId = leader.ToString(CultureInfo.InvariantCulture),
                     RunningShards = { shards },
                     ShardLeaderInfo = { new ShardLeaderInfo { ShardId = shards[i % shards.Length], LeaderId = leader } },
                 };
-                await driver.HeartbeatAsync(told, cancellationToken: CancellationToken.None);
+                await driver.HeartbeatAsync(heartbeat, cancellationToken: CancellationToken.None);
             }
         }
         catch (OperationCanceledException)

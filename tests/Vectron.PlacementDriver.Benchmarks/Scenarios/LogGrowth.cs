@@ -3,8 +3,8 @@ using Vectron.PlacementDriver.Benchmarks.Results;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
-/// <summary>P12: the data directories while heartbeats pour in.</summary>
-internal sealed class LogGrowth() : LoadScenario("log-growth", "P12", "size of the data directory under steady writes")
+/// <summary>Measures the size of the data directories under constant writes.</summary>
+internal sealed class LogGrowth() : Scenario("log-growth", "size of the data directory under steady writes")
 {
     private const double MiB = 1024 * 1024;
     private const double Allowance = 64 * MiB;
@@ -15,7 +15,7 @@ internal sealed class LogGrowth() : LoadScenario("log-growth", "P12", "size of t
     /// <inheritdoc/>
     public override async Task RunAsync(ScenarioRun run)
     {
-        await using var lab = await Lab.StartAsync(run);
+        await using var lab = await Lab.StartAsync();
         var (sizes, shares) = (run.Series(), run.Series());
         await run.RoundsAsync(async () =>
         {
@@ -41,8 +41,8 @@ internal sealed class LogGrowth() : LoadScenario("log-growth", "P12", "size of t
             sizes.Add(largest / MiB);
             return FormattableString.Invariant($"at most {sizes[^1]:F0} MiB");
         });
-        run.Keep(new Figure("of what is allowed, at its largest", [shares.Max()]) { AtMost = 1 });
-        run.Keep(new Figure("MiB at most", sizes));
+        run.Keep(new Figure("largest data directory, as a share of 4 × the snapshot + 64 MiB", [shares.Max()]) { AtMost = 1 });
+        run.Keep(new Figure("largest data directory", sizes, "MiB"));
     }
 
     private static (double All, double Snapshot) Measure(string directory)
@@ -57,7 +57,7 @@ internal sealed class LogGrowth() : LoadScenario("log-growth", "P12", "size of t
             }
             catch (FileNotFoundException)
             {
-                // Deleted since it was listed: that is what compaction does.
+                // Compaction deleted the file after it was listed.
             }
         }
 

@@ -3,17 +3,15 @@ using Vectron.PlacementDriver.Benchmarks.Results;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
-/// <summary>
-/// Heartbeats offered up to three times what can be carried out. A paced probe beside them tells what a caller sees.
-/// </summary>
-internal sealed class Overload() : LoadScenario("overload", "", "goodput and latency from a quarter of capacity to three times it")
+/// <summary>Offers heartbeats at up to three times the cluster's capacity, while a probe measures what a caller sees.</summary>
+internal sealed class Overload() : Scenario("overload", "goodput and latency from a quarter of capacity to three times it")
 {
     private const int MaxWarmUps = 20;
     private const int SteadyRounds = 2;
     private const double Growth = 1.05;
 
-    // The compiler's last look at a method may come after half a minute of load.
-    private const int LeastWarmUps = 8;
+    // The JIT compiler may still optimize a method after half a minute of load.
+    private const int MinWarmUps = 8;
 
     private static readonly double[] Shares = [0.25, 0.5, 0.75, 1, 1.5, 2, 2.5, 3];
 
@@ -22,13 +20,13 @@ internal sealed class Overload() : LoadScenario("overload", "", "goodput and lat
     /// <inheritdoc/>
     public override async Task RunAsync(ScenarioRun run)
     {
-        await using var lab = await Lab.StartAsync(run);
+        await using var lab = await Lab.StartAsync();
         var leader = lab.Leader.Addresses.Grpc;
         var capacity = await FindCapacityAsync(run, leader);
         List<CurvePoint> good = [], p99 = [], readP99 = [];
         foreach (var share in Shares)
         {
-            // Enough streams that the generator waits for nobody: what is offered does not depend on what is answered.
+            // With this many streams, the offered rate does not depend on how fast the node answers.
             var offered = new LoadShape(Connections: 64, Streams: 100, CallsPerSecond: capacity * share);
             await using var probe = Probe.Start(lab.Leader.Client, run.Cancellation);
             var result = await run.Generator.RunAsync(leader, Lab.Heartbeat, offered, mayRefuse: true);
@@ -37,27 +35,26 @@ internal sealed class Overload() : LoadScenario("overload", "", "goodput and lat
             p99.Add(new CurvePoint(capacity * share, seen.HeartbeatP99Ms));
             readP99.Add(new CurvePoint(capacity * share, seen.LookupP99Ms));
             run.Say(FormattableString.Invariant(
-                $"{share:F2} × capacity: {result.GoodPerSecond:F0}/s carried out of {result.CallsPerSecond:F0}/s answered; {seen}"));
+                $"{share:F2} × capacity: {result.GoodPerSecond:F0}/s succeeded of {result.CallsPerSecond:F0}/s answered; {seen}"));
         }
 
         var recovery = await Probe.UntilCalmAsync(lab.Leader.Client, run.Cancellation);
         await lab.CheckLeaderAsync(run);
-        run.Keep(new Figure("heartbeats/s at capacity", [capacity]));
-        run.Keep(new Figure("of capacity carried out at three times the load", [good[^1].Up / capacity]) { AtLeast = 0.7 });
-        run.Keep(new Figure("s until calm when the load has gone", [recovery.TotalSeconds]) { AtMost = 5 });
+        run.Keep(new Figure("heartbeats a second at three times the capacity", [good[^1].Y]) { Baseline = new("capacity", [capacity]), AtLeast = 0.7 });
+        run.Keep(new Figure("recovery after the load ends", [recovery.TotalSeconds], "s") { AtMost = 5 });
         run.Keep(new Curve(
-            "overload-goodput", "Heartbeats carried out", "offered per second", "carried out per second", false,
+            "overload-goodput", "Successful heartbeats", "offered per second", "successful per second", false,
             [new CurveLine("goodput", good)]));
         run.Keep(new Curve(
-            "overload-latency", "What a caller waits", "offered heartbeats per second", "p99, ms", false,
+            "overload-latency", "Latency", "offered heartbeats per second", "p99, ms", false,
             [new CurveLine("heartbeat, answered", p99), new CurveLine("GetWorker", readP99)]));
     }
 
-    // A cold node carries out a quarter of what a warm one does: capacity is what has stopped growing.
+    // A cold JIT-compiled node has a quarter of its final capacity, so measure until the rate stops growing.
     private static async Task<double> FindCapacityAsync(ScenarioRun run, string leader)
     {
         var (best, steady) = (0d, 0);
-        for (var round = 1; round <= MaxWarmUps && (round <= LeastWarmUps || steady < SteadyRounds); round++)
+        for (var round = 1; round <= MaxWarmUps && (round <= MinWarmUps || steady < SteadyRounds); round++)
         {
             var rate = (await run.Generator.RunAsync(leader, Lab.Heartbeat, Closed)).GoodPerSecond;
             run.Say(FormattableString.Invariant($"finding the capacity: {rate:F0}/s"));

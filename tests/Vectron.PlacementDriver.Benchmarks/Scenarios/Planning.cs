@@ -8,36 +8,40 @@ using Vectron.PlacementDriver.Domain.Scheduling;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
-/// <summary>P10: what the leader's planner takes, beside the state machine, in a large cluster.</summary>
-internal sealed class Planning() : Scenario("plan", "P10", "planning for 10,000 workers and 100,000 shards")
+/// <summary>Measures the leader's planner in a large cluster.</summary>
+internal sealed class Planning() : Scenario("plan", "planning for 10,000 workers and 100,000 shards")
 {
     private const int Workers = 10_000;
     private const double MaxMilliseconds = 200;
 
-    // The compiler has optimized the planner by then.
+    // Enough calls for the JIT compiler to optimize the planner.
     private const int WarmUps = 30;
 
     /// <inheritdoc/>
     public override Task RunAsync(ScenarioRun run)
     {
         var states = new PlannedStates(Workers, run.Say);
-        Measure(run, "ms while nothing has to move", states.Balanced, state => MovePlanner.Plan(state));
-        Measure(run, "ms with the loads of 300,000 replicas", states.Weighed, state => MovePlanner.Plan(state));
-        Measure(run, "ms for all moves after 100 deaths", states.HundredDead, MovePlanner.PlanWhole);
-        Measure(run, "ms for all moves of 100 draining", states.HundredDraining, MovePlanner.PlanWhole);
-        Measure(run, "ms for all moves to 100 new", states.HundredNew, MovePlanner.PlanWhole);
-        Measure(run, "ms to spread over a new zone", states.ZoneAdded, state => MovePlanner.Plan(state));
-        Measure(run, "ms while new replicas might be empty", states.ZoneAddedWithoutProof, state => MovePlanner.Plan(state));
-        Measure(run, "ms for the answer to plan", states.Balanced, state => MovePlan.Next(state).Describe(state));
-        Measure(run, "ms for the answer to plan after 100 deaths", states.HundredDead, state => MovePlan.Next(state).Describe(state));
-        Measure(run, "ms for the answer to plan with a new zone", states.ZoneAdded, state => MovePlan.Next(state).Describe(state));
-        Measure(run, "ms for the health report", states.HundredDead, HealthReport.Of);
+        Figure[] cases =
+        [
+            Measure(run, "nothing has to move", states.Balanced, state => MovePlanner.Plan(state)),
+            Measure(run, "loads of 300,000 replicas", states.Weighed, state => MovePlanner.Plan(state)),
+            Measure(run, "100 dead workers", states.HundredDead, MovePlanner.PlanWhole),
+            Measure(run, "100 draining workers", states.HundredDraining, MovePlanner.PlanWhole),
+            Measure(run, "100 new workers", states.HundredNew, MovePlanner.PlanWhole),
+            Measure(run, "a new zone", states.ZoneAdded, state => MovePlanner.Plan(state)),
+            Measure(run, "new replicas might be empty", states.ZoneAddedWithoutProof, state => MovePlanner.Plan(state)),
+            Measure(run, "`plan` command", states.Balanced, state => MovePlan.Next(state).Describe(state)),
+            Measure(run, "`plan` command, 100 dead workers", states.HundredDead, state => MovePlan.Next(state).Describe(state)),
+            Measure(run, "`plan` command, a new zone", states.ZoneAdded, state => MovePlan.Next(state).Describe(state)),
+            Measure(run, "health report", states.HundredDead, HealthReport.Of),
+        ];
+        var slowest = cases.MaxBy(figure => figure.Value)!;
+        run.Keep(slowest with { Name = $"{Description}, slowest case ({slowest.Name})" });
         return Task.CompletedTask;
     }
 
-    private static void Measure<T>(ScenarioRun run, string name, PlacementSnapshot state, Func<PlacementSnapshot, T> plan)
+    private static Figure Measure<T>(ScenarioRun run, string name, PlacementSnapshot state, Func<PlacementSnapshot, T> plan)
     {
-        run.Say(name);
         for (var i = 0; i < WarmUps; i++)
         {
             run.Cancellation.ThrowIfCancellationRequested();
@@ -52,6 +56,7 @@ internal sealed class Planning() : Scenario("plan", "P10", "planning for 10,000 
             took.Add(watch.Elapsed.TotalMilliseconds);
         }
 
-        run.Keep(new Figure(name, took) { AtMost = MaxMilliseconds });
+        run.Say(FormattableString.Invariant($"{name}: {Figure.Quantile(took):F1} ms"));
+        return new Figure(name, took, "ms") { AtMost = MaxMilliseconds };
     }
 }

@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
-/// <summary>A few calls at a steady pace beside a load: what a caller sees of it.</summary>
+/// <summary>Makes a few calls at a constant rate during a load test, to measure what a caller sees.</summary>
 internal sealed class Probe : IAsyncDisposable
 {
     private const double Percentile = 0.99;
@@ -30,10 +30,10 @@ internal sealed class Probe : IAsyncDisposable
 
     private static CallOptions Limited => new(deadline: DateTime.UtcNow + CallLimit);
 
-    /// <summary>Starts to call.</summary>
+    /// <summary>Starts the calls.</summary>
     public static Probe Start(PlacementService.PlacementServiceClient client, CancellationToken cancellationToken) => new(client, cancellationToken);
 
-    /// <summary>Calls one after the other until twenty in a row were answered quickly; how long that took.</summary>
+    /// <summary>Measures the time until twenty consecutive calls are answered quickly.</summary>
     public static async Task<TimeSpan> UntilCalmAsync(PlacementService.PlacementServiceClient client, CancellationToken cancellationToken)
     {
         var start = Stopwatch.StartNew();
@@ -55,7 +55,7 @@ internal sealed class Probe : IAsyncDisposable
         return start.Elapsed;
     }
 
-    /// <summary>Ends the calls and says what they saw.</summary>
+    /// <summary>Stops the calls and returns their results.</summary>
     public async Task<ProbeReport> StopAsync()
     {
         await stopping.CancelAsync();

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
-/// <summary>What a process used, from Linux's /proc.</summary>
+/// <summary>Reads a process's resource usage from Linux's /proc.</summary>
 internal static class ProcessUsage
 {
     private const double TicksPerSecond = 100;
@@ -13,20 +13,20 @@ internal static class ProcessUsage
     /// <summary>Processor seconds used since it started.</summary>
     public static double ProcessorSeconds(int processId)
     {
-        // The program's name, in parentheses, may hold spaces; the fields after it do not.
+        // The program's name, in parentheses, may contain spaces; the fields after it do not.
         var fields = File.ReadAllText($"/proc/{processId}/stat").Split(") ", 2)[1].Split(' ');
         return (double.Parse(fields[UserTime], CultureInfo.InvariantCulture)
             + double.Parse(fields[SystemTime], CultureInfo.InvariantCulture)) / TicksPerSecond;
     }
 
-    /// <summary>Resident megabytes, or the most there ever were.</summary>
+    /// <summary>Resident megabytes, now or at their peak.</summary>
     public static double ResidentMegabytes(int processId, bool most = false) =>
         Status(processId, most ? "VmHWM:" : "VmRSS:") / KibibytesPerMegabyte;
 
-    /// <summary>Resident megabytes without the pages of mapped files, which the kernel takes back when it needs them.</summary>
+    /// <summary>Resident megabytes without the pages of mapped files, which the kernel can reclaim.</summary>
     public static double OwnMegabytes(int processId) => Status(processId, "RssAnon:") / KibibytesPerMegabyte;
 
-    /// <summary>Bytes that it made the kernel write to disks since it started.</summary>
+    /// <summary>Bytes written to disk since it started.</summary>
     public static double WrittenBytes(int processId) => Number(File.ReadLines($"/proc/{processId}/io"), "write_bytes:");
 
     /// <summary>Open files and sockets.</summary>

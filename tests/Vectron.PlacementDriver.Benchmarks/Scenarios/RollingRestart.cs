@@ -4,8 +4,8 @@ using Vectron.PlacementDriver.Cluster.Tests;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
-/// <summary>Each node in turn is asked to stop and started again, the leader each time, while clients write.</summary>
-internal sealed class RollingRestart() : Scenario("rolling-restart", "", "the leader of three nodes stopped gracefully under writes")
+/// <summary>Repeatedly stops the leader gracefully and restarts it, while clients write.</summary>
+internal sealed class RollingRestart() : Scenario("rolling-restart", "the pause in writes when the leader stops gracefully")
 {
     private const int WritesBetweenStops = 60;
     private const double MaxGapMs = 300;
@@ -32,7 +32,7 @@ internal sealed class RollingRestart() : Scenario("rolling-restart", "", "the le
             return FormattableString.Invariant($"{gaps[^1]:F0} ms");
         });
         await writes.StopAsync();
-        run.Keep(new Figure("ms without an acknowledged write", gaps) { AtMost = MaxGapMs });
-        run.Keep(new Figure("stale or lost", [writes.Violations.Count]) { AtMost = 0 });
+        run.Keep(new Figure("pause in writes when the leader stops", gaps, "ms") { AtMost = MaxGapMs });
+        run.Keep(new Figure("stale reads or lost writes", [writes.Violations.Count]) { AtMost = 0 });
     }
 }

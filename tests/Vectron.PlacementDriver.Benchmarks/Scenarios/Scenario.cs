@@ -1,23 +1,16 @@
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
-/// <summary>Something that is measured end to end. One type per scenario; <see cref="ScenarioCatalog"/> lists them.</summary>
-/// <param name="name">As typed on the command line.</param>
-/// <param name="row">The row of the performance table that it fills; empty for none.</param>
-/// <param name="what">For people.</param>
-internal abstract class Scenario(string name, string row, string what)
+/// <summary>An end-to-end measurement. <see cref="ScenarioCatalog"/> lists them all.</summary>
+/// <param name="name">The name on the command line.</param>
+/// <param name="description">One line for the list of scenarios.</param>
+internal abstract class Scenario(string name, string description)
 {
-    /// <summary>As typed on the command line.</summary>
+    /// <summary>The name on the command line.</summary>
     public string Name => name;
 
-    /// <summary>The row of the performance table that it fills; empty for none.</summary>
-    public string Row => row;
+    /// <summary>One line for the list of scenarios.</summary>
+    public string Description => description;
 
-    /// <summary>For people.</summary>
-    public string What => what;
-
-    /// <summary>Programs that must be there; each with how to install it. Empty when nothing is missing.</summary>
-    public virtual string MissingProgram => "";
-
-    /// <summary>Measures. What is found out goes into the run.</summary>
+    /// <summary>Runs the measurement and records its figures in <paramref name="run"/>.</summary>
     public abstract Task RunAsync(ScenarioRun run);
 }

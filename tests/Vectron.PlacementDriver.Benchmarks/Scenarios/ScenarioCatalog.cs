@@ -1,27 +1,46 @@
+using Vectron.PlacementDriver.Benchmarks.Load;
+
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
-/// <summary>Every scenario, in the order in which <c>all</c> runs them.</summary>
+/// <summary>Lists the scenarios in the order in which they run.</summary>
 internal static class ScenarioCatalog
 {
-    /// <summary>The scenarios.</summary>
+    private static readonly LoadShape Many = new(Connections: 8, Streams: 32);
+    private static readonly LoadShape One = new(Connections: 1, Streams: 1);
+
+    /// <summary>The scenarios of the manual's table.</summary>
+    public static IReadOnlyList<Scenario> Table { get; } =
+    [
+        new Start(),
+        new Idle(),
+        new Throughput("lookup", "lookups", new LoadShape(Connections: 32, Streams: 32), Lab.GetWorker, goal: 4)
+        {
+            EtcdCall = GrpcPayload.EtcdRange(),
+            MeasuresCold = true,
+        },
+        new Throughput("register", "registrations", Many, Lab.Registration, goal: 1.3) { MeasuresCold = true },
+        new Throughput("register-alone", "registrations", One, Lab.Registration, goal: 1),
+        new Throughput("heartbeat", "written heartbeats", Many, Lab.Heartbeat, goal: 1.5),
+        new Throughput("heartbeat-alone", "written heartbeats", One, Lab.Heartbeat, goal: 1.2),
+        new Throughput("steady-heartbeat", "steady heartbeats", Many, lab => lab.LeadAllAsync(), goal: 3),
+        new Failover(),
+        new LargeRestart(),
+        new Planning(),
+    ];
+
+    /// <summary>All scenarios.</summary>
     public static IReadOnlyList<Scenario> All { get; } =
     [
-        new ReadOnLeader(), new ReadUnderWrites(), new ReadOnFollower(), new Heartbeats(), new SteadyHeartbeats(), new SteadyWorkers(), new WriteAlone(),
-        new HeartbeatGrowth(), new SnapshotPause(), new Failover(), new HungNode(), new Idle(), new LogGrowth(),
-        new RollingRestart(), new Overload(), new LargeRestart(), new Planning(),
+        .. Table,
+        new ReadOnLeader(), new ReadUnderWrites(), new ReadOnFollower(), new SteadyWorkers(), new HeartbeatGrowth(),
+        new SnapshotPause(), new HungNode(), new LogGrowth(), new RollingRestart(), new Overload(),
         new Watchers(), new LocalRoutes(), new DistantNodes(), new Steady(),
     ];
 
-    /// <summary>The scenarios of these names or rows, in the catalog's order; <c>all</c> names them all.</summary>
-    /// <exception cref="ArgumentException">A name is none.</exception>
-    public static IReadOnlyList<Scenario> Find(IReadOnlyList<string> names)
-    {
-        var unknown = names.Where(name => name != "all" && !All.Any(scenario => Answers(scenario, name))).ToList();
-        return unknown.Count > 0
-            ? throw new ArgumentException($"no scenario is called {string.Join(", ", unknown)}: there are all, {string.Join(", ", All.Select(scenario => scenario.Name))}")
-            : [.. All.Where(scenario => names.Any(name => name == "all" || Answers(scenario, name)))];
-    }
-
-    private static bool Answers(Scenario scenario, string name) =>
-        scenario.Name == name || (scenario.Row.Length > 0 && string.Equals(scenario.Row, name, StringComparison.OrdinalIgnoreCase));
+    /// <summary>Finds scenarios by name. <c>table</c> selects <see cref="Table"/>, and <c>all</c> selects <see cref="All"/>.</summary>
+    public static IReadOnlyList<Scenario> Find(IReadOnlyList<string> names) =>
+    [
+        .. All.Where(scenario =>
+            names.Contains(scenario.Name) || names.Contains("all") || (names.Contains("table") && Table.Contains(scenario))),
+    ];
 }

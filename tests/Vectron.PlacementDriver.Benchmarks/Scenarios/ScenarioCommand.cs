@@ -1,118 +1,129 @@
 using System.CommandLine;
+using System.Text.Json;
 using Spectre.Console;
+using Vectron.PlacementDriver.Benchmarks.References;
 using Vectron.PlacementDriver.Benchmarks.Results;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
-/// <summary><c>scenario NAME...</c>: measures, prints, keeps, draws.</summary>
+/// <summary><c>scenario NAME...</c>: runs scenarios, and prints and saves their results.</summary>
 internal static class ScenarioCommand
 {
     private const double BusyLoad = 1.0;
 
-    private static readonly Argument<string[]> Names = new("name")
+    private static readonly Argument<string[]> Names = new Argument<string[]>("name")
     {
         Arity = ArgumentArity.ZeroOrMore,
-        Description = "Scenarios or rows (P1); all for everything; nothing lists them.",
-    };
+        Description = "The scenarios to run; 'table' selects those of the manual's table. Without a name, lists them.",
+    }.AcceptOnlyFromAmong(["table", "all", .. ScenarioCatalog.All.Select(scenario => scenario.Name)]);
 
     private static readonly Option<int> Rounds = new("--rounds")
     {
-        DefaultValueFactory = _ => 5,
-        Description = "Rounds that alternate with the references.",
+        DefaultValueFactory = _ => 3,
+        Description = "The number of rounds. Each measures the driver and then its baseline.",
     };
 
     private static readonly Option<double> Seconds = new("--seconds")
     {
-        DefaultValueFactory = _ => 2,
-        Description = "Length of each measurement in a round.",
+        DefaultValueFactory = _ => 3,
+        Description = "The length of each measurement in a round.",
+    };
+
+    private static readonly Option<double> WarmUp = new("--warm-up")
+    {
+        DefaultValueFactory = _ => Programs.AreNative ? 1 : 25,
+        Description = "Seconds of load before a node counts as warm. The JIT compiler needs about 25.",
     };
 
     private static readonly Option<int> Workers = new("--workers")
     {
         DefaultValueFactory = _ => 100_000,
-        Description = "Workers of the largest cluster, at least 10; there are ten times as many shards.",
+        Description = "The number of workers in the largest cluster, at least 10. It has ten times as many shards.",
     };
 
     private static readonly Option<string?> Output = new("--output")
     {
-        Description = "Folder for results.json and the charts; nothing is kept without it.",
+        Description = "The folder for results.json and the charts. Without it, they are not saved.",
     };
 
     private static readonly Option<string?> Page = new("--page")
     {
-        Description = "Page of the manual whose table is written from the results; needs --output.",
+        Description = "A page of the manual whose table is replaced with this run's results.",
     };
 
-    /// <summary>Makes the command.</summary>
+    /// <summary>Creates the command.</summary>
     public static Command Create()
     {
-        var command = new Command("scenario", "Measures end to end with real processes.") { Names, Rounds, Seconds, Workers, Output, Page };
-        command.SetAction((parsed, cancellationToken) => RunAsync(
-            parsed.GetValue(Names) ?? [], parsed.GetValue(Rounds), TimeSpan.FromSeconds(parsed.GetValue(Seconds)),
-            parsed.GetValue(Workers), parsed.GetValue(Output), parsed.GetValue(Page), cancellationToken));
+        var command = new Command("scenario", "Measures real processes end to end.")
+        {
+            Names, Rounds, Seconds, WarmUp, Workers, Output, Page,
+        };
+        command.SetAction(RunAsync);
         return command;
     }
 
-    private static async Task<int> RunAsync(
-        string[] names, int rounds, TimeSpan duration, int workers, string? output, string? page, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
         var console = AnsiConsole.Console;
-        if (names.Length == 0)
+        var scenarios = ScenarioCatalog.Find(parsed.GetValue(Names) ?? []);
+        if (scenarios.Count == 0)
         {
             List(console);
             return 0;
         }
 
-        if (Machine.Load() > BusyLoad)
+        var settings = new RunSettings(
+            parsed.GetValue(Rounds),
+            TimeSpan.FromSeconds(parsed.GetValue(Seconds)),
+            TimeSpan.FromSeconds(parsed.GetValue(WarmUp)),
+            parsed.GetValue(Workers));
+        var results = new List<ScenarioResult>();
+        var run = new RunResult(DateTime.UtcNow, Machine.Describe(), await Programs.DescribeAsync(), Machine.Load(), results);
+        if (run.LoadBefore > BusyLoad)
         {
-            console.WriteLine(FormattableString.Invariant($"warning: the machine is busy (load {Machine.Load():F1}): the figures will be worse than they could be"));
+            console.WriteLine(FormattableString.Invariant($"warning: the machine is busy (load {run.LoadBefore:F1}), so the figures are unreliable"));
         }
 
-        var results = new List<ScenarioResult>();
-        var failed = 0;
-        foreach (var scenario in ScenarioCatalog.Find(names))
+        foreach (var scenario in scenarios)
         {
             try
             {
-                results.Add(scenario.MissingProgram.Length > 0
-                    ? throw new InvalidOperationException(scenario.MissingProgram)
-                    : await new ScenarioRun(scenario, rounds, duration, workers, cancellationToken).RunAsync(console));
-            }
-            catch (Exception broken) when (broken is not OperationCanceledException)
-            {
-                failed++;
-                console.WriteLine($"{scenario.Name} was not measured: {broken.Message}");
-            }
+                results.Add(await new ScenarioRun(scenario, settings, cancellationToken).RunAsync(console));
 
-            // After each: a run that is cut short keeps what it found.
-            Keep(results, output, page);
+                // Save after each scenario, so that an interrupted run keeps its results.
+                Save(run, parsed.GetValue(Output), parsed.GetValue(Page));
+            }
+            catch (Exception failure) when (failure is not OperationCanceledException)
+            {
+                console.WriteLine($"{scenario.Name} failed: {failure.Message}");
+            }
         }
 
         ConsoleTable.Print(console, results);
-        return failed == 0 ? 0 : 1;
+        return results.Count == scenarios.Count ? 0 : 1;
     }
 
-    private static void Keep(List<ScenarioResult> results, string? output, string? page)
+    private static void Save(RunResult run, string? output, string? page)
     {
-        if (output is null || results.Count == 0)
+        if (output is not null)
         {
-            return;
+            Directory.CreateDirectory(output);
+            File.WriteAllText(Path.Combine(output, "results.json"), JsonSerializer.Serialize(run, ResultsJson.Default.RunResult) + "\n");
+            ChartFile.WriteAll(output, run.Scenarios[^1].Curves);
         }
 
-        var all = new ResultsFile(Path.Combine(output, "results.json")).Merge(results);
-        ChartFile.WriteAll(output, results[^1].Curves);
         if (page is not null)
         {
-            FigureTable.Write(page, all);
+            FigureTable.Write(page, run);
         }
     }
 
     private static void List(IAnsiConsole console)
     {
-        var table = new Table().AddColumns("scenario", "row", "what");
+        var table = new Table().AddColumns("scenario", "in the table", "measures");
         foreach (var scenario in ScenarioCatalog.All)
         {
-            table.AddRow(scenario.Name, scenario.Row, scenario.What);
+            table.AddRow(scenario.Name, ScenarioCatalog.Table.Contains(scenario) ? "yes" : "", scenario.Description);
         }
 
         console.Write(table);

@@ -4,13 +4,10 @@ using Vectron.PlacementDriver.Benchmarks.Results;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
-/// <summary>One run of one scenario: how long to measure, where to tell progress, what was found out.</summary>
-internal sealed class ScenarioRun(
-    Scenario scenario, int rounds, TimeSpan duration, int mostWorkers, CancellationToken cancellationToken)
+/// <summary>One run of one scenario: provides its settings, shows its progress and collects its results.</summary>
+internal sealed class ScenarioRun(Scenario scenario, RunSettings settings, CancellationToken cancellationToken)
 {
-    // What is called for the first time is compiled in stages for many seconds, on the processors that are measured.
-    private static readonly TimeSpan WarmUpRound = TimeSpan.FromSeconds(25);
-    private static readonly TimeSpan WarmUpMeasurement = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RampUp = TimeSpan.FromSeconds(1);
 
     private readonly List<Figure> figures = [];
     private readonly List<List<double>> series = [];
@@ -19,26 +16,27 @@ internal sealed class ScenarioRun(
     private Action<string> say = _ => { };
     private bool warmingUp;
 
-    /// <summary>How many rounds to measure.</summary>
-    public int Rounds => rounds;
+    /// <summary>The number of rounds.</summary>
+    public int Rounds => settings.Rounds;
 
-    /// <summary>How long one measurement of a round lasts.</summary>
-    public TimeSpan Duration => duration;
+    /// <summary>The length of each measurement in a round.</summary>
+    public TimeSpan Duration => settings.Duration;
 
-    /// <summary>The largest cluster of the scenarios that grow one, in workers.</summary>
-    public int MaxWorkers => mostWorkers;
+    /// <summary>How long a new node is loaded before it counts as warm.</summary>
+    public TimeSpan WarmUp => settings.WarmUp;
 
-    /// <summary>Gives the run up.</summary>
+    /// <summary>The number of workers in the largest cluster.</summary>
+    public int MaxWorkers => settings.MaxWorkers;
+
+    /// <summary>Cancels the run.</summary>
     public CancellationToken Cancellation => cancellationToken;
 
-    /// <summary>A generator whose measurements last <see cref="Duration"/>, after a warm-up; longer in the first round.</summary>
-    public H2Load Generator => new(
-        WarmUpMeasurement, warmingUp && duration < WarmUpRound ? WarmUpRound : duration, cancellationToken);
+    /// <summary>A load generator for the current round of <see cref="RoundsAsync"/>.</summary>
+    public H2Load Generator => new(RampUp, warmingUp && Duration < WarmUp ? WarmUp : Duration, cancellationToken);
 
-    /// <summary>Runs it, telling on a console how far it is.</summary>
+    /// <summary>Runs the scenario and shows its progress on a console.</summary>
     public async Task<ScenarioResult> RunAsync(IAnsiConsole console)
     {
-        var machine = Machine.Describe();
         if (console.Profile.Capabilities.Interactive)
         {
             await console.Status().StartAsync(scenario.Name, status =>
@@ -53,38 +51,38 @@ internal sealed class ScenarioRun(
             await scenario.RunAsync(this);
         }
 
-        return new ScenarioResult(scenario.Name, scenario.Row, DateTime.UtcNow, rounds, machine, figures, notes, curves);
+        return new ScenarioResult(scenario.Name, figures, notes, curves);
     }
 
-    /// <summary>Says how far the run is.</summary>
+    /// <summary>Shows a progress message.</summary>
     public void Say(string text) => say(text);
 
-    /// <summary>A series that gets one value per round.</summary>
+    /// <summary>Creates a series that gets one value per round of <see cref="RoundsAsync"/>.</summary>
     public List<double> Series()
     {
         series.Add([]);
         return series[^1];
     }
 
-    /// <summary>Does something once per round, and once before that to warm up: what it added to the series then is forgotten.</summary>
+    /// <summary>Runs a warm-up round, discards its values, and then runs the measured rounds.</summary>
     public async Task RoundsAsync(Func<Task<string>> round)
     {
         warmingUp = true;
         say($"warming up: {await round()}");
         warmingUp = false;
         series.ForEach(values => values.Clear());
-        for (var i = 1; i <= rounds; i++)
+        for (var i = 1; i <= Rounds; i++)
         {
-            say($"round {i} of {rounds}: {await round()}");
+            say($"round {i} of {Rounds}: {await round()}");
         }
     }
 
-    /// <summary>Keeps a figure.</summary>
+    /// <summary>Records a figure.</summary>
     public void Keep(Figure figure) => figures.Add(figure);
 
-    /// <summary>Keeps a sentence.</summary>
+    /// <summary>Records something that may have distorted the figures.</summary>
     public void Note(string note) => notes.Add(note);
 
-    /// <summary>Keeps a chart.</summary>
+    /// <summary>Records a chart.</summary>
     public void Keep(Curve curve) => curves.Add(curve);
 }

@@ -5,12 +5,12 @@ using Vectron.PlacementDriver.Domain.Serialization;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
-/// <summary>P7, first half: entries go on being applied while a snapshot of the whole state is written beside.</summary>
-internal sealed class SnapshotPause() : Scenario("snapshot-pause", "P7", "apply beside a snapshot of 100,000 workers and 1,000,000 shards")
+/// <summary>Measures how long entries take to apply while a snapshot is being written.</summary>
+internal sealed class SnapshotPause() : Scenario("snapshot-pause", "apply latency during a snapshot of 100,000 workers and 1,000,000 shards")
 {
     private const int MaxRounds = 3;
 
-    // The largest first: it may be there already.
+    // The largest comes first, because an earlier scenario may have left it in the cache.
     private static readonly int[] Sizes = [100_000, 10_000, 1_000];
 
     /// <inheritdoc/>
@@ -41,21 +41,21 @@ internal sealed class SnapshotPause() : Scenario("snapshot-pause", "P7", "apply 
                 }
             }
 
-            pauses.Add(new CurvePoint(state.Machine.Current.Shards.Count, new Figure("", worst).Value));
-            seconds.Add(new CurvePoint(state.Machine.Current.Shards.Count, new Figure("", writing).Value * 1000));
+            pauses.Add(new CurvePoint(state.Machine.Current.Shards.Count, Figure.Quantile(worst)));
+            seconds.Add(new CurvePoint(state.Machine.Current.Shards.Count, Figure.Quantile(writing) * 1000));
             if (pauses.Count == 1)
             {
-                run.Keep(new Figure("ms longest apply beside the snapshot", worst) { AtMost = 50 });
-                run.Keep(new Figure("s to write it", writing));
-                run.Keep(new Figure("s to read it", reading));
+                run.Keep(new Figure("longest apply during a snapshot", worst, "ms") { AtMost = 50 });
+                run.Keep(new Figure("writing the snapshot", writing, "s"));
+                run.Keep(new Figure("reading the snapshot", reading, "s"));
             }
         }
 
         pauses.Reverse();
         seconds.Reverse();
         run.Keep(new Curve(
-            "snapshot-pause", "A snapshot beside apply", "shards", "ms", true,
-            [new CurveLine("longest apply meanwhile", pauses), new CurveLine("writing the snapshot", seconds)]));
+            "snapshot-pause", "Applying entries during a snapshot", "shards", "ms", true,
+            [new CurveLine("longest apply", pauses), new CurveLine("writing the snapshot", seconds)]));
     }
 
     private static double LongestApplyUntil(Task writer, GrownState state)

@@ -4,15 +4,15 @@ using Vectron.PlacementDriver.Benchmarks.Results;
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
 /// <summary>
-/// R10: heartbeats and lookups at 70 % of what the leader can carry out of both at once, and what the nodes hold meanwhile.
-/// <see cref="ScenarioRun.Duration"/> is the length of the whole run, of which the first third is left out as warming up.
+/// Tracks the nodes' resources under heartbeats and lookups at 70 % of the leader's capacity.
+/// <see cref="ScenarioRun.Duration"/> is the length of the whole run. Its first third is a warm-up.
 /// </summary>
-internal sealed class Steady() : LoadScenario("steady", "", "memory, handles and threads at 70 % load, for as long as --seconds says")
+internal sealed class Steady() : Scenario("steady", "memory, handles and threads at 70 % load, for the duration of --seconds")
 {
     private const double Share = 0.7;
     private const int CapacityRounds = 6;
     private const int WarmUpShare = 3;
-    private const int SamplesBetweenWords = 12;
+    private const int SamplesPerMinute = 12;
 
     private static readonly TimeSpan CapacityRound = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan SampleEvery = TimeSpan.FromSeconds(5);
@@ -21,7 +21,7 @@ internal sealed class Steady() : LoadScenario("steady", "", "memory, handles and
     /// <inheritdoc/>
     public override async Task RunAsync(ScenarioRun run)
     {
-        await using var lab = await Lab.StartAsync(run);
+        await using var lab = await Lab.StartAsync();
         var (writes, reads) = await FindCapacityAsync(run, lab);
         var load = LoadAsync(
             new H2Load(TimeSpan.FromSeconds(1), run.Duration, run.Cancellation), lab,
@@ -36,7 +36,7 @@ internal sealed class Steady() : LoadScenario("steady", "", "memory, handles and
                 of.Add(Sample.Take(seconds, node.ProcessId));
             }
 
-            if (taken % SamplesBetweenWords == 0)
+            if (taken % SamplesPerMinute == 0)
             {
                 run.Say(FormattableString.Invariant($"{seconds / 60:F0} minutes of {run.Duration.TotalMinutes:F0}: {string.Join("; ", samples.Select(of => of[^1]))}"));
             }
@@ -45,16 +45,16 @@ internal sealed class Steady() : LoadScenario("steady", "", "memory, handles and
         var (written, read) = await load;
         await lab.CheckLeaderAsync(run);
         var late = samples.Select(of => of[(of.Count / WarmUpShare)..]).ToArray();
-        run.Keep(new Figure("heartbeats/s carried out", [written.GoodPerSecond]));
-        run.Keep(new Figure("lookups/s carried out", [read.GoodPerSecond]));
-        run.Keep(new Figure("% that memory grew by, of its mean, on the node where it did most", [late.Max(of => PercentGrowth(of, sample => sample.Megabytes))]) { AtMost = 1 });
-        run.Keep(new Figure("% that memory without mapped files grew by, on the node where it did most", [late.Max(of => PercentGrowth(of, sample => sample.OwnMegabytes))]) { AtMost = 1 });
-        run.Keep(new Figure("MB resident at the end, per node", [.. late.Select(of => of[^1].Megabytes)]));
-        run.Keep(new Figure("of which without mapped files, MB per node", [.. late.Select(of => of[^1].OwnMegabytes)]));
-        run.Keep(new Figure("handles more than at first, per node", [.. late.Select(of => Growth(of, sample => sample.Handles))]));
-        run.Keep(new Figure("threads more than at first, per node", [.. late.Select(of => Growth(of, sample => sample.Threads))]));
+        run.Keep(new Figure("heartbeats a second", [written.GoodPerSecond]));
+        run.Keep(new Figure("lookups a second", [read.GoodPerSecond]));
+        run.Keep(new Figure("largest growth of memory", [late.Max(of => PercentGrowth(of, sample => sample.Megabytes))], "%") { AtMost = 1 });
+        run.Keep(new Figure("the same without mapped files", [late.Max(of => PercentGrowth(of, sample => sample.OwnMegabytes))], "%") { AtMost = 1 });
+        run.Keep(new Figure("resident memory per node at the end", [.. late.Select(of => of[^1].Megabytes)], "MB"));
+        run.Keep(new Figure("the same without mapped files", [.. late.Select(of => of[^1].OwnMegabytes)], "MB"));
+        run.Keep(new Figure("growth of handles per node", [.. late.Select(of => Growth(of, sample => sample.Handles))]));
+        run.Keep(new Figure("growth of threads per node", [.. late.Select(of => Growth(of, sample => sample.Threads))]));
         run.Keep(new Curve("steady-memory", "Memory at 70 % load", "minutes", "MB resident", false, [.. samples.Select((of, i) => new CurveLine(
-            $"node {i + 1}", [.. of.Where((_, at) => at % SamplesBetweenWords == 0).Select(sample => new CurvePoint(sample.Seconds / 60, sample.Megabytes))]))]));
+            $"node {i + 1}", [.. of.Where((_, at) => at % SamplesPerMinute == 0).Select(sample => new CurvePoint(sample.Seconds / 60, sample.Megabytes))]))]));
     }
 
     private static async Task<(LoadResult Writes, LoadResult Reads)> LoadAsync(H2Load generator, Lab lab, LoadShape writes, LoadShape reads)
@@ -65,7 +65,7 @@ internal sealed class Steady() : LoadScenario("steady", "", "memory, handles and
         return (await writing, await reading);
     }
 
-    // The last round's: a node is slower until its code is compiled for good.
+    // Uses the last round, because a node is slower until the JIT compiler has finished.
     private static async Task<(double Writes, double Reads)> FindCapacityAsync(ScenarioRun run, Lab lab)
     {
         (double Writes, double Reads) found = default;
@@ -79,7 +79,7 @@ internal sealed class Steady() : LoadScenario("steady", "", "memory, handles and
         return found;
     }
 
-    // By least squares, over the whole time.
+    // Fits a line by least squares and returns its rise over the whole time.
     private static double Growth(List<Sample> samples, Func<Sample, double> value)
     {
         var (meanTime, mean) = (samples.Average(sample => sample.Seconds), samples.Average(value));
@@ -96,6 +96,6 @@ internal sealed class Steady() : LoadScenario("steady", "", "memory, handles and
         public static Sample Take(double seconds, int processId) => new(
             seconds, ProcessUsage.ResidentMegabytes(processId), ProcessUsage.OwnMegabytes(processId), ProcessUsage.Handles(processId), ProcessUsage.Threads(processId));
 
-        public override string ToString() => FormattableString.Invariant($"{Megabytes:F0} MB, {OwnMegabytes:F0} of them its own, {Handles} handles, {Threads} threads");
+        public override string ToString() => FormattableString.Invariant($"{Megabytes:F0} MB, {OwnMegabytes:F0} MB without mapped files, {Handles} handles, {Threads} threads");
     }
 }

@@ -8,8 +8,8 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
-/// <summary>P14: what many workers cost that only live.</summary>
-internal sealed class SteadyWorkers() : Scenario("steady-workers", "P14", "30,000 workers that send a heartbeat every 5 s and nothing changes")
+/// <summary>Measures the cost of many workers whose heartbeats change nothing.</summary>
+internal sealed class SteadyWorkers() : Scenario("steady-workers", "30,000 workers that send a steady heartbeat every 5 s")
 {
     private const int MaxWorkers = 30_000;
     private const int Collections = 4;
@@ -22,7 +22,7 @@ internal sealed class SteadyWorkers() : Scenario("steady-workers", "P14", "30,00
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(10);
 
-    // Until code is compiled and every time in the state is written at its own moment.
+    // Long enough for the JIT compiler to finish, and for the writes of stored heartbeat times to spread out.
     private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(40);
 
     /// <inheritdoc/>
@@ -42,7 +42,7 @@ internal sealed class SteadyWorkers() : Scenario("steady-workers", "P14", "30,00
         using var end = CancellationTokenSource.CreateLinkedTokenSource(run.Cancellation);
         var (answered, failed) = (0, 0);
         var beating = BeatAsync(cluster, beats, ok => Interlocked.Increment(ref ok ? ref answered : ref failed), end.Token);
-        run.Say("waiting until the nodes have compiled what they use");
+        run.Say("waiting for a steady state");
         await Task.Delay(SettleTime, run.Cancellation);
         var leader = await cluster.LeaderAsync();
         var (processor, written, rate) = (run.Series(), run.Series(), run.Series());
@@ -60,10 +60,10 @@ internal sealed class SteadyWorkers() : Scenario("steady-workers", "P14", "30,00
 
         await end.CancelAsync();
         await beating;
-        run.Keep(new Figure("of a core on the leader", processor) { AtMost = 0.3 });
-        run.Keep(new Figure("KB/s written by the node that writes most", written) { AtMost = 100 });
-        run.Keep(new Figure("heartbeats/s", rate));
-        run.Keep(new Figure("heartbeats without an answer", [failed]) { AtMost = 0 });
+        run.Keep(new Figure("processor time of the leader", processor, "cores") { AtMost = 0.3 });
+        run.Keep(new Figure("disk writes of the busiest node", written, "KB/s") { AtMost = 100 });
+        run.Keep(new Figure("heartbeats a second", rate));
+        run.Keep(new Figure("unanswered heartbeats", [failed]) { AtMost = 0 });
     }
 
     private static (DriverProcess Node, double Processor, double Written) Usage(DriverProcess node) =>
@@ -72,7 +72,7 @@ internal sealed class SteadyWorkers() : Scenario("steady-workers", "P14", "30,00
     private static double ProcessorOf((DriverProcess Node, double Processor, double Written)[] usage, DriverProcess node) =>
         usage.Single(each => each.Node == node).Processor;
 
-    // Every worker holds about one replica, and reports what it runs and whom it sees lead.
+    // Each worker holds about one replica, and reports its running shards and their leaders.
     private static async Task<HeartbeatRequest[]> EnrollAsync(ScenarioRun run, ProcessCluster cluster, int count)
     {
         run.Say($"enrolling {count} workers");
@@ -104,8 +104,8 @@ internal sealed class SteadyWorkers() : Scenario("steady-workers", "P14", "30,00
         return [.. beats.Values];
     }
 
-    // At a steady pace, each worker through a node of its own, as they are spread in a real cluster.
-    private static async Task BeatAsync(ProcessCluster cluster, HeartbeatRequest[] beats, Action<bool> told, CancellationToken end)
+    // Sends heartbeats at a constant rate. Workers are spread over the nodes, as in a real cluster.
+    private static async Task BeatAsync(ProcessCluster cluster, HeartbeatRequest[] beats, Action<bool> report, CancellationToken end)
     {
         using var timer = new PeriodicTimer(Tick);
         var watch = Stopwatch.StartNew();
@@ -124,32 +124,32 @@ internal sealed class SteadyWorkers() : Scenario("steady-workers", "P14", "30,00
 
                     if (Due() - sent > beats.Length)
                     {
-                        told(false); // The worker's next heartbeat is due already.
+                        report(false); // The worker's next heartbeat is due already.
                         continue;
                     }
 
                     var worker = (int)(sent % beats.Length);
-                    inFlight.Enqueue(BeatOnceAsync(cluster.Nodes[worker % cluster.Nodes.Count], beats[worker], told));
+                    inFlight.Enqueue(BeatOnceAsync(cluster.Nodes[worker % cluster.Nodes.Count], beats[worker], report));
                 }
             }
         }
         catch (OperationCanceledException)
         {
-            // All was measured.
+            // The measurement is over.
         }
 
         long Due() => (long)(watch.Elapsed / Interval * beats.Length);
     }
 
-    private static async Task BeatOnceAsync(DriverProcess node, HeartbeatRequest beat, Action<bool> told)
+    private static async Task BeatOnceAsync(DriverProcess node, HeartbeatRequest beat, Action<bool> report)
     {
         try
         {
-            told((await node.Client.HeartbeatAsync(beat, deadline: DateTime.UtcNow + Interval)).Ok);
+            report((await node.Client.HeartbeatAsync(beat, deadline: DateTime.UtcNow + Interval)).Ok);
         }
         catch (Grpc.Core.RpcException)
         {
-            told(false);
+            report(false);
         }
     }
 

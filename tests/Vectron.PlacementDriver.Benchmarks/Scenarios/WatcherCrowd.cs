@@ -5,10 +5,10 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
-/// <summary>Clients that watch one node's routes, each on a connection of its own.</summary>
+/// <summary>Clients that watch one node's routes, each on its own connection.</summary>
 internal sealed class WatcherCrowd : IAsyncDisposable
 {
-    /// <summary>Host of the one worker whose address changes.</summary>
+    /// <summary>The host of the worker whose address changes.</summary>
     public const string MovingHost = "127.0.0.9";
 
     private readonly CancellationTokenSource end;
@@ -24,10 +24,10 @@ internal sealed class WatcherCrowd : IAsyncDisposable
         watching = [.. Enumerable.Range(0, count).Select(number => WatchAsync(address, number))];
     }
 
-    /// <summary>What all of them have received.</summary>
+    /// <summary>The number of messages that all clients have received.</summary>
     public long Messages => Volatile.Read(ref messages);
 
-    /// <summary>Starts them and waits until each has a whole picture.</summary>
+    /// <summary>Starts the clients and waits until each has received the full state.</summary>
     public static async Task<WatcherCrowd> StartAsync(string address, int count, CancellationToken cancellationToken)
     {
         var crowd = new WatcherCrowd(address, count, cancellationToken);
@@ -41,7 +41,7 @@ internal sealed class WatcherCrowd : IAsyncDisposable
         return crowd;
     }
 
-    /// <summary>Waits until each has been told of the moving worker's address.</summary>
+    /// <summary>Waits until each client has received the moving worker's address.</summary>
     public Task WaitForAsync(string moved) => Eventually.TrueAsync(
         () =>
         {
@@ -93,7 +93,7 @@ internal sealed class WatcherCrowd : IAsyncDisposable
         }
         catch (Exception exception) when (end.IsCancellationRequested && exception is RpcException or OperationCanceledException)
         {
-            // Told to end.
+            // The clients were disposed.
         }
     }
 }

@@ -6,10 +6,10 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
 /// <summary>
-/// W1: what a thousand gateways that watch the leader's routes take from it. A route changes twice a second, with them and
-/// without, and each of them must have been told of the last change.
+/// Measures the leader's throughput with and without 1,000 gateways that watch its routes. A route changes twice a second,
+/// and every watcher must receive the last change.
 /// </summary>
-internal sealed class Watchers() : LoadScenario("watchers", "W1", "GetWorker and heartbeats on the leader while 1,000 clients watch its routes")
+internal sealed class Watchers() : Scenario("watchers", "GetWorker and heartbeats on the leader while 1,000 clients watch its routes")
 {
     private const int Count = 1_000;
     private static readonly TimeSpan ChangeEvery = TimeSpan.FromMilliseconds(500);
@@ -19,9 +19,9 @@ internal sealed class Watchers() : LoadScenario("watchers", "W1", "GetWorker and
     /// <inheritdoc/>
     public override async Task RunAsync(ScenarioRun run)
     {
-        await using var lab = await Lab.StartAsync(run);
+        await using var lab = await Lab.StartAsync();
         var (read, written) = (run.Series(), run.Series());
-        var (readWatched, writtenWatched, told) = (run.Series(), run.Series(), run.Series());
+        var (readWatched, writtenWatched, sent) = (run.Series(), run.Series(), run.Series());
         await run.RoundsAsync(async () =>
         {
             await using (new Changes(lab))
@@ -35,18 +35,18 @@ internal sealed class Watchers() : LoadScenario("watchers", "W1", "GetWorker and
             var before = crowd.Messages;
             readWatched.Add((await run.Generator.RunAsync(lab.Leader.Addresses.Grpc, Lab.GetWorker, Reads)).CallsPerSecond);
             writtenWatched.Add((await run.Generator.RunAsync(lab.Leader.Addresses.Grpc, Lab.Heartbeat, Writes)).CallsPerSecond);
-            told.Add(crowd.Messages - before);
+            sent.Add(crowd.Messages - before);
             await crowd.WaitForAsync(await changes.EndAsync());
             return FormattableString.Invariant(
-                $"GetWorker {readWatched[^1]:F0}/s of {read[^1]:F0}, heartbeats {writtenWatched[^1]:F0}/s of {written[^1]:F0}, {told[^1]:F0} messages to watchers");
+                $"GetWorker {readWatched[^1]:F0}/s of {read[^1]:F0}, heartbeats {writtenWatched[^1]:F0}/s of {written[^1]:F0}, {sent[^1]:F0} messages to watchers");
         });
         await lab.CheckLeaderAsync(run);
-        run.Keep(Figure.Ratio("of GetWorker's throughput is left", readWatched, read) with { AtLeast = 0.8 });
-        run.Keep(Figure.Ratio("of the heartbeats' throughput is left", writtenWatched, written) with { AtLeast = 0.8 });
-        run.Keep(new Figure("messages to the watchers meanwhile", told));
+        run.Keep(new Figure("lookups a second with watchers", readWatched) { Baseline = new("without", read), AtLeast = 0.8 });
+        run.Keep(new Figure("heartbeats a second with watchers", writtenWatched) { Baseline = new("without", written), AtLeast = 0.8 });
+        run.Keep(new Figure("messages to the watchers", sent));
     }
 
-    /// <summary>A worker that holds nothing moves to another address, again and again.</summary>
+    /// <summary>Repeatedly changes the address of a worker that has no shards.</summary>
     private sealed class Changes : IAsyncDisposable
     {
         private readonly CancellationTokenSource end = new();
@@ -54,7 +54,7 @@ internal sealed class Watchers() : LoadScenario("watchers", "W1", "GetWorker and
 
         public Changes(Lab lab) => changing = ChangeAsync(lab);
 
-        /// <summary>Ends them.</summary>
+        /// <summary>Stops the changes.</summary>
         /// <returns>The last address.</returns>
         public async Task<string> EndAsync()
         {

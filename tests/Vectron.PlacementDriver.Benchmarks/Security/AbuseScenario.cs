@@ -9,8 +9,8 @@ using Vectron.PlacementDriver.Testing.Abuse;
 namespace Vectron.PlacementDriver.Benchmarks.Security;
 
 /// <summary>
-/// Abuses a real process in every way that the tests know, each on four connections at a time for some seconds, and says
-/// what it costs: memory of the process, and the latency of a client that behaves.
+/// Runs each abusive client of the tests against a real process, on four connections for a few seconds. Reports the process's
+/// memory and the latency of a well-behaved client.
 /// </summary>
 internal static class AbuseScenario
 {
@@ -71,7 +71,7 @@ internal static class AbuseScenario
         return peak;
     }
 
-    // A call every ten milliseconds, as a gateway of moderate load makes them.
+    // One call every ten milliseconds, like a moderately busy gateway.
     private static async Task<(double P99, int Calls, int Failed)> MeasureAsync(Uri grpc, Task until)
     {
         using var channel = GrpcChannel.ForAddress(grpc);

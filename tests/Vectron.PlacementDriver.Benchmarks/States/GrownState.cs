@@ -12,9 +12,8 @@ using Vectron.PlacementDriver.Routing;
 namespace Vectron.PlacementDriver.Benchmarks.States;
 
 /// <summary>
-/// A state machine without a cluster around it, as large as asked for: every worker ready, every shard placed and led, the
-/// same number of replicas on each worker whatever the size. Put together at once: to place a million shards one
-/// collection after the other takes minutes.
+/// A standalone state machine of any size. Every worker is ready and has the same number of replicas, and every shard has a
+/// leader. The state is built directly, because placing a million shards through commands takes minutes.
 /// </summary>
 internal sealed class GrownState
 {
@@ -38,7 +37,7 @@ internal sealed class GrownState
         Workers = workers;
         var count = workers * ShardsPerWorker;
         var perCollection = Math.Min(count, MaxShardsPerCollection);
-        progress?.Invoke(FormattableString.Invariant($"putting together {workers} workers and {count} shards"));
+        progress?.Invoke(FormattableString.Invariant($"building {workers} workers and {count} shards"));
         var shards = new IdDictionary<Shard>().SetItems(
             Enumerable.Range(0, count).Select(i => MakeShard(i, perCollection)).Select(shard => KeyValuePair.Create(shard.Id, shard)));
         var hosted = shards.Values.SelectMany(shard => shard.Replicas.Select(worker => (worker, shard.Id)))
@@ -71,10 +70,10 @@ internal sealed class GrownState
     }
 
     /// <summary>
-    /// A state with this many workers and ten times as many shards. The last one is kept: the largest takes long to grow.
+    /// A state with this many workers and ten times as many shards. The last one is cached, because large ones take long to build.
     /// </summary>
     /// <param name="workers">At least 10.</param>
-    /// <param name="progress">Told what is done.</param>
+    /// <param name="progress">Receives progress messages.</param>
     public static GrownState Of(int workers, Action<string>? progress = null)
     {
         if (last?.Workers != workers)
@@ -105,7 +104,7 @@ internal sealed class GrownState
         string.Create(CultureInfo.InvariantCulture, $"worker-{id}.example.com:9191"),
         [], new WorkerResources(8, 1L << 34, 1L << 40), new WorkerLocation("", "", ""), "");
 
-    /// <summary>A worker's full report about all that it hosts: it runs them, follows or leads them, has written.</summary>
+    /// <summary>A heartbeat that reports all of a worker's shards as running, with their leaders and progress.</summary>
     public RecordHeartbeat Beat(ulong id)
     {
         var worker = Machine.Current.Workers[id];

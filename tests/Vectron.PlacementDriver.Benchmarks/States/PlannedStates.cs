@@ -4,14 +4,14 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Benchmarks.States;
 
-/// <summary>A grown cluster in which nothing, or something, has to move.</summary>
+/// <summary>States of a large cluster that need different amounts of planning.</summary>
 internal sealed class PlannedStates
 {
     private readonly int workers;
 
-    /// <summary>Grows the states.</summary>
-    /// <param name="workers">At least 200; ten times as many shards.</param>
-    /// <param name="progress">Told what is done.</param>
+    /// <summary>Builds the states.</summary>
+    /// <param name="workers">The number of workers, at least 200. There are ten times as many shards.</param>
+    /// <param name="progress">Receives progress messages.</param>
     public PlannedStates(int workers, Action<string>? progress = null)
     {
         this.workers = workers;
@@ -57,7 +57,7 @@ internal sealed class PlannedStates
     /// <summary>A hundred workers drain, 3,000 replicas.</summary>
     public PlacementSnapshot HundredDraining { get; }
 
-    /// <summary>A hundred workers joined and want 2,970 replicas.</summary>
+    /// <summary>A hundred workers joined and need 2,970 replicas.</summary>
     public PlacementSnapshot HundredNew { get; }
 
     /// <summary>A hundred workers joined in a third zone, so every shard has to move a replica.</summary>
@@ -66,7 +66,7 @@ internal sealed class PlannedStates
     /// <summary>The same, but no shard may move, because new replicas might be empty.</summary>
     public PlacementSnapshot ZoneAddedWithoutProof { get; }
 
-    /// <summary>Every worker reports what its replicas hold, and it is even.</summary>
+    /// <summary>Every worker reports its replicas' loads, which are balanced.</summary>
     public PlacementSnapshot Weighed { get; }
 
     /// <summary>Every hundredth shard is ten times as heavy as the others.</summary>

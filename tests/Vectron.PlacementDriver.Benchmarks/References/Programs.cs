@@ -1,0 +1,56 @@
+using System.Diagnostics;
+using System.Runtime.InteropServices;
+using Vectron.PlacementDriver.Cluster.Tests;
+
+namespace Vectron.PlacementDriver.Benchmarks.References;
+
+/// <summary>Finds and runs the programs that the scenarios need.</summary>
+internal static class Programs
+{
+    /// <summary>Whether <c>VECTRON_BIN</c> names a folder with native programs.</summary>
+    public static bool AreNative => TestedPrograms.Folder is not null && !File.Exists(TestedPrograms.Server + ".dll");
+
+    /// <summary>The path of <c>vectron-pd</c>.</summary>
+    public static string Cli => TestedPrograms.Folder is null
+        ? Require("vectron-pd", "install it, or set VECTRON_BIN to the folder that .ci/native writes")
+        : TestedPrograms.Cli;
+
+    /// <summary>Returns the name of a program on the path.</summary>
+    /// <exception cref="InvalidOperationException">It is not installed; the message ends with <paramref name="advice"/>.</exception>
+    public static string Require(string program, string advice) =>
+        IsInstalled(program) ? program : throw new InvalidOperationException($"{program} is not on the path: {advice}");
+
+    /// <summary>Describes the measured build, and the version of etcd if it is installed.</summary>
+    public static async Task<string> DescribeAsync()
+    {
+        var driver = $"{(AreNative ? "native" : "JIT-compiled")} programs ({RuntimeInformation.FrameworkDescription})";
+        return IsInstalled("etcd") ? $"{driver} and etcd {(await RunAsync(["etcd", "--version"])).Split('\n')[0].Split(' ')[^1]}" : driver;
+    }
+
+    /// <summary>Runs a command to its end and returns its output.</summary>
+    /// <exception cref="InvalidOperationException">The command failed.</exception>
+    public static async Task<string> RunAsync(IReadOnlyList<string> command, CancellationToken cancellationToken = default)
+    {
+        using var process = Process.Start(
+            new ProcessStartInfo(command[0], command.Skip(1)) { RedirectStandardOutput = true, RedirectStandardError = true })!;
+        var errors = process.StandardError.ReadToEndAsync(cancellationToken);
+        try
+        {
+            var output = await process.StandardOutput.ReadToEndAsync(cancellationToken);
+            await process.WaitForExitAsync(cancellationToken);
+            return process.ExitCode == 0
+                ? output
+                : throw new InvalidOperationException($"{command[0]} exited with code {process.ExitCode}: {await errors}{output}");
+        }
+        finally
+        {
+            if (!process.HasExited)
+            {
+                process.Kill();
+            }
+        }
+    }
+
+    private static bool IsInstalled(string program) => (Environment.GetEnvironmentVariable("PATH") ?? "")
+        .Split(Path.PathSeparator).Any(folder => File.Exists(Path.Combine(folder, program)));
+}
