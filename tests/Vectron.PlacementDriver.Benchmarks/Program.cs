@@ -9,7 +9,7 @@ using Vectron.PlacementDriver.Benchmarks.Security;
 switch (args)
 {
     case ["micro", .. var rest]:
-        // BenchmarkDotNet's own command line: --filter, --list, --job and the rest.
+        // Pass the arguments to BenchmarkDotNet, which handles --filter, --list, --job and so on.
         BenchmarkSwitcher.FromAssembly(typeof(MicroConfig).Assembly).Run(rest, new MicroConfig());
         return 0;
     case ["empty-call", var port]:

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Cluster.Tests;
 
 /// <summary>
 /// Creates and lists collections through all nodes at once, and records when each write was acknowledged. Every list
-/// must contain all collections that were acknowledged before it was requested.
+/// must contain all collections that were acknowledged before the list was requested.
 /// </summary>
 internal sealed class AcknowledgedWrites(ProcessCluster cluster) : IAsyncDisposable
 {

@@ -29,7 +29,7 @@ public sealed class DataDirectoryTests
     // The log and the snapshots contain the cluster's state, which other users of the machine must not read.
     [Fact]
     [UnsupportedOSPlatform("windows")]
-    public async Task Start_MakesADirectoryThatOnlyItsOwnerReads()
+    public async Task Start_CreatesADirectoryThatOnlyItsOwnerCanRead()
     {
         await using var cluster = await ProcessCluster.StartAsync(1);
         await cluster.EnrollWorkerAsync();
@@ -62,7 +62,7 @@ public sealed class DataDirectoryTests
     [InlineData("checkpoint", 1)]
     [InlineData("state", 1)]
     [InlineData("*.log", FeatureLevels.Newest)]
-    public async Task Start_FileOfTheLogIsMissing_IsRefusedNamingIt(string file, int featureLevel)
+    public async Task Start_WithAMissingLogFile_IsRefusedAndNamesTheFile(string file, int featureLevel)
     {
         await using var cluster = await ProcessCluster.StartAsync(1, "-max-feature-level", $"{featureLevel}");
         var node = cluster.Nodes[0];
@@ -78,7 +78,7 @@ public sealed class DataDirectoryTests
     }
 
     [Fact]
-    public async Task Start_DirectoryOfAnotherCluster_IsRefusedNamingBoth()
+    public async Task Start_OnAnotherClustersDirectory_IsRefusedAndNamesBothClusters()
     {
         await using var cluster = await ProcessCluster.StartAsync(1);
         var node = cluster.Nodes[0];
@@ -124,7 +124,7 @@ public sealed class DataDirectoryTests
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Start_NodeWasWiped_IsNeverCountedAndBothSidesSayWhatHappened()
+    public async Task Start_OfAWipedNode_DoesNotCountAsAMemberAndBothSidesLogWhy()
     {
         await using var cluster = await ProcessCluster.StartAsync(3);
         var leader = await cluster.LeaderAsync();

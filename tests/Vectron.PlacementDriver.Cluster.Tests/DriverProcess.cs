@@ -8,10 +8,10 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Cluster.Tests;
 
-/// <summary>One placement driver as a real process, with its addresses and everything that it printed.</summary>
+/// <summary>One placement driver node that runs as a real process, with its addresses and its output.</summary>
 internal sealed class DriverProcess : IAsyncDisposable
 {
-    /// <summary>The program as it is built now.</summary>
+    /// <summary>The path of the server program from the current build.</summary>
     public static readonly string ProgramOfNow = TestedPrograms.Server;
 
     private readonly IReadOnlyList<string> arguments;
@@ -59,30 +59,30 @@ internal sealed class DriverProcess : IAsyncDisposable
 
     public ClusterService.ClusterServiceClient Operator { get; }
 
-    /// <summary>Calls it as an operator who pauses scheduling or handles a freeze.</summary>
+    /// <summary>A client for the operations service, which pauses scheduling and handles freezes.</summary>
     public OperationsService.OperationsServiceClient Operations { get; }
 
-    /// <summary>What the next start runs.</summary>
+    /// <summary>The program to run on the next start.</summary>
     public string Program { get; set; } = ProgramOfNow;
 
-    /// <summary>Of the next start, beside this process's own.</summary>
+    /// <summary>Extra environment variables for the next start, in addition to those of the test process.</summary>
     public IDictionary<string, string> Environment { get; } = new Dictionary<string, string>(StringComparer.Ordinal);
 
     public bool IsRunning => process is { HasExited: false };
 
     public int ProcessId => process!.Id;
 
-    /// <summary>Everything printed so far, by all starts of this node.</summary>
+    /// <summary>The output of all runs of this node so far.</summary>
     public string Output => string.Join('\n', output);
 
-    /// <summary>Starts it and waits as <see cref="WaitUntilAnswersAsync"/>.</summary>
+    /// <summary>Starts the node and calls <see cref="WaitUntilAnswersAsync"/>.</summary>
     public Task StartAndAnswerAsync()
     {
         Start();
         return WaitUntilAnswersAsync();
     }
 
-    /// <summary>Waits until it says something of its state, member or not.</summary>
+    /// <summary>Waits until the node reports its state, whether or not it is a cluster member.</summary>
     public Task WaitUntilAnswersAsync() =>
         Eventually.TrueAsync(async () => (await StateAsync()).ValueKind == JsonValueKind.Object, () => Output);
 
@@ -90,7 +90,8 @@ internal sealed class DriverProcess : IAsyncDisposable
     {
         string[] command = [TestedPrograms.HostOf(Program), Program, .. arguments];
 
-        // Not "ip netns exec": that gives the process mounts of its own, which keep a test's file systems busy.
+        // Avoid "ip netns exec": it gives the process its own mount namespace, which keeps the test's file systems
+        // busy.
         var all = networkNamespace is null ? command : ["nsenter", $"--net=/run/netns/{networkNamespace}", .. command];
         var start = new ProcessStartInfo(all[0], all[1..])
         {
@@ -113,7 +114,7 @@ internal sealed class DriverProcess : IAsyncDisposable
 
     public void Signal(int signal) => Signals.Send(ProcessId, signal);
 
-    /// <summary>SIGKILL, and waits until the process is gone.</summary>
+    /// <summary>Sends SIGKILL and waits until the process has exited.</summary>
     public async Task KillAsync()
     {
         Signal(Signals.Kill);
@@ -129,8 +130,8 @@ internal sealed class DriverProcess : IAsyncDisposable
     }
 
     /// <summary>
-    /// Waits until /readyz says that the node serves linearizable reads, and until this client is connected again: after
-    /// failures it would fail calls for a while without trying.
+    /// Waits until /readyz reports that the node serves linearizable reads, and until the gRPC channel has reconnected.
+    /// After connection failures, the channel backs off and fails calls without sending them.
     /// </summary>
     public async Task WaitUntilReadyAsync()
     {
@@ -146,11 +147,11 @@ internal sealed class DriverProcess : IAsyncDisposable
         await channel.ConnectAsync(limit.Token);
     }
 
-    /// <summary>The document of /debug/state.</summary>
+    /// <summary>Fetches the JSON from /debug/state.</summary>
     public async Task<JsonElement> StateAsync() =>
         await http.GetFromJsonAsync<JsonElement>(new Uri($"{scheme}://{Addresses.Http}/debug/state"));
 
-    /// <summary>The names of all collections, as this node answers.</summary>
+    /// <summary>Asks this node for the names of all collections.</summary>
     public async Task<IReadOnlyCollection<string>> CollectionsAsync() =>
         (await Client.ListCollectionsAsync(new ListCollectionsRequest(), deadline: DateTime.UtcNow.AddSeconds(10)))
         .Collections;

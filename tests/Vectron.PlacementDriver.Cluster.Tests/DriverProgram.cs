@@ -2,15 +2,15 @@ using System.Diagnostics;
 
 namespace Vectron.PlacementDriver.Cluster.Tests;
 
-/// <summary>The placement driver's program, run to its end.</summary>
+/// <summary>Runs the server program to completion.</summary>
 internal static class DriverProgram
 {
     private static readonly string Path = TestedPrograms.Server;
 
-    /// <summary>Runs it with these arguments, <see cref="Eventually.Limit"/> at most.</summary>
+    /// <summary>Runs the program with these arguments, for at most <see cref="Eventually.Limit"/>.</summary>
     public static Task<(int Code, string Output, string Error)> RunAsync(params string[] args) => RunWithTempAsync(System.IO.Path.GetTempPath(), args);
 
-    /// <summary>Runs it with another directory for temporary files.</summary>
+    /// <summary>Runs the program with a different directory for temporary files.</summary>
     public static async Task<(int Code, string Output, string Error)> RunWithTempAsync(string temp, params string[] args)
     {
         using var process = Process.Start(new ProcessStartInfo(TestedPrograms.HostOf(Path), [Path, .. args])

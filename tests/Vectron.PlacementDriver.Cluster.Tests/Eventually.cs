@@ -28,7 +28,7 @@ internal static class Eventually
         }
     }
 
-    /// <summary>Polls until the result satisfies a condition, and returns it.</summary>
+    /// <summary>Polls until the result satisfies a condition, and returns that result.</summary>
     public static async Task<T> ResultAsync<T>(Func<Task<T>> ask, Func<T, bool> isRight)
     {
         var answers = new List<T>();

@@ -47,7 +47,7 @@ public sealed class FailoverTests(ITestOutputHelper output)
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Writes_FollowerKilled_GoOn()
+    public async Task Writes_FollowerKilled_Continue()
     {
         await using var cluster = await LoadedCluster.StartAsync();
         var leader = await cluster.Nodes.LeaderAsync();
@@ -83,7 +83,7 @@ public sealed class FailoverTests(ITestOutputHelper output)
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Writes_LeaderAskedToStop_LeadershipMovesAndItExitsWithZero()
+    public async Task Writes_LeaderAskedToStop_TransfersLeadershipAndExitsWithZero()
     {
         await using var cluster = await LoadedCluster.StartAsync();
         var leader = await cluster.Nodes.LeaderAsync();
@@ -100,7 +100,7 @@ public sealed class FailoverTests(ITestOutputHelper output)
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Stop_AllNodesAtOnce_EveryOneExitsWithZero()
+    public async Task Stop_AllNodesAtOnce_AllExitWithZero()
     {
         await using var cluster = await ProcessCluster.StartAsync(3);
 
@@ -147,7 +147,7 @@ public sealed class FailoverTests(ITestOutputHelper output)
             await Writes.StopAsync();
             Writes.Violations.Should().BeEmpty();
             Writes.Reads.Should().BePositive();
-            (await Nodes.StateHashesAsync()).Distinct().Should().ContainSingle("equal indexes mean equal states");
+            (await Nodes.StateHashesAsync()).Distinct().Should().ContainSingle("nodes at the same index must have the same state");
             foreach (var node in Nodes.Nodes)
             {
                 (await node.CollectionsAsync()).Should().Contain(Writes.Acknowledged);

@@ -4,19 +4,20 @@ using System.Net.Sockets;
 
 namespace Vectron.PlacementDriver.Cluster.Tests;
 
-/// <summary>Loopback ports that nothing listens on, outside the range from which outgoing connections take theirs.</summary>
+/// <summary>Hands out unused loopback ports from outside the ephemeral range, which outgoing connections use.</summary>
 internal static class FreePorts
 {
     private const int First = 20_000;
     private const int Last = 29_999;
 
-    // Holding the UDP port of the same number keeps other test processes from taking a port while its node is stopped.
+    // Each TCP port is reserved by binding the UDP port with the same number, so that other test processes do not take
+    // the port while its node is stopped.
     private static readonly ConcurrentBag<UdpClient> Reservations = [];
 
-    // Runs that overlap begin at different places.
+    // Start at an offset based on the process id, so that concurrent test runs use different ports.
     private static int next = First + (Environment.ProcessId * 37 % (Last - First));
 
-    /// <summary>A port that this run has not handed out before.</summary>
+    /// <summary>Returns a port that this run has not handed out before.</summary>
     public static int Take()
     {
         for (var tries = First; tries <= Last; tries++)
@@ -31,7 +32,7 @@ internal static class FreePorts
         throw new InvalidOperationException($"no free port from {First} to {Last}");
     }
 
-    /// <summary>Several ports that this run has not handed out before.</summary>
+    /// <summary>Returns several ports that this run has not handed out before.</summary>
     public static int[] Take(int count) => [.. Enumerable.Range(0, count).Select(_ => Take())];
 
     private static bool TryReserve(int port)

@@ -3,8 +3,8 @@ using Grpc.Core;
 namespace Vectron.PlacementDriver.Cluster.Tests;
 
 /// <summary>
-/// Tests nodes that are started with different <c>-initial-members</c>. A new cluster forms only when all of them
-/// agree. An existing cluster ignores the setting. In both cases the log shows both lists.
+/// Tests nodes that are started with different <c>-initial-members</c>. A new cluster forms only when all nodes have
+/// the same list. An existing cluster ignores the setting. In both cases a node logs both of the lists that differ.
 /// </summary>
 [Trait("Category", "Long")]
 public sealed class InitialMembersTests
@@ -53,7 +53,7 @@ public sealed class InitialMembersTests
             await RefusesAsync(node);
         }
 
-        (await alone.Client.ListWorkersAsync(new(), deadline: Soon)).Workers.Should().ContainSingle("its acknowledged write is kept");
+        (await alone.Client.ListWorkersAsync(new(), deadline: Soon)).Workers.Should().ContainSingle("the node keeps its acknowledged write");
     }
 
     [Fact]
@@ -66,8 +66,8 @@ public sealed class InitialMembersTests
             await node.KillAsync();
         }
 
-        // One list has only the node itself, one has an unknown node, and one is merely reordered, which is no
-        // difference.
+        // The first list has only the node itself, and the second has an unknown node. The third is only reordered,
+        // which does not count as a difference.
         var members = cluster.Nodes.Select(Entry).ToArray();
         string[] strangers = [members[0], members[1], $"9:127.0.0.1:{FreePorts.Take()}"];
         await using var alone = cluster.ToldOtherwise(cluster.Nodes[0], members[0]);

@@ -26,7 +26,7 @@ public sealed class OfflineTests
     }
 
     [Fact]
-    public async Task Inspect_WithoutATemporaryDirectory_SaysHowToGiveOne()
+    public async Task Inspect_WithoutATemporaryDirectory_SaysHowToSetOne()
     {
         await using var cluster = await ProcessCluster.StartAsync(1);
         await cluster.Nodes[0].KillAsync();
@@ -39,7 +39,7 @@ public sealed class OfflineTests
         error.Should().Contain(missing).And.Contain("set TMPDIR");
     }
 
-    // Operators may save a directory under any name before they empty it.
+    // Operators may copy a data directory to a folder with any name before they wipe the original.
     [Fact]
     public async Task Inspect_OfADirectoryWithAnotherName_ShowsItsState()
     {

@@ -3,7 +3,9 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Cluster.Tests;
 
-/// <summary>One or three placement drivers as real processes on loopback, with a data directory that goes at the end.</summary>
+/// <summary>
+/// A cluster of placement driver nodes that run as real processes on loopback. Dispose deletes their data.
+/// </summary>
 internal sealed class ProcessCluster : IAsyncDisposable
 {
     private readonly string dataDirectory = Directory.CreateTempSubdirectory("vectron-pd-").FullName;
@@ -17,7 +19,7 @@ internal sealed class ProcessCluster : IAsyncDisposable
 
     public IReadOnlyList<DriverProcess> Nodes { get; }
 
-    /// <summary>A cluster whose addresses are known; none of its nodes runs.</summary>
+    /// <summary>Creates a cluster and assigns its addresses, without starting any node.</summary>
     public static ProcessCluster Plan(int size, params string[] extraArguments) => new(size, extraArguments);
 
     /// <summary>Starts a cluster and waits until every node serves.</summary>
@@ -50,7 +52,7 @@ internal sealed class ProcessCluster : IAsyncDisposable
     /// <summary>The data directory of one node.</summary>
     public string DataDirectoryOf(DriverProcess node) => Path.Combine(dataDirectory, $"node-{node.NodeId}");
 
-    /// <summary>The node that leads, as any running node says.</summary>
+    /// <summary>Returns the leader, as reported by any running node.</summary>
     public async Task<DriverProcess> LeaderAsync()
     {
         DriverProcess? leader = null;
@@ -69,7 +71,9 @@ internal sealed class ProcessCluster : IAsyncDisposable
     /// <summary>Registers a worker and lets it send its first heartbeat, so that collections can be created.</summary>
     public Task EnrollWorkerAsync(DriverProcess? through = null) => EnrollAsync(through ?? Nodes[0]);
 
-    /// <summary>Registers a worker and lets it beat once; again, while the machine is too busy to answer in time.</summary>
+    /// <summary>
+    /// Registers a worker and sends one heartbeat for it. Retries if a busy machine does not answer in time.
+    /// </summary>
     public static Task EnrollAsync(DriverProcess through) => Eventually.TrueAsync(
         async () =>
         {
@@ -83,8 +87,8 @@ internal sealed class ProcessCluster : IAsyncDisposable
         () => $"a worker should be registered through node {through.NodeId}; it printed:\n{through.Output}");
 
     /// <summary>
-    /// Enrolls the first worker again and again, a few times at once, until the log holds this many entries: heartbeats alone would
-    /// change nothing. What has an unknown outcome is not repeated: the next takes its place.
+    /// Re-registers the first worker, with several calls in parallel, until the log holds this many entries. Heartbeats
+    /// alone would not write entries. A call with an unknown outcome is not retried, because the next call replaces it.
     /// </summary>
     public static async Task WriteUntilAsync(DriverProcess through, long index)
     {
@@ -99,24 +103,29 @@ internal sealed class ProcessCluster : IAsyncDisposable
                 }
                 catch (RpcException moved) when (moved.StatusCode == StatusCode.Unavailable)
                 {
-                    // A machine this busy may cost the leader its place; the log goes on under the next.
+                    // On a busy machine the leader may change. Writing continues under the next leader.
                 }
             });
         }
     }
 
-    /// <summary>Another process with its own ports that is told to use a node's directory; not started.</summary>
+    /// <summary>
+    /// Creates a second process that has its own ports but uses a node's data directory. Does not start it.
+    /// </summary>
     public DriverProcess SecondProcessOn(DriverProcess node, params string[] extraArguments)
     {
         var addresses = NewAddresses();
         return NewNode(node.NodeId, addresses, [$"{node.NodeId}:{addresses.Raft}"], extraArguments);
     }
 
-    /// <summary>A node with its own addresses and directory, told other initial members; not started.</summary>
+    /// <summary>
+    /// Creates a process that has a node's addresses and data directory, but different initial members.
+    /// Does not start it.
+    /// </summary>
     public DriverProcess ToldOtherwise(DriverProcess node, params IEnumerable<string> members) =>
         NewNode(node.NodeId, node.Addresses, members);
 
-    /// <summary>Another node that wants to join some of these; not started.</summary>
+    /// <summary>Creates a new node that is configured to join the given nodes. Does not start it.</summary>
     public DriverProcess Newcomer(ulong nodeId, IReadOnlyList<DriverProcess> members)
     {
         var addresses = NewAddresses();
@@ -124,7 +133,9 @@ internal sealed class ProcessCluster : IAsyncDisposable
             nodeId, addresses, members.Select(node => $"{node.NodeId}:{node.Addresses.Raft}").Append($"{nodeId}:{addresses.Raft}"));
     }
 
-    /// <summary>Nodes that, with the only one of these, are to be a cluster of three; not started.</summary>
+    /// <summary>
+    /// Creates the two nodes that will grow this single-node cluster to three nodes. Does not start them.
+    /// </summary>
     public IReadOnlyList<DriverProcess> NewcomersToOne(params string[] extraArguments)
     {
         var addresses = new[] { NewAddresses(), NewAddresses() };
@@ -142,7 +153,7 @@ internal sealed class ProcessCluster : IAsyncDisposable
                 var states = await Task.WhenAll(Nodes.Select(node => node.StateAsync()));
                 hashes = [.. states.Select(state => state.GetProperty("stateHash").GetString()!)];
 
-                // A node may apply an entry while it answers; its hash belongs to the state index.
+                // A node may apply an entry while it answers, so use the state index, which matches the hash.
                 return states.Select(state => (state.GetProperty("appliedIndex").GetInt64(), state.GetProperty("stateIndex").GetInt64()))
                     .Distinct().Count() == 1;
             },

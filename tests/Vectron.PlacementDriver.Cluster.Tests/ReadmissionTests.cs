@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Cluster.Tests;
 public sealed class ReadmissionTests
 {
     [Fact]
-    public async Task Readmit_NodeWasWiped_ItHoldsTheStateAndVotesAgain()
+    public async Task Readmit_OfAWipedNode_RestoresItsStateAndItsVote()
     {
         await using var cluster = await ProcessCluster.StartAsync(3);
         var leader = await cluster.LeaderAsync();

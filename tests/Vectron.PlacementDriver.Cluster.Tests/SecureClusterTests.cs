@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Cluster.Tests;
 
-/// <summary>TLS between real processes, and what they say about those who do not belong.</summary>
+/// <summary>Tests TLS between real processes, and what the nodes log about callers that they refuse.</summary>
 [Trait("Category", "Long")]
 public sealed class SecureClusterTests
 {
@@ -20,7 +20,8 @@ public sealed class SecureClusterTests
             .Should().ThrowAsync<RpcException>().Where(failure => failure.StatusCode == StatusCode.FailedPrecondition);
         await AskWithTokensAsync(cluster);
         var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
-        // Each tells the others when its certificate ends; one that is slow to answer is left out.
+        // The nodes report their certificate expiry to each other. Retry, because a node that answers slowly is
+        // omitted.
         _ = await Eventually.ResultAsync(
             async () => await cluster.Nodes[0].Operator.GetClusterStatusAsync(new GetClusterStatusRequest()),
             status => status.Nodes.Count(node => node.CertificateEndUnixMs > now) == 3);
@@ -30,7 +31,7 @@ public sealed class SecureClusterTests
         await Eventually.TrueAsync(
             async () => (await LeaderAsync(cluster, left)).IsRunning, () => "another node should lead");
 
-        // The operator's refused call is in the audit log, with who, what and the outcome.
+        // The audit log records the operator's refused call, with the caller, the method and the outcome.
         Says(cluster.Nodes[0], "Audit: operator/anna from ");
         Says(
             cluster.Nodes[0],
@@ -51,7 +52,7 @@ public sealed class SecureClusterTests
     {
         await using var cluster = SecureCluster.Start(third: "vectron://8/peer/3");
 
-        // As the one that was called, and as the one that called; which of them comes first is chance.
+        // A node may log the refusal as the receiver or as the caller, in either order.
         var (one, three) = (cluster.Nodes[0], cluster.Nodes[2]);
         (DriverProcess Node, string Text)[] wanted =
         [
@@ -115,7 +116,7 @@ public sealed class SecureClusterTests
     }
 
     private static void Says(DriverProcess node, string text) =>
-        node.Output.Contains(text, StringComparison.Ordinal).Should().BeTrue($"node {node.NodeId} should say: {text}");
+        node.Output.Contains(text, StringComparison.Ordinal).Should().BeTrue($"node {node.NodeId} should log: {text}");
 
     // Tokens and the base64 lines of the private keys.
     private static IEnumerable<string> Secrets(SecureCluster cluster) => Directory.GetFiles(cluster.Authority.Directory, "*.key")

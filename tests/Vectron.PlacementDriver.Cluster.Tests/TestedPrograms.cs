@@ -21,6 +21,9 @@ internal static class TestedPrograms
     /// <summary>The command that runs assemblies.</summary>
     public static string Dotnet { get; } = Environment.ProcessPath is { } host && Path.GetFileName(host) == "dotnet" ? host : "dotnet";
 
-    /// <summary>The command that takes a program as its first argument and runs it in the same process.</summary>
+    /// <summary>
+    /// Returns the command that runs a program, which is passed as the first argument, without creating a child
+    /// process.
+    /// </summary>
     public static string HostOf(string program) => Path.GetExtension(program) == ".dll" ? Dotnet : "env";
 }

@@ -59,14 +59,14 @@ public sealed class WatchTests
         foreach (var each in clients)
         {
             (await each.GetPictureAsync(new WatchRequest(), null, patience.Token)).Collections.Keys
-                .Should().Contain(acknowledged, "a picture shows what was acknowledged before it was asked for");
+                .Should().Contain(acknowledged, "a picture must include every write that was acknowledged before the request");
             await each.DisposeAsync();
         }
 
         Task AllSeeChangesAsync() => Task.WhenAll(
             watchers.Select(watcher => GrowsAsync(() => watcher.Changes, ChangesBetweenFaults, "every watcher should get changes")));
 
-        // The writer and the watchers end early only by failing, which is reported at once.
+        // The writer and the watchers finish early only if they fail, so report that failure immediately.
         async Task GrowsAsync(Func<int> count, int by, string because)
         {
             var goal = count() + by;
@@ -154,7 +154,7 @@ public sealed class WatchTests
                 var revision = -1L;
                 await foreach (var update in client.WatchPicturesAsync(new WatchRequest { ProgressIntervalMs = 200 }, end))
                 {
-                    update.Picture.Revision.Should().BeGreaterThanOrEqualTo(revision, "revisions never go back");
+                    update.Picture.Revision.Should().BeGreaterThanOrEqualTo(revision, "revisions never decrease");
                     revision = update.Picture.Revision;
                     if (update.Step == WatchStep.Changes)
                     {

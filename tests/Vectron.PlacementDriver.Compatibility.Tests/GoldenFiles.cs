@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Compatibility.Tests;
 
 /// <summary>
-/// Locates the recorded behaviour of the releases. Only a build of the released commit records it: <c>tests/released.sh
-/// record</c> runs these tests there, with VECTRON_GOLDEN_DIR set to the output folder.
+/// Locates the recorded behaviour of the releases. The files are recorded only by a build of the released commit:
+/// <c>tests/released.sh record</c> runs these tests in that build, with VECTRON_GOLDEN_DIR set to the output folder.
 /// </summary>
 internal static class GoldenFiles
 {

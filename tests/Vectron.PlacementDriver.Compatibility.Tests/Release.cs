@@ -16,7 +16,9 @@ internal sealed record Release(string Commit, int FeatureLevel)
 
     public static Release Newest => All[^1];
 
-    /// <summary>The releases to compare with. Only the newest one records its golden files.</summary>
+    /// <summary>
+    /// The releases to compare with. When golden files are being recorded, this is only the newest release.
+    /// </summary>
     public static IEnumerable<Release> Checked => GoldenFiles.Recording ? [Newest] : All;
 
     /// <summary>The commits of <see cref="Checked"/>, for theories.</summary>

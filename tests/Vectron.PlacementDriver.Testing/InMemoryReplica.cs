@@ -138,7 +138,9 @@ public sealed class InMemoryReplica : IReplica
     /// <summary>Applies a command immediately, regardless of the node's role.</summary>
     public CommandOutcome Carry(Command command) => Carry(command, key: null).Outcome;
 
-    /// <summary>Replaces the state, as a restored backup or a snapshot from the leader does.</summary>
+    /// <summary>
+    /// Replaces the state, as happens when a backup is restored or the leader's snapshot is installed.
+    /// </summary>
     public void Restore(PlacementSnapshot snapshot)
     {
         lock (sync)

@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Benchmarks.Load;
 
 /// <summary>A gRPC request: its path and its framed message.</summary>
 /// <param name="Path">The path of the URL: /package.Service/Method.</param>
-/// <param name="Message">The message in its frame: a zero byte, four bytes of length, the message.</param>
+/// <param name="Message">The framed message: a zero byte, a four-byte length, then the message.</param>
 internal sealed record GrpcPayload(string Path, byte[] Message)
 {
     private const int FrameBytes = 5;
@@ -14,7 +14,9 @@ internal sealed record GrpcPayload(string Path, byte[] Message)
     public static GrpcPayload Placement(string method, IMessage request) =>
         new($"/vectron.placementdriver.v1.PlacementService/{method}", Frame(request.ToByteArray()));
 
-    /// <summary>etcd's KV.Put of a small value; fields 1 and 2 of PutRequest are key and value.</summary>
+    /// <summary>
+    /// etcd's KV.Put request with a small value. Fields 1 and 2 of PutRequest are the key and the value.
+    /// </summary>
     public static GrpcPayload EtcdPut() => new("/etcdserverpb.KV/Put", Frame(Fields("key1"u8, "twenty-eight bytes of a value"u8)));
 
     /// <summary>etcd's KV.Range of one key, linearizable by default.</summary>

@@ -5,12 +5,12 @@ using Vectron.PlacementDriver.Benchmarks.References;
 namespace Vectron.PlacementDriver.Benchmarks.Load;
 
 /// <summary>
-/// Runs h2load, nghttp2's load generator, on one thread. It ignores gRPC statuses, so successful calls are counted by their
-/// bytes: a refusal carries no message.
+/// Runs h2load, nghttp2's load generator, on one thread. h2load ignores gRPC statuses, so this class derives the number
+/// of successful calls from the bytes received: a refused call has no response message.
 /// </summary>
 internal sealed partial class H2Load(TimeSpan warmUp, TimeSpan duration, CancellationToken cancellationToken)
 {
-    // At the end of the warm-up, a few calls are counted without their bytes.
+    // Allows for a few calls at the end of the warm-up that are counted although their bytes are not.
     private const double ByteTolerance = 0.98;
 
     /// <summary>Calls one method repeatedly and checks that the calls succeed.</summary>

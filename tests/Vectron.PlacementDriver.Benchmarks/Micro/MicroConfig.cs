@@ -11,7 +11,7 @@ internal sealed class MicroConfig : ManualConfig
     private const int WarmUps = 3;
     private const int Iterations = 8;
 
-    /// <summary>Uses the defaults for everything else.</summary>
+    /// <summary>Creates the configuration. Other settings keep their defaults.</summary>
     public MicroConfig()
     {
         Add(DefaultConfig.Instance);

@@ -20,39 +20,39 @@ public class PlanBenchmarks
     [GlobalSetup]
     public void Grow() => states = new PlannedStates(Workers);
 
-    /// <summary>Nothing has to move. The leader pays this every second.</summary>
+    /// <summary>Nothing has to move. The leader runs this check every second.</summary>
     [Benchmark]
     public ImmutableArray<MoveStart> Balanced() => MovePlanner.Plan(states.Balanced);
 
-    /// <summary>Nothing has to move, and workers report loads. The leader pays this every ten seconds.</summary>
+    /// <summary>Nothing has to move, and workers report loads. The leader runs this check every ten seconds.</summary>
     [Benchmark]
     public ImmutableArray<MoveStart> Weighed() => MovePlanner.Plan(states.Weighed);
 
-    /// <summary>Some shards are heavy: the moves that may start now.</summary>
+    /// <summary>Plans the moves that may start now when some shards are heavy.</summary>
     [Benchmark]
     public ImmutableArray<MoveStart> HundredHeavy() => MovePlanner.Plan(states.HundredHeavy);
 
-    /// <summary>One worker died: the moves that may start now.</summary>
+    /// <summary>Plans the moves that may start now after one worker has died.</summary>
     [Benchmark]
     public ImmutableArray<MoveStart> OneDead() => MovePlanner.Plan(states.OneDead);
 
-    /// <summary>One worker died: all moves.</summary>
+    /// <summary>Plans all moves after one worker has died.</summary>
     [Benchmark]
     public ImmutableArray<MoveStart> OneDeadWhole() => MovePlanner.PlanWhole(states.OneDead);
 
-    /// <summary>A hundred workers died, 3,000 replicas: all moves.</summary>
+    /// <summary>Plans all moves after 100 workers with 3,000 replicas have died.</summary>
     [Benchmark]
     public ImmutableArray<MoveStart> HundredDeadWhole() => MovePlanner.PlanWhole(states.HundredDead);
 
-    /// <summary>A hundred workers drain, 3,000 replicas: all moves.</summary>
+    /// <summary>Plans all moves to drain 100 workers with 3,000 replicas.</summary>
     [Benchmark]
     public ImmutableArray<MoveStart> HundredDrainingWhole() => MovePlanner.PlanWhole(states.HundredDraining);
 
-    /// <summary>A hundred workers joined and need 2,970 replicas: the moves that may start now.</summary>
+    /// <summary>Plans the moves that may start now to give 100 new workers their 2,970 replicas.</summary>
     [Benchmark]
     public ImmutableArray<MoveStart> HundredNew() => MovePlanner.Plan(states.HundredNew);
 
-    /// <summary>A hundred workers joined and need 2,970 replicas: all moves.</summary>
+    /// <summary>Plans all moves to give 100 new workers their 2,970 replicas.</summary>
     [Benchmark]
     public ImmutableArray<MoveStart> HundredNewWhole() => MovePlanner.PlanWhole(states.HundredNew);
 }

@@ -27,7 +27,7 @@ public class StateBenchmarks
     private byte[] snapshotBytes = [];
     private ulong next;
 
-    /// <summary>How many workers there are.</summary>
+    /// <summary>The number of workers.</summary>
     [Params(10, 1_000, 100_000)]
     public int Workers { get; set; }
 
@@ -73,7 +73,7 @@ public class StateBenchmarks
         return output.WrittenCount;
     }
 
-    /// <summary>Decodes that entry.</summary>
+    /// <summary>Decodes an entry with 64 heartbeats.</summary>
     [Benchmark(OperationsPerInvoke = BeatsPerEntry)]
     public CommandBatch DecodeHeartbeat() => CommandBatchCodec.Read(beatBytes);
 
@@ -94,7 +94,7 @@ public class StateBenchmarks
     [Benchmark]
     public void WriteSnapshot() => SnapshotCodec.Write(snapshot, Stream.Null);
 
-    /// <summary>Reads that snapshot.</summary>
+    /// <summary>Reads a snapshot of the whole state.</summary>
     [Benchmark]
     public PlacementSnapshot ReadSnapshot() => SnapshotCodec.Read(new MemoryStream(snapshotBytes));
 }

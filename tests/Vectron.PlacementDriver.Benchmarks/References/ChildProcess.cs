@@ -2,7 +2,9 @@ using System.Diagnostics;
 
 namespace Vectron.PlacementDriver.Benchmarks.References;
 
-/// <summary>A background process that keeps its last lines of output for error messages. Disposing it kills it.</summary>
+/// <summary>
+/// A background process that keeps its last lines of output for error messages. Dispose kills the process.
+/// </summary>
 internal sealed class ChildProcess : IAsyncDisposable
 {
     private const int KeptLines = 20;
@@ -15,7 +17,7 @@ internal sealed class ChildProcess : IAsyncDisposable
     /// <summary>The process id.</summary>
     public int Id => process.Id;
 
-    /// <summary>The last lines that it printed.</summary>
+    /// <summary>The last lines of the process's output.</summary>
     public string LastLines
     {
         get

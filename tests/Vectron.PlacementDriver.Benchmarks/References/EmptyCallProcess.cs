@@ -15,10 +15,10 @@ internal sealed class EmptyCallProcess : IAsyncDisposable
         Address = address;
     }
 
-    /// <summary>host:port.</summary>
+    /// <summary>The address, as host:port.</summary>
     public string Address { get; }
 
-    /// <summary>Starts it and waits until it listens.</summary>
+    /// <summary>Starts the process and waits until it listens.</summary>
     public static async Task<EmptyCallProcess> StartAsync()
     {
         var port = FreePorts.Take();

@@ -65,7 +65,7 @@ internal sealed class EtcdCluster : IAsyncDisposable
             "--initial-cluster", members));
     }
 
-    // Also records the node's address if it is the leader.
+    // Checks a node's health, and records its address if it is the leader.
     private async Task<bool> CheckAsync(string address)
     {
         using var health = await Http.GetAsync(new Uri($"http://{address}/health"));

@@ -15,8 +15,9 @@ internal static class Programs
         ? Require("vectron-pd", "install it, or set VECTRON_BIN to the folder that .ci/native writes")
         : TestedPrograms.Cli;
 
-    /// <summary>Returns the name of a program on the path.</summary>
-    /// <exception cref="InvalidOperationException">It is not installed; the message ends with <paramref name="advice"/>.</exception>
+    /// <summary>Checks that a program is on the PATH and returns its name.</summary>
+    /// <exception cref="InvalidOperationException">The program is not installed. The message ends with
+    /// <paramref name="advice"/>.</exception>
     public static string Require(string program, string advice) =>
         IsInstalled(program) ? program : throw new InvalidOperationException($"{program} is not on the path: {advice}");
 
@@ -27,7 +28,7 @@ internal static class Programs
         return IsInstalled("etcd") ? $"{driver} and etcd {(await RunAsync(["etcd", "--version"])).Split('\n')[0].Split(' ')[^1]}" : driver;
     }
 
-    /// <summary>Runs a command to its end and returns its output.</summary>
+    /// <summary>Runs a command to completion and returns its output.</summary>
     /// <exception cref="InvalidOperationException">The command failed.</exception>
     public static async Task<string> RunAsync(IReadOnlyList<string> command, CancellationToken cancellationToken = default)
     {

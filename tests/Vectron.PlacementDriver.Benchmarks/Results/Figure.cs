@@ -59,7 +59,7 @@ internal sealed record Figure(string Name, IReadOnlyList<double> Values, string 
         IsMet switch { true => "yes", false => "no", null => "" },
     ];
 
-    // A small, noisy machine does not support more than three significant digits.
+    // Round to three significant digits, because further digits are only noise on a small machine.
     private static string Round(double value)
     {
         var step = value == 0 ? 1 : Math.Pow(10, Math.Floor(Math.Log10(Math.Abs(value))) - 2);

@@ -7,7 +7,7 @@ internal static class Machine
 {
     private const double KibibytesPerGibibyte = 1024 * 1024;
 
-    /// <summary>Its processors, memory and operating system.</summary>
+    /// <summary>Describes the processors, memory and operating system.</summary>
     public static string Describe()
     {
         var model = Field("/proc/cpuinfo", "model name") ?? RuntimeInformation.ProcessArchitecture.ToString();

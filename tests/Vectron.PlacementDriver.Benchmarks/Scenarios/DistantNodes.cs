@@ -7,8 +7,8 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
 /// <summary>
-/// Measures three nodes with a round trip of 10 ms between them, simulated by proxies. With pipelining, a write should wait for
-/// one round trip. Without it, it would wait for one and a half.
+/// Measures three nodes with a round trip of 10 ms between them, simulated by proxies. A write should take one round
+/// trip with pipelining, and one and a half without.
 /// </summary>
 internal sealed class DistantNodes() : Scenario("distant-nodes", "heartbeats and lookups with a round trip of 10 ms between the nodes")
 {

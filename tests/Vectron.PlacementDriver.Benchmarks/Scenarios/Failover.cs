@@ -24,7 +24,7 @@ internal sealed class Failover() : Scenario("failover", "the pause in writes whe
         run.Keep(new Figure("stale reads or lost writes in these kills", [violations]) { AtMost = 0 });
     }
 
-    // Each write adds a shard to the only worker, which can hold about 12,000. So each round uses a new cluster.
+    // Each round uses a new cluster, because each write adds a shard to the only worker, which can hold about 12,000.
     private static async Task<int> KillLeadersAsync(ScenarioRun run, List<double> gaps)
     {
         await using var cluster = await ProcessCluster.StartAsync(3, "-shards-per-collection", "1", "-unhealthy-after", "1h");

@@ -8,8 +8,8 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
 /// <summary>
-/// Measures a heartbeat's processor time as the cluster grows, with the same number of replicas per worker. It decodes and
-/// applies entries of 64 heartbeats, as each node does after a commit.
+/// Measures a heartbeat's processor time as the cluster grows, with the same number of replicas per worker. The
+/// scenario decodes and applies entries of 64 heartbeats, as each node does after a commit.
 /// </summary>
 internal sealed class HeartbeatGrowth() : Scenario("heartbeat-growth", "a heartbeat's cost from 10 to 100,000 workers")
 {

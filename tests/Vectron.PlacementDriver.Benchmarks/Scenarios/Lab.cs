@@ -14,7 +14,7 @@ internal sealed class Lab : IAsyncDisposable
     public static GrpcPayload GetWorker { get; } = GrpcPayload.Placement(
         nameof(PlacementService.PlacementServiceClient.GetWorker), new GetWorkerRequest { Collection = "docs", VectorId = "vec-1" });
 
-    /// <summary>The worker registers again, as it does after a restart.</summary>
+    /// <summary>A repeated registration, as a worker sends after a restart.</summary>
     public static GrpcPayload Registration { get; } = GrpcPayload.Placement(
         nameof(PlacementService.PlacementServiceClient.RegisterWorker),
         new RegisterWorkerRequest { GrpcAddress = "127.0.0.1:6201", RaftAddress = "127.0.0.1:7201" });
@@ -54,7 +54,7 @@ internal sealed class Lab : IAsyncDisposable
     }
 
     /// <summary>Reports that the worker runs and leads all its shards.</summary>
-    /// <returns>That heartbeat. Repeating it changes nothing.</returns>
+    /// <returns>The heartbeat that was sent. Repeating it does not change the state.</returns>
     public async Task<GrpcPayload> LeadAllAsync()
     {
         var status = await Leader.Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "docs" });

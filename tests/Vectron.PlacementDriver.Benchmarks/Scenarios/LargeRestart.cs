@@ -46,12 +46,13 @@ internal sealed class LargeRestart() : Scenario("large-restart", "memory and res
 
     private static int ShardsPerCollection(ScenarioRun run) => Math.Min(run.MaxWorkers * ShardsPerWorker, MaxShardsPerCollection);
 
-    // The flag only allows as many workers as fit into one ListWorkers response. The cluster setting allows more.
+    // The command-line flag is limited to the number of workers that fit into one ListWorkers response, so raise the
+    // limit through the cluster setting.
     private static async Task AllowAsync(ScenarioRun run, DriverProcess node) => await node.Operator.UpdateSettingsAsync(
         new UpdateSettingsRequest { Values = { ["max_workers"] = run.MaxWorkers }, By = "benchmark" },
         cancellationToken: run.Cancellation);
 
-    // Keeps writing a little, as a real cluster does, until a snapshot covers all shards.
+    // Keeps writing at a low rate, as a real cluster does, until a snapshot covers all shards.
     private static async Task RestAsync(ScenarioRun run, DriverProcess node)
     {
         run.Say("waiting for a snapshot of everything");

@@ -21,7 +21,7 @@ internal sealed class LeaderWitness : IAsyncDisposable
         watching = WatchAsync(collection);
     }
 
-    /// <summary>Counts the routes that do not name the shard's leader at their table's revision.</summary>
+    /// <summary>Counts the routes whose worker was not the shard's leader at the routing table's revision.</summary>
     public async Task<long> CountWrongAsync(IReadOnlyList<RoutingTable> tables, IReadOnlyDictionary<ulong, string> addresses)
     {
         await Eventually.TrueAsync(

@@ -105,7 +105,7 @@ internal sealed class LocalRoutes() : Scenario("local-routes", "lookups in the c
         return (vectors, owners);
     }
 
-    // All workers hold all shards: any of them can be reported as the leader.
+    // All workers hold all shards, so any worker can be reported as the leader.
     private static async Task ChangeLeadersAsync(
         PlacementService.PlacementServiceClient driver, Dictionary<ulong, string> workers, ulong[] shards, CancellationToken end)
     {

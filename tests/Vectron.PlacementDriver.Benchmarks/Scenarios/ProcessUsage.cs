@@ -10,7 +10,7 @@ internal static class ProcessUsage
     private const int SystemTime = 12;
     private const double KibibytesPerMegabyte = 1_000_000 / 1024.0;
 
-    /// <summary>Processor seconds used since it started.</summary>
+    /// <summary>The processor seconds that the process has used since it started.</summary>
     public static double ProcessorSeconds(int processId)
     {
         // The program's name, in parentheses, may contain spaces; the fields after it do not.
@@ -19,20 +19,20 @@ internal static class ProcessUsage
             + double.Parse(fields[SystemTime], CultureInfo.InvariantCulture)) / TicksPerSecond;
     }
 
-    /// <summary>Resident megabytes, now or at their peak.</summary>
+    /// <summary>The resident memory in megabytes, either current or peak.</summary>
     public static double ResidentMegabytes(int processId, bool most = false) =>
         Status(processId, most ? "VmHWM:" : "VmRSS:") / KibibytesPerMegabyte;
 
     /// <summary>Resident megabytes without the pages of mapped files, which the kernel can reclaim.</summary>
     public static double OwnMegabytes(int processId) => Status(processId, "RssAnon:") / KibibytesPerMegabyte;
 
-    /// <summary>Bytes written to disk since it started.</summary>
+    /// <summary>The bytes that the process has written to disk since it started.</summary>
     public static double WrittenBytes(int processId) => Number(File.ReadLines($"/proc/{processId}/io"), "write_bytes:");
 
-    /// <summary>Open files and sockets.</summary>
+    /// <summary>The number of open files and sockets.</summary>
     public static int Handles(int processId) => Directory.GetFiles($"/proc/{processId}/fd").Length;
 
-    /// <summary>Threads.</summary>
+    /// <summary>The number of threads.</summary>
     public static int Threads(int processId) => (int)Status(processId, "Threads:");
 
     private static double Status(int processId, string name) => Number(File.ReadLines($"/proc/{processId}/status"), name);

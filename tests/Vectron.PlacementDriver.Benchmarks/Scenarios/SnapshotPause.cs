@@ -10,7 +10,7 @@ internal sealed class SnapshotPause() : Scenario("snapshot-pause", "apply latenc
 {
     private const int MaxRounds = 3;
 
-    // The largest comes first, because an earlier scenario may have left it in the cache.
+    // The largest size comes first, because an earlier scenario may have cached that state.
     private static readonly int[] Sizes = [100_000, 10_000, 1_000];
 
     /// <inheritdoc/>

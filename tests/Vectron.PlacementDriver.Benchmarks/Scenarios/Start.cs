@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 /// <summary>Measures the time from starting three new nodes until each passes its readiness check.</summary>
 internal sealed class Start() : Scenario("start", "the first start of three nodes, compared with etcd")
 {
-    // Election timeouts are random, so one start says little.
+    // Election timeouts are random, so measure several starts.
     private const int StartsPerRound = 3;
 
     /// <inheritdoc/>

@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
 /// <summary>
 /// Tracks the nodes' resources under heartbeats and lookups at 70 % of the leader's capacity.
-/// <see cref="ScenarioRun.Duration"/> is the length of the whole run. Its first third is a warm-up.
+/// <see cref="ScenarioRun.Duration"/> is the length of the whole run. The first third is a warm-up.
 /// </summary>
 internal sealed class Steady() : Scenario("steady", "memory, handles and threads at 70 % load, for the duration of --seconds")
 {

@@ -22,7 +22,7 @@ internal sealed class SteadyWorkers() : Scenario("steady-workers", "30,000 worke
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(10);
 
-    // Long enough for the JIT compiler to finish, and for the writes of stored heartbeat times to spread out.
+    // Long enough for the JIT compiler to finish, and for the workers' periodic heartbeat writes to spread out evenly.
     private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(40);
 
     /// <inheritdoc/>
@@ -31,7 +31,7 @@ internal sealed class SteadyWorkers() : Scenario("steady-workers", "30,000 worke
         var count = Math.Min(run.MaxWorkers, MaxWorkers);
         await using var cluster = await ProcessCluster.StartAsync(3, "-shards-per-collection", Text(Math.Max(1, count / 3 / Collections)));
 
-        // These workers do not start the replicas that they are given later, so none may move.
+        // Turn off moves, because these fake workers never start a replica that is assigned to them later.
         foreach (var kind in (string[])["rebalance", "leader-balance"])
         {
             await cluster.Nodes[0].Operations.PauseSchedulingAsync(

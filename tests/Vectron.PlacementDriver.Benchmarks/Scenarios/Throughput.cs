@@ -23,7 +23,7 @@ internal sealed class Throughput(string name, string calls, LoadShape shape, Fun
     {
     }
 
-    /// <summary>The comparable call of etcd.</summary>
+    /// <summary>The equivalent etcd call.</summary>
     public GrpcPayload EtcdCall { get; init; } = GrpcPayload.EtcdPut();
 
     /// <summary>Whether the first seconds after the start are measured too.</summary>
@@ -43,7 +43,7 @@ internal sealed class Throughput(string name, string calls, LoadShape shape, Fun
 
             await using (var etcd = await EtcdCluster.StartAsync())
             {
-                // Creates the key that a range reads.
+                // Create the key that the Range call reads.
                 _ = await AnswerSize.OfAsync(etcd.Leader, GrpcPayload.EtcdPut(), run.Cancellation);
                 await MeasureAsync(run, etcd.Leader, EtcdCall, etcdCold, etcdWarm);
             }

@@ -70,7 +70,8 @@ internal sealed class GrownState
     }
 
     /// <summary>
-    /// A state with this many workers and ten times as many shards. The last one is cached, because large ones take long to build.
+    /// Returns a state with this many workers and ten times as many shards. The most recent state is cached, because
+    /// large states take long to build.
     /// </summary>
     /// <param name="workers">At least 10.</param>
     /// <param name="progress">Receives progress messages.</param>
@@ -88,10 +89,10 @@ internal sealed class GrownState
     /// <summary>The state machine.</summary>
     public PlacementStateMachine Machine { get; } = new();
 
-    /// <summary>How many workers there are; their ids are 1 to this.</summary>
+    /// <summary>The number of workers. Their ids are consecutive and start at 1.</summary>
     public int Workers { get; }
 
-    /// <summary>The next entry with these commands.</summary>
+    /// <summary>Builds the next log entry from these commands.</summary>
     public CommandBatch Entry(IEnumerable<Command> commands) =>
         new(++now, [.. commands.Select(command => new Proposal(Guid.CreateVersion7(), command))]);
 

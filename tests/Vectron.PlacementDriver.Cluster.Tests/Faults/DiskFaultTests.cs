@@ -44,7 +44,7 @@ public sealed class DiskFaultTests(ITestOutputHelper output)
         foreach (var other in others)
         {
             var workers = await other.Process.Client.ListWorkersAsync(new ListWorkersRequest(), deadline: DateTime.UtcNow.AddSeconds(10));
-            workers.Workers.Select(worker => worker.RaftAddress).Should().Contain(acknowledged, "what was acknowledged is never lost");
+            workers.Workers.Select(worker => worker.RaftAddress).Should().Contain(acknowledged, "acknowledged writes must never be lost");
         }
 
         output.WriteLine($"{name}: the leader ended after {ended.TotalMilliseconds:F0} ms with {await leader.Process.WaitForExitAsync()}, {acknowledged.Count - 1} writes acknowledged after the fault, none lost");
@@ -101,7 +101,7 @@ public sealed class DiskFaultTests(ITestOutputHelper output)
         foreach (var node in ground.Nodes)
         {
             var workers = await node.Process.Client.ListWorkersAsync(new ListWorkersRequest(), deadline: DateTime.UtcNow.AddSeconds(10));
-            workers.Workers.Select(worker => worker.RaftAddress).Should().Contain(acknowledged, "what was acknowledged is on every node");
+            workers.Workers.Select(worker => worker.RaftAddress).Should().Contain(acknowledged, "every node must have all acknowledged writes");
         }
 
         _ = await MustWriteAsync(victim, 700);

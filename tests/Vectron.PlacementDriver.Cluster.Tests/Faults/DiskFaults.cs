@@ -25,8 +25,8 @@ internal abstract class DiskFault : Fault
     protected abstract Task HealAsync(GroundNode victim, FaultGround ground);
 
     /// <summary>
-    /// Stops the node, repairs its file system and restarts it. If the node then refuses its data directory, it is
-    /// replaced, as an operator would do.
+    /// Stops the node, repairs its file system and restarts it. If the node then refuses its data directory, this
+    /// method replaces the node, as an operator would.
     /// </summary>
     protected static async Task MendAsync(GroundNode victim, FaultGround ground)
     {

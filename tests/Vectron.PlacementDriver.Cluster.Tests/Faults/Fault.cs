@@ -3,7 +3,7 @@ namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 /// <summary>A fault that can be injected into a cluster and healed again.</summary>
 internal abstract class Fault
 {
-    /// <summary>Its name in reports.</summary>
+    /// <summary>The fault's name in reports.</summary>
     public string Name => GetType().Name;
 
     /// <summary>A description for the test output.</summary>

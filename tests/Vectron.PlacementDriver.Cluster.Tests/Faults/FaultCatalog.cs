@@ -3,7 +3,7 @@ namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 /// <summary>Lists all kinds of faults.</summary>
 internal static class FaultCatalog
 {
-    /// <summary>Returns new instances each time, because a fault remembers its victim.</summary>
+    /// <summary>Returns new instances each time, because a fault stores the node that it affects.</summary>
     public static IReadOnlyList<Fault> All =>
     [
         .. typeof(Fault).Assembly.GetTypes()

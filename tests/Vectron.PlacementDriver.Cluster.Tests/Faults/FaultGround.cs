@@ -31,10 +31,10 @@ internal sealed class FaultGround : IAsyncDisposable
 
     public ImmutableArray<GroundNode> Nodes { get; private set; } = [];
 
-    /// <summary>How many nodes are a majority.</summary>
+    /// <summary>The number of nodes that form a majority.</summary>
     public int Majority => (Nodes.Length / 2) + 1;
 
-    /// <summary>Why a fault cannot affect a minority of two nodes in this cluster; null if it can.</summary>
+    /// <summary>The reason why two nodes are not a minority of this cluster; null if they are a minority.</summary>
     public string? WhyTwoAreNoMinority => Majority > 2 ? null : "needs five nodes";
 
     /// <summary>Starts the nodes.</summary>
@@ -103,7 +103,7 @@ internal sealed class FaultGround : IAsyncDisposable
         return Nodes.Where(node => node != leader).ElementAt(random.Next(Nodes.Length - 1));
     }
 
-    /// <summary>The leader and some followers, <paramref name="count"/> nodes in all.</summary>
+    /// <summary>Returns <paramref name="count"/> nodes: the leader and some followers.</summary>
     public async Task<GroundNode[]> LeaderAndFollowersAsync(int count, Random random)
     {
         var leader = await LeaderAsync();

@@ -9,10 +9,10 @@ using Vectron.PlacementDriver.Testing.History;
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
 /// <summary>
-/// Runs clients on every node and records their requests and answers. They create, delete, look up, route to and list
-/// collections, register workers and send heartbeats. To keep the linearizability check fast, collection names come in
-/// small families, and a new family starts after a fixed number of calls. The extra clients from VECTRON_CLIENTS use
-/// their own families for the same reason.
+/// Runs clients on every node and records their requests and answers. The clients create, delete, look up, route to and
+/// list collections, register workers and send heartbeats. To keep the linearizability check fast, collection names
+/// come in small families, and a new family starts after a fixed number of calls. The extra clients from
+/// VECTRON_CLIENTS use their own families for the same reason.
 /// </summary>
 internal sealed class HistoryClients : IAsyncDisposable
 {
@@ -219,7 +219,7 @@ internal sealed class HistoryClients : IAsyncDisposable
         async () => (await process.Operator.GetSettingsAsync(new GetSettingsRequest(), Options))
             .Settings.Single(each => each.Name == setting).Value.ToString(CultureInfo.InvariantCulture));
 
-    // The first worker holds all shards. Its heartbeats report none as running, which completes deletions.
+    // The first worker holds all shards. Its heartbeats report no running shards, which lets deletions complete.
     private Task BeatAsync(PlacementService.PlacementServiceClient node, int client) => WriteAsync(
         Epochs, client, "epoch", "beat", string.Empty,
         async options =>
@@ -229,7 +229,7 @@ internal sealed class HistoryClients : IAsyncDisposable
             return answer.AssignmentsEpoch.ToString(CultureInfo.InvariantCulture);
         });
 
-    // The idempotency key identifies the write in the log. It starts with the kind of write.
+    // The idempotency key identifies the write in the log. The key starts with the kind of write.
     private async Task WriteAsync(
         HistoryRecorder recorder, int client, string part, string what, string argument, Func<CallOptions, Task<string>> work,
         StatusCode? refusal = null, string refused = "")
@@ -279,8 +279,8 @@ internal sealed class HistoryClients : IAsyncDisposable
 
     private void Count() => Interlocked.Increment(ref answered);
 
-    // docs/api.md promises that nothing was written if the node answered without "unknown", or if the call was never
-    // sent. The check verifies that promise.
+    // docs/api.md promises that nothing was written if the node's error does not report an unknown outcome, or if the
+    // call was never sent. The history check verifies that promise.
     private static bool WroteNothing(RpcException failed) =>
         (failed.StatusCode != StatusCode.DeadlineExceeded
             && failed.Trailers.GetValue("vectron-role") is not null

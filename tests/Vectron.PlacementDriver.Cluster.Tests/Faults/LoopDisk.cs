@@ -124,7 +124,9 @@ internal sealed class LoopDisk : IAsyncDisposable
     /// <summary>Copies the device's current content, without the data that the kernel has not written yet.</summary>
     public Task CopyAsync() => Shell.RunAsync($"cp --sparse=always {Image} {Copy}");
 
-    /// <summary>Restores the copy to simulate a power failure. The node must have exited.</summary>
+    /// <summary>
+    /// Restores the copy from <see cref="CopyAsync"/> to simulate a power failure. The node must have exited.
+    /// </summary>
     public async Task RevertAsync()
     {
         await UnmountAsync(Folder);

@@ -137,8 +137,8 @@ internal sealed class Nemesis(FaultGround ground, int seed, string run, Action<s
             equal);
     }
 
-    // Reads the log up to an index that all nodes applied after the last call. It covers everything that clients can
-    // have seen.
+    // Reads the log up to an index that all nodes applied after the last call. That part of the log covers everything
+    // that clients can have seen.
     private async Task<(bool StatesAreEqual, CommittedLog Log)> ReadLogAsync()
     {
         var equal = await StatesAreEqualAsync();

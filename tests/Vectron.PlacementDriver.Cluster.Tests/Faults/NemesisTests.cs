@@ -70,7 +70,7 @@ public sealed class NemesisTests(ITestOutputHelper output)
         RunSettings.Keep(report);
     }
 
-    // Saves the nodes' output. It returns false, so that the exception filter does not catch the failure.
+    // Saves the nodes' output. Returns false, so that the exception filter does not catch the failure.
     private bool KeepLogs(FaultGround ground, string folder)
     {
         foreach (var node in ground.Nodes)

@@ -51,7 +51,7 @@ internal sealed class TcpProxy : IDisposable
     }
 
     /// <summary>
-    /// Ends all faults. If data was dropped, it also closes the connections, because their streams have gaps.
+    /// Ends all faults. If data was dropped, this also closes the connections, because their streams have gaps.
     /// </summary>
     public void Heal()
     {

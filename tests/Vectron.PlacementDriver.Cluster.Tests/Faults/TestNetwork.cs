@@ -2,7 +2,7 @@ namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
 /// <summary>
 /// One network namespace per node, connected by a bridge in another namespace. The test reaches each node's client port
-/// over a separate link, which partitions do not affect. Disposal removes all of it.
+/// over a separate link, which partitions do not affect. Dispose removes the namespaces and links.
 /// </summary>
 internal sealed class TestNetwork : IAsyncDisposable
 {

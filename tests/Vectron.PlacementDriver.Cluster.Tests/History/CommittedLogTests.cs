@@ -46,12 +46,12 @@ public sealed class CommittedLogTests
 
     [Theory]
     [MemberData(nameof(Good))]
-    public void Settle_HistoryThatTheLogExplains_FindsNothing(string what, Operation[] history, string[] log) =>
+    public void Settle_HistoryConsistentWithTheLog_FindsNoViolation(string what, Operation[] history, string[] log) =>
         Check(history, log).Should().BeEmpty(what);
 
     [Theory]
     [MemberData(nameof(Bad))]
-    public void Settle_HistoryThatTheLogContradicts_IsFound(string what, Operation[] history, string[] log, bool onlyByTheLog)
+    public void Settle_HistoryThatContradictsTheLog_FindsAViolation(string what, Operation[] history, string[] log, bool onlyByTheLog)
     {
         Check(history, log).Should().NotBeEmpty(what);
         (Names.Run(history).Violations.IsEmpty).Should().Be(onlyByTheLog, what);

@@ -40,12 +40,12 @@ public sealed class LinearizabilityTests
 
     [Theory]
     [MemberData(nameof(Good))]
-    public void Check_HistoryThatCanBeExplained_IsLinearizable(string what, Operation[] history) =>
+    public void Check_ValidHistory_IsLinearizable(string what, Operation[] history) =>
         Names.Check(history).Verdict.Should().Be(Verdict.Linearizable, what);
 
     [Theory]
     [MemberData(nameof(Bad))]
-    public void Check_HistoryThatCannotBeExplained_IsViolated(string what, Operation[] history) =>
+    public void Check_InvalidHistory_IsAViolation(string what, Operation[] history) =>
         Names.Check(history).Verdict.Should().Be(Verdict.Violated, what);
 
     [Fact]

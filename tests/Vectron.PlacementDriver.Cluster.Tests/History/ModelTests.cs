@@ -27,12 +27,12 @@ public sealed class ModelTests
 
     [Theory]
     [MemberData(nameof(Good))]
-    public void Check_RegistrationThatCanBeExplained_IsLinearizable(string what, Operation[] history) =>
+    public void Check_ValidRegistrationHistory_IsLinearizable(string what, Operation[] history) =>
         Workers.Check(history).Verdict.Should().Be(Verdict.Linearizable, what);
 
     [Theory]
     [MemberData(nameof(Bad))]
-    public void Check_RegistrationThatCannotBeExplained_IsViolated(string what, Operation[] history) =>
+    public void Check_InvalidRegistrationHistory_IsAViolation(string what, Operation[] history) =>
         Workers.Check(history).Verdict.Should().Be(Verdict.Violated, what);
 
     [Fact]

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Cluster.Tests.Monitoring;
 /// <summary>The dashboard and the alerts that the repository ships.</summary>
 internal static partial class MonitoringFiles
 {
-    /// <summary>The folder that contains them.</summary>
+    /// <summary>The folder that contains these files.</summary>
     public static string Folder { get; } = Path.Combine(Root(), "src", "Vectron.PlacementDriver.Server", "Monitoring");
 
     /// <summary>The README that lists every metric.</summary>

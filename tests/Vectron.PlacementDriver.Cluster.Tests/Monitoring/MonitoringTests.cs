@@ -37,7 +37,7 @@ public sealed class MonitoringTests
             .Select(line => line.Split("- alert: "))
             .Where(parts => parts.Length == 2 && !tests.Contains($"\n        alertname: {parts[1]}\n", StringComparison.Ordinal))
             .Select(parts => parts[1])
-            .Should().BeEmpty("alerts.test.yml says when each one fires");
+            .Should().BeEmpty("alerts.test.yml must test when each alert fires");
     }
 
     [SkippableFact]

@@ -14,8 +14,8 @@ public sealed class TraceTests
     public async Task Write_ThroughAFollower_IsOneTraceOverAllThreeNodes()
     {
         await using var collector = await CollectorStandIn.StartAsync();
-        // The nodes inherit these variables. They export sooner than by default, and allow a busy machine more than the
-        // default 10 s.
+        // The nodes inherit these variables. The variables shorten the export interval, and raise the export timeout
+        // above the default 10 s for busy machines.
         Environment.SetEnvironmentVariable("OTEL_EXPORTER_OTLP_TIMEOUT", "60000");
         Environment.SetEnvironmentVariable("OTEL_BSP_SCHEDULE_DELAY", "200");
         Environment.SetEnvironmentVariable("OTEL_METRIC_EXPORT_INTERVAL", "500");

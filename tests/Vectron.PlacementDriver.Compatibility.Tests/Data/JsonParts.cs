@@ -2,7 +2,9 @@ using System.Text.Json.Nodes;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Data;
 
-/// <summary>Checks that a JSON document contains everything in another one. Extra properties are allowed.</summary>
+/// <summary>
+/// Checks that a JSON document contains all values of an expected document. Extra properties are allowed.
+/// </summary>
 internal static class JsonParts
 {
     /// <summary>Removes a property from every object of a document.</summary>

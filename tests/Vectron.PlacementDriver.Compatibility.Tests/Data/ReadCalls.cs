@@ -12,7 +12,7 @@ internal sealed class ReadCalls(CallInvoker invoker, IReadOnlyDictionary<string,
 {
     private static readonly string[] Verbs = ["Get", "List", "Describe"];
 
-    // These answers depend on the node and the time, or contain only human-readable text.
+    // Skip these calls: their answers depend on the node and the time, or contain only human-readable text.
     private static readonly string[] LeftOut = ["GetLeader", "GetClusterStatus", "GetProgress"];
 
     private static readonly JsonFormatter Formatter = new(JsonFormatter.Settings.Default.WithFormatDefaultValues(true));

@@ -26,7 +26,7 @@ public sealed class ReleasedDirectoryTests
 
     [Theory]
     [MemberData(nameof(Release.Commits), MemberType = typeof(Release))]
-    public async Task Metrics_OfARelease_AreStillMeasured(string commit)
+    public async Task Metrics_OfARelease_AreStillExported(string commit)
     {
         await using var released = await ReleasedNode.StartAsync(Release.Of(commit));
 

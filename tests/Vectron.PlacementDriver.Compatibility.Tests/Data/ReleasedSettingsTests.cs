@@ -36,7 +36,7 @@ public sealed class ReleasedSettingsTests
 
     [Theory]
     [MemberData(nameof(Release.Commits), MemberType = typeof(Release))]
-    public void Tokens_OfTheReleasedManual_NameTheSameCallers(string commit)
+    public void Tokens_OfTheReleasedManual_IdentifyTheSameCallers(string commit)
     {
         var file = Release.Of(commit).PathOf("data/tokens");
 

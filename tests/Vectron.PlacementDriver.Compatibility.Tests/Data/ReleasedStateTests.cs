@@ -51,7 +51,7 @@ public sealed class ReleasedStateTests
         var released = JsonNode.Parse(await File.ReadAllTextAsync(path));
         if (state.FeatureLevel >= FeatureLevels.CodedMessages)
         {
-            // The state holds codes, and their wording may change.
+            // Ignore the texts: the state stores only codes, and the wording for a code may change.
             JsonParts.Remove(released, "text");
         }
 

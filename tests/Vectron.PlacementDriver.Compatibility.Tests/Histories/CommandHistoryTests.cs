@@ -32,8 +32,8 @@ public sealed class CommandHistoryTests
 
     private static string EffectsOf(int level) => GoldenFiles.PathOf($"histories/level-{level}.effects.gz");
 
-    // Each level has its own file of histories, which raise the level themselves. The histories of earlier levels are
-    // replayed at this level too.
+    // Each level has its own file of histories, and those histories raise the feature level themselves. The histories
+    // of earlier levels are replayed at this level too.
     private static IEnumerable<CommandHistory> Histories(int level) => Enumerable.Range(1, level).SelectMany(since =>
         CommandHistory.ReadAll(GoldenFiles.PathOf($"histories/level-{since}.entries.gz"))
             .Select(history => since == level ? history : history.At(level)));

@@ -37,8 +37,8 @@ public sealed class PlannedReasonTests
     private static IEnumerable<string> Plan(PlacementSnapshot state) => MovePlanner.Plan(state).Select(start => start.Reason.ToString())
         .Concat(ReshapePlanner.Plan(state, LoadMap.Of(state)).Select(start => start.Reason.ToString()));
 
-    // Only an entry with a single proposal was planned from the state right before it. Reasons without numbers are
-    // skipped, because they come from tests that started a move directly.
+    // Use only entries with a single proposal, because only those were planned from the immediately preceding state.
+    // Reasons without numbers are skipped, because they come from tests that started a move directly.
     private static string[] ReasonsIn(string entry)
     {
         if (!entry.Contains("\"startMoves\"", StringComparison.Ordinal) && !entry.Contains("\"startReshapes\"", StringComparison.Ordinal))

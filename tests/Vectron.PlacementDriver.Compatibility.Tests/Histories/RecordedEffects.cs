@@ -31,9 +31,9 @@ internal static class RecordedEffects
     }
 
     /// <summary>
-    /// Replays the histories and finds each one's first entry whose effect differs from the recorded one.
+    /// Replays the histories and finds, in each history, the first entry whose effect differs from the recording.
     /// </summary>
-    /// <returns>A description of the difference for each history that has one.</returns>
+    /// <returns>A description of the difference for each history that differs.</returns>
     public static IEnumerable<string> Compare(string path, IEnumerable<CommandHistory> histories)
     {
         using var recorded = CommandHistory.ReadLines(path).GetEnumerator();

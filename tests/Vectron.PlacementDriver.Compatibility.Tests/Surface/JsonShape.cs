@@ -12,7 +12,7 @@ internal static class JsonShape
         JsonValueKind.Array => element.EnumerateArray().SelectMany(item => Of($"{path}[]", item)).Prepend((path, "array")),
         JsonValueKind.True or JsonValueKind.False => [(path, "boolean")],
 
-        // A null has no type. Another document supplies it.
+        // A null has no type, so the property's type has to come from another document.
         JsonValueKind.Null => [],
         var simple => [(path, simple.ToString().ToLowerInvariant())],
     };

@@ -39,7 +39,7 @@ internal static class ServerSurface
             .Select(found => ($"event {found.EventId}", found.Name))
             .Append(("category of the audit log", AuditLog.Category));
 
-    // An endpoint without methods accepts all of them.
+    // An endpoint that lists no HTTP methods accepts every method.
     private static IEnumerable<string> Methods(RouteEndpoint endpoint) =>
         endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods.DefaultIfEmpty("") ?? [""];
 }

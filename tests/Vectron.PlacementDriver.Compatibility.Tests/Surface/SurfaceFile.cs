@@ -10,19 +10,20 @@ internal static class SurfaceFile
 {
     private const string Separator = ": ";
 
-    /// <summary>Compares what this build offers with what every release did.</summary>
+    /// <summary>Checks that this build still offers everything that each release offered.</summary>
     public static void ShouldStillOffer(string name, IEnumerable<(string Name, string Is)> offered)
     {
         var all = offered.ToArray();
         Assert.All(Release.Checked, release => ShouldStillOffer(release, name, all));
     }
 
-    /// <summary>Compares what this build offers with what one release did, or records it for that release.</summary>
+    /// <summary>
+    /// Checks that this build still offers everything that one release offered, or records that release's golden file.
+    /// </summary>
     /// <param name="release">The release.</param>
     /// <param name="name">The file's name without extension.</param>
-    /// <param name="offered">
-    /// Names and their descriptions. A name may appear several times with different descriptions.
-    /// </param>
+    /// <param name="offered"> Names and their descriptions. A name may appear several times with different
+    /// descriptions. </param>
     public static void ShouldStillOffer(Release release, string name, IEnumerable<(string Name, string Is)> offered)
     {
         var lines = offered.Select(item => $"{item.Name}{Separator}{item.Is}").Distinct().Order(StringComparer.Ordinal).ToArray();

@@ -28,7 +28,7 @@ public sealed class SurfaceTests
         SurfaceFile.ShouldStillOffer("cluster-settings", SettingsSurface.DescribeCluster());
 
     [Fact]
-    public void Commands_OfTheRelease_AreStillUnderstood() =>
+    public void Commands_OfTheRelease_AreStillAccepted() =>
         SurfaceFile.ShouldStillOffer("commands", CommandLineSurface.Describe());
 
     [Fact]

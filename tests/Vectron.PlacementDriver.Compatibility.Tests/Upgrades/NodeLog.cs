@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Cluster.Tests;
 namespace Vectron.PlacementDriver.Compatibility.Tests.Upgrades;
 
 /// <summary>
-/// Finds errors in the nodes' logs. Warnings are expected, because nodes cannot reach the one that is being replaced.
+/// Finds errors in the nodes' logs. Warnings are expected, because nodes cannot reach the node that is being replaced.
 /// </summary>
 internal static class NodeLog
 {

@@ -16,7 +16,7 @@ internal sealed class RepeatingWriters : IAsyncDisposable
     // Limits the rate to 40 writes per second and node.
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(50);
 
-    // Each client uses its own range of values, because setting the current value again changes nothing.
+    // Each client uses its own range of values, because an update to the current value would not change the state.
     private const int FirstHistoryKept = 10_000;
     private const int ValuesOfEach = 10_000;
 

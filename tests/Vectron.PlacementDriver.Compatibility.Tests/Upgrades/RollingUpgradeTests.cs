@@ -21,7 +21,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
     private const int SnapshotInterval = 100;
     private const int WritesWhileAway = 60;
 
-    // Replicas move because one worker is drained, one dies and one restarts repeatedly.
+    // Replicas move because one worker is drained, a second dies and a third restarts repeatedly.
     private const string Story = """
         {
           "about": "The driver's nodes are replaced one after the other.",

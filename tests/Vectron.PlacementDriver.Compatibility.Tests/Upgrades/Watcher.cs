@@ -44,7 +44,7 @@ internal sealed class Watcher : IAsyncDisposable
     {
         await foreach (var update in client.WatchPicturesAsync(new WatchRequest(), stop.Token))
         {
-            update.Picture.Revision.Should().BeGreaterThanOrEqualTo(latest?.Revision ?? 0, "revisions never go back");
+            update.Picture.Revision.Should().BeGreaterThanOrEqualTo(latest?.Revision ?? 0, "revisions never decrease");
             latest = update.Picture;
         }
     }

@@ -10,8 +10,8 @@ using Vectron.PlacementDriver.Replication.Wal;
 namespace Vectron.PlacementDriver.Replication.Tests.FirstLog;
 
 /// <summary>
-/// A node converts its old log regardless of leftovers from earlier starts. If the disk has no room, it keeps using the
-/// old log.
+/// A node converts its old log regardless of leftovers from earlier starts. If the disk is too full, the node keeps
+/// using the old log.
 /// </summary>
 public sealed class LogConversionTests : IDisposable
 {
@@ -88,8 +88,8 @@ public sealed class LogConversionTests : IDisposable
         await RequireConversionAsync(entries: 1);
     }
 
-    // The converted log is then a single frame with the node's vote. Only the snapshot shows that this frame must
-    // exist.
+    // Without entries, the converted log is a single frame that holds the node's vote. Only the snapshot shows that
+    // this frame must exist.
     [Fact]
     public async Task Open_WithDamageInAConvertedLogWithoutEntries_IsRefused()
     {

@@ -22,7 +22,7 @@ public sealed class LogSealTests : IDisposable
     public void Dispose() => folder.Dispose();
 
     [Fact]
-    public void Open_Again_GivesTheNewestRecord()
+    public void Open_Again_ReturnsTheNewestRecord()
     {
         var candidate = PeerIdentity.ToMemberId(3, Guid.NewGuid());
         using (var seal = LogSeal.Open(SealPath))
@@ -41,7 +41,7 @@ public sealed class LogSealTests : IDisposable
     [Theory]
     [InlineData(0)]
     [InlineData(4096)]
-    public void Open_WithOneRecordTorn_GivesTheOther(int place)
+    public void Open_WithOneRecordTorn_ReturnsTheOtherRecord(int place)
     {
         using (var seal = LogSeal.Open(SealPath))
         {
@@ -58,7 +58,7 @@ public sealed class LogSealTests : IDisposable
     [Theory]
     [InlineData(0)]
     [InlineData(4096)]
-    public void Open_WithOneRecordLostWhileEntriesAreReplaced_DoesNotClaimThem(int place)
+    public void Open_WithOneRecordLostDuringAReplacement_ExcludesTheReplacedEntries(int place)
     {
         using (var seal = LogSeal.Open(SealPath))
         {
@@ -75,7 +75,7 @@ public sealed class LogSealTests : IDisposable
     [Theory]
     [InlineData(0)]
     [InlineData(4096)]
-    public void Open_WithOneRecordLostAfterEntriesWereReplaced_CutsNothingOff(int place)
+    public void Open_WithOneRecordLostAfterAReplacement_TruncatesNothing(int place)
     {
         using (var seal = LogSeal.Open(SealPath))
         {
@@ -140,7 +140,7 @@ public sealed class LogSealTests : IDisposable
     }
 
     [Fact]
-    public void Run_WhileEntriesWereReplaced_EndsTheLogBeforeThem()
+    public void Run_AfterAnInterruptedReplacement_TruncatesTheReplacedEntries()
     {
         LogFiles.WriteCheckpoint(CheckpointPath, commitIndex: 3, lastIndex: 9);
 

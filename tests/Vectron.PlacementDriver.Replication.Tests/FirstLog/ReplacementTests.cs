@@ -41,7 +41,7 @@ public sealed class ReplacementTests : IDisposable
 
     // The log writes the new entries first and its new end afterwards. The power fails between the two.
     [Fact]
-    public async Task Open_AfterAPowerFailureWhileEntriesWereReplaced_BringsNoneOfThemBack()
+    public async Task Open_AfterAPowerFailureDuringAReplacement_DoesNotRestoreReplacedEntries()
     {
         byte[] seal = [], checkpoint = [];
         await using (var opened = await OpenedLog.OpenAsync(folder.Path, FeatureLevels.First, KeepSealAsync))
@@ -91,7 +91,7 @@ public sealed class ReplacementTests : IDisposable
         await using var again = await OpenedLog.OpenAsync(folder.Path, FeatureLevels.First);
         (await again.ReadTermsAsync()).Should().Equal(1, 2, 3);
 
-        // The first flush comes before the replacement, and the second ends it.
+        // The first flush happens before the replacement, and the second flush completes the replacement.
         Task GiveUpOnceAsync(CancellationToken cancellationToken) =>
             waits > 0 && ++waits == 3 ? Task.FromCanceled(new CancellationToken(canceled: true)) : Task.CompletedTask;
     }

@@ -42,7 +42,7 @@ public sealed class BeatLedgerTests
         due.AgesMs.Should().Equal(100);
         Apply(due);
         machine.Current.Workers[WorkerId].LastHeartbeatUnixMs.Should().Be(unixMs);
-        ledger.FindDue(machine.Current, unixMs + IntervalMs).Should().BeNull("the worker has sent no heartbeat since");
+        ledger.FindDue(machine.Current, unixMs + IntervalMs).Should().BeNull("the worker has sent no newer heartbeat");
     }
 
     [Fact]
@@ -86,7 +86,7 @@ public sealed class BeatLedgerTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void StillSilent_OfAWorkerWhoseLastHeartbeatCanNeverBeWritten_KeepsIt(bool registersAgain)
+    public void StillSilent_WhenTheLastHeartbeatCanNeverBeWritten_IncludesTheWorker(bool registersAgain)
     {
         var last = ledger.Evaluate(machine.Current, Beat(0), key: null, unixMs + 40_001)!;
         unixMs += 40_000;

@@ -19,7 +19,7 @@ public sealed class HistoryConflictTests
     [InlineData(1, 2, new long[] { 3, 3, 3, 3 })] // The leader's log is longer.
     [InlineData(3, 1, new long[] { 3 })] // The leader has entries of an earlier term.
     [InlineData(1, 2, new long[] { 2 })] // A second leader in the same term wrote a different entry.
-    public async Task Append_ThatContradictsACommittedEntry_TakesTheNodeOutPermanently(long prevIndex, long prevTerm, long[] terms)
+    public async Task Append_ConflictingWithACommittedEntry_DisablesTheNode(long prevIndex, long prevTerm, long[] terms)
     {
         await using var follower = await StartCommittedAsync();
 
@@ -83,7 +83,7 @@ public sealed class HistoryConflictTests
     }
 
     [Fact]
-    public async Task Copies_AfterManySnapshots_AreTheNewestTwo()
+    public async Task Backups_AfterManySnapshots_AreLimitedToTheNewestTwo()
     {
         await using var follower = await StartCommittedAsync();
 

@@ -90,7 +90,7 @@ public sealed class StateComparisonTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task DifferingLeader_GivesUpLeadershipAndTheOthersGoOn()
+    public async Task DifferingLeader_StepsDownAndTheOtherNodesContinue()
     {
         var differing = Leader;
         Corrupt(differing);

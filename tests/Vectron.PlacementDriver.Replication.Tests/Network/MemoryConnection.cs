@@ -3,7 +3,9 @@ using Microsoft.AspNetCore.Connections;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Network;
 
-/// <summary>Both ends of a connection in a <see cref="MemoryNetwork"/>, which carries the bytes between them.</summary>
+/// <summary>
+/// Both ends of a connection. A <see cref="MemoryNetwork"/> transfers the bytes between the two ends.
+/// </summary>
 internal sealed class MemoryConnection : DefaultConnectionContext
 {
     private readonly CancellationTokenSource closed = new();

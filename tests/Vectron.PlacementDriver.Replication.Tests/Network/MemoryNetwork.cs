@@ -22,7 +22,7 @@ internal sealed class MemoryNetwork(int seed = 0) : IConnectionListenerFactory
     /// <summary>The minimum one-way latency.</summary>
     public TimeSpan Delay { get; set; }
 
-    /// <summary>The maximum random latency that is added to it.</summary>
+    /// <summary>The maximum random latency that is added to <see cref="Delay"/>.</summary>
     public TimeSpan Jitter { get; set; }
 
     /// <summary>How long it takes to resolve a name and connect.</summary>

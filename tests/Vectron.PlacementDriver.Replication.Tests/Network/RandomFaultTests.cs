@@ -141,7 +141,7 @@ public sealed class RandomFaultTests(ITestOutputHelper output)
         _ = await cluster.CommitAsync(majority, "last");
         output.WriteLine($"committed after {TimeProvider.System.GetElapsedTime(began).TotalSeconds:F1} s; {acknowledged.Count} writes before");
 
-        // The background writer's last write may come after that one.
+        // The background writer may complete its last write after the write above.
         await writing;
         _ = await cluster.CommitAsync(majority, "end");
         await Until.True(() => majority.All(node => node.State.Values.ContainsKey("end")));

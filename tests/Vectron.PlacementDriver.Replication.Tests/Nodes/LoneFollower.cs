@@ -94,7 +94,7 @@ internal sealed class LoneFollower : IAsyncDisposable
         }
         catch (Exception e) when (e is RpcException or InvalidOperationException)
         {
-            // The server may refuse before the last part is sent. Its response contains the reason.
+            // The server may refuse the call before the last part is sent. The response contains the reason.
         }
 
         return await call.ResponseAsync.WaitAsync(Until.Limit);

@@ -31,7 +31,7 @@ public sealed class MemberSurveyTests
     }
 
     [Fact]
-    public void Describe_OfAnythingElse_SaysWhatTheMemberSaid()
+    public void Describe_OfAnyOtherError_ReturnsTheMembersMessage()
     {
         MemberSurvey.Describe(Failure(StatusCode.Unavailable, new HttpRequestException("refused"))).Should().Be("does not answer");
         MemberSurvey.Describe(Failure(StatusCode.DeadlineExceeded, null)).Should().Be("does not answer");

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Replication.Tests.Nodes;
 
-/// <summary>The context that a test attaches to an entry, to learn its index and term.</summary>
+/// <summary>The context that a test attaches to an entry to find out the entry's index and term.</summary>
 internal sealed class Proposal(string payload)
 {
     public string Payload => payload;

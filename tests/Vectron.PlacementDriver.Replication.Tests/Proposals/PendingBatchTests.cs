@@ -46,8 +46,8 @@ public sealed class PendingBatchTests
     }
 
     /// <summary>
-    /// DotNext stores a proposer's context by log index. If another leader's entry replaces that index, it is applied
-    /// with the old proposer's context.
+    /// DotNext stores a proposer's context by log index. If another leader's entry replaces that index, the new entry
+    /// is applied with the old proposer's context.
     /// </summary>
     [Fact]
     public async Task Batch_WhoseEntryWasReplacedByAnotherLeader_GetsNoOutcome()
@@ -63,8 +63,8 @@ public sealed class PendingBatchTests
 
         cluster.SetIsolated(old, isolated: true);
         using var limit = new CancellationTokenSource(Until.Limit);
-        // The next leader's first entry is empty and never reaches the state. Add a filler, so that its second entry
-        // replaces ours.
+        // The next leader's first entry is empty and never reaches the state. Add a filler entry, so that the next
+        // leader's second entry replaces our batch.
         var before = old.Raft.ReplicateAsync("before=1"u8.ToArray(), old.Raft.LeadershipTerm, context: null, limit.Token);
         await Until.True(() => old.Raft.LastIndex == last + 1);
         var proposed = old.Raft.ReplicateAsync("lost=1"u8.ToArray(), old.Raft.LeadershipTerm, pending, limit.Token);

@@ -47,7 +47,7 @@ public sealed class ProposalQueueTests
     }
 
     [Fact]
-    public void Take_OfMoreBytesThanAnEntryMayHold_LeavesTheRest()
+    public void Take_OfMoreBytesThanAnEntryMayHold_LeavesTheRestQueued()
     {
         Fill(3, LongHeartbeat);
         var length = LongHeartbeat.EstimateBytes();

@@ -41,7 +41,7 @@ public sealed class ReplicatedPlacementTests
     [InlineData(0, 1, null)]
     [InlineData(2, 2, null)]
     [InlineData(0, 2, "node 4 (version 0.1.0) supports feature levels up to 1, and the cluster is at 2: *")]
-    public void FindLevelFault_OfANodeThatWantsToJoin_SaysWhatItLacks(uint supported, int level, string? expected)
+    public void FindLevelFault_OfAJoiningNode_ReportsTheMissingLevel(uint supported, int level, string? expected)
     {
         var node = new NodeIdentity { NodeId = 4, Version = "0.1.0", MaxFeatureLevel = supported };
 

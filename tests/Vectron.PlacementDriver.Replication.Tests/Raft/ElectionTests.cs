@@ -31,7 +31,7 @@ public sealed class ElectionTests
     }
 
     [Fact]
-    public async Task Joiner_ThatRestartsWithTheListOfASingleNode_KeepsItsTerm()
+    public async Task Joiner_ThatRestartsWithASingleNodeMemberList_KeepsItsTerm()
     {
         await using var joiner = await StartAsync();
         var single = new Replication.Storage.MemberConfiguration([new(1, joiner.Caller.FromIncarnation, PeerAddress.Parse("localhost:1"))]);
@@ -45,7 +45,7 @@ public sealed class ElectionTests
     }
 
     [Fact]
-    public async Task NewLeader_InItsFirstRound_IsRefusedByNoFollower()
+    public async Task NewLeader_InItsFirstRound_IsAcceptedByAllFollowers()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         await cluster.PutAsync(3);
@@ -64,7 +64,7 @@ public sealed class ElectionTests
     }
 
     [Fact]
-    public async Task Vote_InALaterTerm_TakesOneWriteAndSurvivesARestart()
+    public async Task Vote_InAHigherTerm_TakesOneWriteAndSurvivesARestart()
     {
         var writes = 0;
         await using var cluster = await StartWithoutElectionsAsync(() => Interlocked.Increment(ref writes));
@@ -79,7 +79,7 @@ public sealed class ElectionTests
     }
 
     [Fact]
-    public async Task Vote_ForACandidateWhoseLogIsBehind_StaysFreeForAnother()
+    public async Task Vote_ForACandidateWhoseLogIsBehind_RemainsAvailableForOtherCandidates()
     {
         await using var cluster = await StartWithoutElectionsAsync(beforeWrite: null);
         var (voter, behind, rival) = (cluster.Nodes[0], cluster.Nodes[1], cluster.Nodes[2]);

@@ -33,7 +33,7 @@ public sealed class FiveNodesTests
     }
 
     [Fact]
-    public async Task Append_OfTheFirstPartOfALongList_IsNotCountedByTheLibrary()
+    public async Task Append_OfOnlyTheFirstPartOfManyEntries_IsNotCountedByDotNext()
     {
         await using var cluster = await TestCluster.StartAsync(5);
         var leader = cluster.Leader.Raft;
@@ -98,7 +98,7 @@ public sealed class FiveNodesTests
     }
 
     [Fact]
-    public async Task AddMember_TwiceToThreeNodesUnderWrites_MakesFive()
+    public async Task AddMember_TwiceToThreeNodesUnderWrites_GrowsTheClusterToFive()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var leader = cluster.Leader;
@@ -131,7 +131,7 @@ public sealed class FiveNodesTests
     }
 
     [Fact]
-    public async Task AddMember_FourTimesToALoneNodeUnderWrites_MakesFive()
+    public async Task AddMember_FourTimesToASingleNodeUnderWrites_GrowsTheClusterToFive()
     {
         await using var cluster = await TestCluster.StartAsync(1);
         var first = cluster.Nodes[0];

@@ -32,7 +32,7 @@ public sealed class LeadershipTransferTests
         var term = old.Raft.LeadershipTerm;
 
         using var sooner = new CancellationTokenSource(Patient.ElectionTimeoutMin);
-        (await old.Raft.LeadershipTransfer.RunAsync(sooner.Token)).Should().BeTrue("the successor was asked to stand, and the old leader votes for it");
+        (await old.Raft.LeadershipTransfer.RunAsync(sooner.Token)).Should().BeTrue("the successor starts an election, and the old leader votes for it");
 
         await cluster.WaitForLeaderAsync();
         cluster.Leader.Should().NotBeSameAs(old);
@@ -59,7 +59,7 @@ public sealed class LeadershipTransferTests
     }
 
     [Fact]
-    public async Task Transfer_AskedForTwiceAtOnce_HappensOnce()
+    public async Task Transfer_RequestedTwiceConcurrently_HappensOnce()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var (old, term) = (cluster.Leader, cluster.Leader.Raft.LeadershipTerm);
@@ -167,7 +167,7 @@ public sealed class LeadershipTransferTests
         var transferred = await old.Raft.LeadershipTransfer.TransferAsync(old.Raft.Lifetime).WaitAsync(Until.Limit);
 
         transferred.Should().BeFalse();
-        late.Faults.Before = null; // Not earlier: an append in flight could still bring this node up to date.
+        late.Faults.Before = null; // Reset only now: an append in flight could have let this node catch up.
         await Until.True(() => old.Raft.IsLeader);
         await cluster.PutAsync(1, "after");
     }

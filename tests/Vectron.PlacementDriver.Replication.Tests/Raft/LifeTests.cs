@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 public sealed class LifeTests
 {
     [Fact]
-    public async Task Leader_WhoseOnlyFollowerIsSlowOnce_GoesOnLeading()
+    public async Task Leader_WhoseOnlyFollowerIsSlowOnce_RemainsLeader()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var (leader, follower) = (cluster.Leader, cluster.Followers.First());
@@ -52,7 +52,7 @@ public sealed class LifeTests
     }
 
     [Fact]
-    public async Task Put_OnThreeNodes_ReachesAll()
+    public async Task Put_OnThreeNodes_ReachesAllNodes()
     {
         await using var cluster = await TestCluster.StartAsync(3);
 
@@ -94,7 +94,7 @@ public sealed class LifeTests
     }
 
     [Fact]
-    public async Task HandOver_OfTheLeader_LeavesAnotherLeading()
+    public async Task HandOver_OfTheLeader_MakesAnotherNodeLeader()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         await cluster.PutAsync(5);
@@ -110,7 +110,7 @@ public sealed class LifeTests
     }
 
     [Fact]
-    public async Task Broken_AfterAnEntryThatCannotBeApplied_SaysSo()
+    public async Task Broken_AfterAnEntryThatCannotBeApplied_ReportsTheFailure()
     {
         await using var cluster = await TestCluster.StartAsync(1);
         var raft = cluster.Leader.Raft;

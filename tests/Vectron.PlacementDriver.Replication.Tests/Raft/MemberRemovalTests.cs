@@ -38,7 +38,7 @@ public sealed class MemberRemovalTests
     }
 
     [Fact]
-    public async Task AddMember_OfARemovedNode_BringsItBack()
+    public async Task AddMember_OfARemovedNode_ReadmitsIt()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var moved = cluster.Followers.First();

@@ -25,14 +25,14 @@ public sealed class MembershipTests
         await second.StartAsync();
         using var limit = new CancellationTokenSource(Until.Limit);
 
-        // Let the new node catch up, but drop the next entry, which is the member list. A single node commits that by
-        // itself.
+        // Let the new node catch up, but drop the next entry, which is the member list. The only existing member
+        // commits that entry on its own.
         var last = first.Raft.LastIndex;
         second.Faults.Before = method => method == "AppendEntries" && first.Raft.LastIndex > last + 1
             ? throw new RpcException(new Status(StatusCode.Unavailable, "lost on the way")) : Task.CompletedTask;
         (await first.Raft.Membership.AddAsync(second.Raft.Local.Identity, limit.Token)).Should().Be(MemberChangeOutcome.Done);
         await first.StopAsync();
-        second.Raft.Local.IsAdmitted.Should().BeFalse("it never received the member list");
+        second.Raft.Local.IsAdmitted.Should().BeFalse("the new node never received the member list");
         second.Faults.Before = null;
 
         await first.StartAsync();
@@ -54,8 +54,8 @@ public sealed class MembershipTests
         await fourth.StartAsync();
         using var limit = new CancellationTokenSource(Until.Limit);
 
-        // Adding a member writes three entries, and the last is the list. The caller cancels while only the leader has
-        // it.
+        // Adding a member writes three entries, and the last is the member list. The caller cancels while only the
+        // leader has that entry.
         var (list, stall) = (leader.Raft.LastIndex + 3, new Stall());
         foreach (var follower in cluster.Followers)
         {
@@ -78,7 +78,7 @@ public sealed class MembershipTests
     }
 
     [Fact]
-    public async Task RemoveMember_OnAFollowerOrOfAnUnknownNode_SaysSo()
+    public async Task RemoveMember_OnAFollowerOrOfAnUnknownNode_ReportsTheReason()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         using var limit = new CancellationTokenSource(Until.Limit);
@@ -88,7 +88,7 @@ public sealed class MembershipTests
     }
 
     [Fact]
-    public async Task ProveLeadership_OnEachNode_GivesAnIndexOnTheLeaderOnly()
+    public async Task ProveLeadership_OnEachNode_ReturnsAnIndexOnlyOnTheLeader()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         await cluster.PutAsync(3);
@@ -103,7 +103,7 @@ public sealed class MembershipTests
     }
 
     [Fact]
-    public async Task ProveLeadership_OfALeaderThatIsCutOff_GivesNothing()
+    public async Task ProveLeadership_OfAPartitionedLeader_ReturnsNoIndex()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var old = cluster.Leader;
@@ -117,7 +117,7 @@ public sealed class MembershipTests
     }
 
     [Fact]
-    public async Task ProveLeadership_WhileEveryFollowersDiskStalls_DoesNotWaitForIt()
+    public async Task ProveLeadership_WhileEveryFollowersDiskStalls_DoesNotWaitForTheDisks()
     {
         var stall = new Stall();
         var armed = false;
@@ -143,7 +143,7 @@ public sealed class MembershipTests
     }
 
     [Fact]
-    public async Task ProveLeadership_WithAWitnessOfThisTerm_NeedsNobodyElse()
+    public async Task ProveLeadership_WithAWitnessOfThisTerm_NeedsNoOtherMember()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var leader = cluster.Leader.Raft;
@@ -160,7 +160,7 @@ public sealed class MembershipTests
     }
 
     [Fact]
-    public async Task ProveLeadership_WithAWitnessOfAnotherTerm_IsNotMisledByIt()
+    public async Task ProveLeadership_WithAWitnessOfAnotherTerm_IgnoresTheWitness()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var leader = cluster.Leader.Raft;
@@ -212,7 +212,7 @@ public sealed class MembershipTests
     [InlineData(2)]
     [InlineData(4)]
     [InlineData(7)]
-    public async Task Start_OfAClusterOfAnUnsupportedSize_SaysWhy(int size)
+    public async Task Start_OfAClusterOfAnUnsupportedSize_FailsWithTheReason(int size)
     {
         await using var cluster = new TestCluster(size);
 

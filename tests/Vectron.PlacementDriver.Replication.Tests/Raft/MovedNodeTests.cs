@@ -65,7 +65,7 @@ public sealed class MovedNodeTests
 
         await cluster.PutAsync(3);
         await cluster.WaitUntilInSyncAsync();
-        cluster.Leader.Should().NotBe(moved, "another leader must reach it at its new address");
+        cluster.Leader.Should().NotBe(moved, "a new leader must be able to reach the moved node");
         moved.State.Values.Should().HaveCount(3);
     }
 }

@@ -9,12 +9,12 @@ namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 public sealed partial class PipelineTests
 {
     [Fact]
-    public async Task Commit_OfThree_NeedsOneFollower()
+    public async Task Commit_WithThreeNodes_NeedsOneFollower()
     {
         await ReplicateFirstEntryAsync(first);
         log.CommitIndex.Should().Be(1);
         Append("b");
-        log.CommitIndex.Should().Be(1, "no follower has acknowledged it");
+        log.CommitIndex.Should().Be(1, "no follower has acknowledged the entry");
 
         first.Answer();
 
@@ -46,7 +46,7 @@ public sealed partial class PipelineTests
     }
 
     [Fact]
-    public async Task Commit_OfFive_NeedsTwoFollowers()
+    public async Task Commit_WithFiveNodes_NeedsTwoFollowers()
     {
         var others = Enumerable.Range(4, 2).Select(node => new HeldMember((ulong)node, log, time)).ToArray();
         log.Electors = [new LocalMember(), first, second, .. others];
@@ -78,7 +78,7 @@ public sealed partial class PipelineTests
         var round = first.RoundAsync(5, 0, 0, (3, "old"));
         first.Answer(AppendOutcome.Replicated);
         _ = await round;
-        log.CommitIndex.Should().Be(0, "a later leader may still overwrite it (Raft, figure 8)");
+        log.CommitIndex.Should().Be(0, "a newer leader may still overwrite the entry (Raft, figure 8)");
 
         Append("a");
         first.Answer();
@@ -87,7 +87,7 @@ public sealed partial class PipelineTests
     }
 
     [Fact]
-    public async Task Answer_ToEntriesOfEarlierTermsAlone_IsNotCountedByTheLibrary()
+    public async Task Answer_ThatCoversOnlyEntriesOfEarlierTerms_IsNotCountedByDotNext()
     {
         log.Append(3, "old");
         var round = first.RoundAsync(5, 0, 0, (3, "old"));

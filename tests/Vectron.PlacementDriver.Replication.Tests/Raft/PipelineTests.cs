@@ -55,7 +55,7 @@ public sealed partial class PipelineTests
     }
 
     [Fact]
-    public async Task Commit_ThatAMemberWaitsFor_IsSentToItAtOnceAndOnlyOnce()
+    public async Task CommitIndex_ThatAMemberWaitsFor_IsSentImmediatelyAndOnlyOnce()
     {
         await ReplicateFirstEntryAsync(first);
         pipeline.SendCommit(nodeId: 3, index: 1);
@@ -125,7 +125,7 @@ public sealed partial class PipelineTests
     }
 
     [Fact]
-    public async Task Round_AfterAnAppendFailed_SendsAllAgain()
+    public async Task Round_AfterAnAppendFailed_ResendsAllEntries()
     {
         await ReplicateFirstEntryAsync(first);
         Append("b");
@@ -152,7 +152,7 @@ public sealed partial class PipelineTests
     }
 
     [Fact]
-    public async Task Entries_OfALaterLeader_AreNotSentInThisTerm()
+    public async Task Entries_OfANewerLeader_AreNotSentInThisTerm()
     {
         await ReplicateFirstEntryAsync(first);
         log.BeforeRead = () =>
@@ -170,7 +170,7 @@ public sealed partial class PipelineTests
     }
 
     [Fact]
-    public async Task CommitIndex_OfALaterLeader_IsNotSentInThisTerm()
+    public async Task CommitIndex_OfANewerLeader_IsNotSentInThisTerm()
     {
         await ReplicateFirstEntryAsync(first);
         log.BeforeCommitIsRead = () => log.Term = 6; // A later leader's entry replaces "b" and is committed.
@@ -199,7 +199,7 @@ public sealed partial class PipelineTests
     }
 
     [Fact]
-    public async Task Entries_ThatASnapshotHasReplaced_AreLeftToTheRounds()
+    public async Task Entries_ThatASnapshotHasReplaced_AreNotSentByThePipeline()
     {
         await ReplicateFirstEntryAsync(first);
         log.IsCompacted = true;
@@ -227,7 +227,7 @@ public sealed partial class PipelineTests
     }
 
     [Fact]
-    public async Task Entries_OnceLeadershipIsGivenUpInTheSameTerm_AreNotSent()
+    public async Task Entries_AfterSteppingDownInTheSameTerm_AreNotSent()
     {
         await ReplicateFirstEntryAsync(first);
         log.LeadershipToken = new CancellationToken(canceled: true);

@@ -9,7 +9,7 @@ public sealed class RequestCoalescerTests
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
     [Fact]
-    public async Task Join_WhileARoundIsUnderWay_GetsTheAnswerOfTheNextOne()
+    public async Task Join_WhileARoundIsInProgress_GetsTheResultOfTheNextRound()
     {
         var begun = new SemaphoreSlim(0);
         var goOn = new SemaphoreSlim(0);
@@ -36,7 +36,7 @@ public sealed class RequestCoalescerTests
     [InlineData(16)]
     [InlineData(17)]
     [InlineData(1_000)]
-    public async Task Join_OfManyAtOnce_AnswersEveryone(int callers)
+    public async Task Join_ByManyConcurrentCallers_AnswersAllCallers(int callers)
     {
         var rounds = new RequestCoalescer<string>(() => Task.FromResult("answer"), callers => TimeSpan.FromMilliseconds(callers / 16));
 
@@ -47,7 +47,7 @@ public sealed class RequestCoalescerTests
     }
 
     [Fact]
-    public async Task Join_OfACrowd_EndsThePause()
+    public async Task Join_ByManyCallers_EndsThePauseEarly()
     {
         var count = 0;
         var rounds = new RequestCoalescer<int>(() => Task.FromResult(++count), _ => TimeSpan.FromHours(1), new FakeTimeProvider(), crowd: 3);

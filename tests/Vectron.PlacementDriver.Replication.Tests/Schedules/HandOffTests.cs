@@ -14,7 +14,7 @@ public sealed class HandOffTests
     private const int Times = 3_000;
 
     [Fact]
-    public void Queue_ThatClosesWhileProposalsCome_TakesOrRefusesEachOnce() => Race.Run(Times, () =>
+    public void Queue_ClosedWhileProposalsArrive_TakesOrRefusesEachProposalOnce() => Race.Run(Times, () =>
     {
         var queue = new ProposalQueue(4, TimeProvider.System);
         var (accepted, refused) = (0, 0);
@@ -39,7 +39,7 @@ public sealed class HandOffTests
         {
             (accepted + refused).Should().Be(6);
             (taken + queue.Take(int.MaxValue).Count).Should().Be(accepted);
-            queue.WaitAsync(CancellationToken.None).AsTask().IsCompleted.Should().BeTrue("it is closed and empty");
+            queue.WaitAsync(CancellationToken.None).AsTask().IsCompleted.Should().BeTrue("the queue is closed and empty");
         }
         );
     });

@@ -3,8 +3,8 @@ using System.Diagnostics;
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
 /// <summary>
-/// Runs a simulation's events one at a time, in virtual time. After each event, it lets the thread pool drain before it
-/// starts the next. The pool must have a single thread, so that a seed always gives the same run.
+/// Runs a simulation's events one at a time, in virtual time. The thread pool drains after each event, before the next
+/// event starts. The pool must have a single thread, so that a seed always gives the same run.
 /// </summary>
 #pragma warning disable CA1001 // It holds no system resources and lives as long as the simulation.
 internal sealed class EventLoop(int seed) : IThreadPoolWorkItem

@@ -5,9 +5,9 @@ using Vectron.PlacementDriver.Replication.Proposals;
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
 /// <summary>
-/// Sends writes and reads to random nodes, sometimes in bursts and sometimes with a short timeout. It removes some of
-/// the workers that it registered, and retries each removal with the same idempotency key. A retry must return the
-/// first attempt's outcome.
+/// Sends writes and reads to random nodes, sometimes in bursts and sometimes with a short timeout. The client removes
+/// some of the workers that it registered, and retries each removal with the same idempotency key. A retry must return
+/// the first attempt's outcome.
 /// </summary>
 internal sealed class SimulatedClient(EventLoop loop, SimulatedCluster cluster, SimulationAudit audit, int number)
 {

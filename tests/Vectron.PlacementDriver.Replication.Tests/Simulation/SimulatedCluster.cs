@@ -50,7 +50,7 @@ internal sealed class SimulatedCluster
         }
     }
 
-    /// <summary>Stops a node gracefully. Its answers count until it has stopped.</summary>
+    /// <summary>Stops a node gracefully. The answers that it sends while stopping are still delivered.</summary>
     public async Task StopAsync(ulong member, TimeSpan patience)
     {
         if (nodes.TryGetValue(member, out var node))

@@ -1,7 +1,7 @@
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
 /// <summary>An action that is scheduled for a point in virtual time.</summary>
-/// <param name="owner">The process in which it runs; null if it belongs to none.</param>
+/// <param name="owner">The process in which the event runs; null if there is no such process.</param>
 /// <param name="what">The event's name in the trace.</param>
 /// <param name="detail">A number that distinguishes events with the same name in the trace.</param>
 /// <param name="action">The action to run.</param>

@@ -4,8 +4,8 @@ using Grpc.Core;
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
 /// <summary>
-/// The leader's loop for one term: it flushes, sends to every peer that has no request in flight, and commits what a
-/// majority has. It steps down if a majority stays silent for too long.
+/// The leader's loop for one term: it flushes, sends to every peer that has no request in flight, and commits the
+/// entries that a majority has stored. The leader steps down if a majority stays silent for too long.
 /// </summary>
 internal sealed class SimulatedLeader(EventLoop loop, SimulatedProcess process, SimulatedRaft raft, SimulatedPeers peers)
 {

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
-/// <summary>A node's process. It can be paused, and it dies once. A restart creates a new one.</summary>
+/// <summary>A node's process, which can be paused or killed. A restart creates a new instance.</summary>
 internal sealed class SimulatedProcess(ulong nodeId)
 {
     private readonly TaskCompletionSource death = new(TaskCreationOptions.RunContinuationsAsynchronously);

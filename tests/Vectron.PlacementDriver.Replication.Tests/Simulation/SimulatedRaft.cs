@@ -217,7 +217,7 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
         return seen;
     }
 
-    // Blocks a dead process forever, so that it cannot touch the disk that its successor now uses.
+    // Blocks a dead process forever, so that it cannot touch the disk that the restarted process now uses.
     private Task HangIfDeadAsync() => process.IsAlive ? Task.CompletedTask : new TaskCompletionSource().Task;
 
     private Result<ReplicationStatus> Answer(HeartbeatResult result) => new()

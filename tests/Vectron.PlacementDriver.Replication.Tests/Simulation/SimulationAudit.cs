@@ -9,7 +9,8 @@ namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
 /// <summary>
 /// Checks the clients' answers against the committed log. Every state corresponds to a log index, so an answer is
-/// linearizable if its index is not below that of any answer given before its request.
+/// linearizable if its index is at least as high as the index of every answer that was returned before the request
+/// started.
 /// </summary>
 internal sealed class SimulationAudit(EventLoop loop)
 {

@@ -31,7 +31,7 @@ public sealed class SimulationTests
 
     private static async Task PlayAsync(int nodes, int seeds)
     {
-        // Each process uses one processor, so split the seeds between two.
+        // Each process uses one processor, so split the seeds between two processes.
         var half = seeds / 2;
         var played = await Task.WhenAll(
             SimulationProcess.PlayAsync(nodes, First, First + half - 1),

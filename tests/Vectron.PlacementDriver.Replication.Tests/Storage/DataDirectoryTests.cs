@@ -14,7 +14,7 @@ public sealed class DataDirectoryTests : IDisposable
     public void Dispose() => folder.Dispose();
 
     [Fact]
-    public void Open_WhileAnotherHoldsIt_NamesDirectoryAndProcess()
+    public void Open_WhileAnotherHoldsTheLock_NamesTheDirectoryAndProcess()
     {
         using var first = DataDirectory.Open(folder.Path, 7, 1);
 
@@ -38,7 +38,7 @@ public sealed class DataDirectoryTests : IDisposable
     }
 
     [Fact]
-    public void Open_WithAFileInPlaceOfAFolder_NamesIt()
+    public void Open_WithAFileInPlaceOfAFolder_NamesTheFile()
     {
         var path = Path.Combine(folder.Path, "node-1", "snapshots");
         _ = Directory.CreateDirectory(Path.Combine(folder.Path, "node-1"));
@@ -58,7 +58,7 @@ public sealed class DataDirectoryTests : IDisposable
     }
 
     [Fact]
-    public void Open_OfAnotherNodesDirectory_NamesBoth()
+    public void Open_OfAnotherNodesDirectory_NamesBothNodes()
     {
         _ = OpenAndClose(7, 1);
         Directory.Move(Path.Combine(folder.Path, "node-1"), Path.Combine(folder.Path, "node-2"));
@@ -69,7 +69,7 @@ public sealed class DataDirectoryTests : IDisposable
     }
 
     [Fact]
-    public void Open_OfAnotherClustersDirectory_NamesBoth()
+    public void Open_OfAnotherClustersDirectory_NamesBothClusters()
     {
         _ = OpenAndClose(7, 1);
 
@@ -99,7 +99,7 @@ public sealed class DataDirectoryTests : IDisposable
 
         first.Dispose();
         using var again = DataDirectory.Open(folder.Path, 7, 2);
-        again.Neighbours.Should().BeEmpty("it has data of its own");
+        again.Neighbours.Should().BeEmpty("the node already has its own data");
     }
 
     [Fact]

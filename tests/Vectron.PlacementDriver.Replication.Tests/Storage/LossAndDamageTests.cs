@@ -14,7 +14,7 @@ public sealed class LossAndDamageTests
     [InlineData("wal/checkpoint")]
     [InlineData("wal/state")]
     [InlineData("log.seal")]
-    public async Task Start_WithAFileMissing_NamesIt(string file)
+    public async Task Start_WithAFileMissing_NamesTheFile(string file)
     {
         await using var cluster = await TestCluster.StartAsync(1, OfFirstRelease);
         await cluster.PutAsync(3);
@@ -29,7 +29,7 @@ public sealed class LossAndDamageTests
     [InlineData("identity.json")]
     [InlineData("marker.json")]
     [InlineData("members.json")]
-    public async Task Start_WithAFileDamaged_NamesIt(string file)
+    public async Task Start_WithAFileDamaged_NamesTheFile(string file)
     {
         await using var cluster = await TestCluster.StartAsync(1);
         var node = cluster.Nodes[0];
@@ -49,7 +49,7 @@ public sealed class LossAndDamageTests
     [Theory]
     [InlineData("wal/checkpoint")]
     [InlineData("wal/state")]
-    public async Task Start_WithALogFileCutShort_NamesIt(string file)
+    public async Task Start_WithATruncatedLogFile_NamesTheFile(string file)
     {
         await using var cluster = await TestCluster.StartAsync(1, OfFirstRelease);
         await cluster.PutAsync(3);
@@ -79,7 +79,7 @@ public sealed class LossAndDamageTests
     }
 
     [Fact]
-    public async Task Start_WithAFileInPlaceOfTheLog_NamesIt()
+    public async Task Start_WithAFileInPlaceOfTheLog_NamesTheFile()
     {
         await using var cluster = new TestCluster(1, OfFirstRelease);
         var node = cluster.Nodes[0];
@@ -107,7 +107,7 @@ public sealed class LossAndDamageTests
     }
 
     [Fact]
-    public async Task Start_WithADamagedSnapshot_NamesIt()
+    public async Task Start_WithADamagedSnapshot_NamesTheFile()
     {
         await using var cluster = await TestCluster.StartAsync(1, options => options with { SnapshotInterval = 5 });
         await cluster.PutAsync(20);
@@ -142,7 +142,7 @@ public sealed class LossAndDamageTests
         node.State.Values.Should().HaveCount(3);
     }
 
-    // The first release's log has more files to lose than the current one.
+    // The first release's log format has more files that can go missing than the current format.
     private static ReplicationOptions OfFirstRelease(ReplicationOptions options) => options with { MaxFeatureLevel = FeatureLevels.First };
 
     private static async Task<string> Refusal(TestNode node)

@@ -23,7 +23,7 @@ public sealed class RandomDamageTests(ITestOutputHelper output)
     [Theory]
     [InlineData(FeatureLevels.First)]
     [InlineData(FeatureLevels.SegmentLog)]
-    public async Task Start_AfterRandomDamage_GivesTheStateOrIsRefusedByName(int featureLevel)
+    public async Task Start_AfterRandomDamage_RestoresTheStateOrNamesTheDamagedFile(int featureLevel)
     {
         var (count, seed) = (Number("VECTRON_DAMAGES", ShortRun), Number("VECTRON_SEED", 1));
         await using var cluster = await TestCluster.StartAsync(1, options => options with { SnapshotInterval = 40, Timings = Fast, MaxFeatureLevel = featureLevel });

@@ -15,7 +15,7 @@ public sealed class SnapshotRoomTests : IDisposable
     public void Dispose() => folder.Dispose();
 
     [Fact]
-    public void Save_OfMoreThanTheDiskHolds_StopsBeforeTheLogHasNoRoom()
+    public void Save_OfMoreThanTheDiskHolds_StopsBeforeUsingTheLogsSpace()
     {
         var least = long.MaxValue;
         var store = Open(room: 50 * MiB, free => least = Math.Min(free, least));

@@ -58,7 +58,7 @@ public sealed class SnapshotTests
         await cluster.PutAsync(10);
         await Until.True(() => node.Raft.StateMachine.SnapshotProblem.Contains("no space left on device", StringComparison.Ordinal));
         Directory.EnumerateFiles(node.Folder, "*", SearchOption.AllDirectories).Should().NotContain(path => path.EndsWith(DurableFile.UnfinishedSuffix));
-        node.Raft.IsLeader.Should().BeTrue("nobody else could lead");
+        node.Raft.IsLeader.Should().BeTrue("no other node could become leader");
 
         node.State.BeforeWrite = null;
         time.Skip(TimeSpan.FromSeconds(5));
@@ -84,7 +84,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
-    public async Task Put_OfEntriesThatTakeLongToApply_LeadsToASnapshot()
+    public async Task Put_OfEntriesThatTakeLongToApply_TriggersASnapshot()
     {
         await using var cluster = new TestCluster(1, options => options with { SnapshotInterval = 10_000 });
         var node = cluster.Nodes[0];
@@ -122,7 +122,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
-    public async Task Put_OfManyBytesInFewEntries_LeadsToASnapshot()
+    public async Task Put_OfManyBytesInFewEntries_TriggersASnapshot()
     {
         await using var cluster = await TestCluster.StartAsync(1, options => options with { SnapshotInterval = 10_000 });
         var node = cluster.Nodes[0];
@@ -137,7 +137,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
-    public async Task LateFollower_AfterCompaction_ComesToTheSameState()
+    public async Task LateFollower_AfterCompaction_ReachesTheSameState()
     {
         await using var cluster = await TestCluster.StartAsync(3, options => options with { SnapshotInterval = 50 });
         var late = cluster.Followers.First();

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Transport;
 public sealed class AppendStreamTests
 {
     [Fact]
-    public async Task Appends_SentWhileTheFirstIsFlushed_AreAnsweredInTurn()
+    public async Task Appends_SentWhileTheFirstIsFlushed_AreAnsweredInOrder()
     {
         var stall = new Stall();
         await using var follower = await LoneFollower.StartAsync(node => node.BeforeFlush = _ => stall.Wait());
@@ -81,7 +81,7 @@ public sealed class AppendStreamTests
     }
 
     [Fact]
-    public async Task Append_ThatTheFollowerRefuses_FailsAllThatAreNotAnswered()
+    public async Task Append_ThatTheFollowerRefuses_FailsAllPendingAppends()
     {
         var stall = new Stall();
         await using var follower = await LoneFollower.StartAsync(node => node.BeforeFlush = _ => stall.Wait());
@@ -162,7 +162,7 @@ public sealed class AppendStreamTests
     [InlineData(1, 1, 1, 2, false)] // An overlap.
     [InlineData(1, 2, 0, 2, false)] // A different previous term.
     [InlineData(1, 2, 1, 1, false)] // An old sequence number.
-    public void TryJoin_OfTwoRequests_JoinsThoseThatFollowOneAnother(long term, long prevIndex, long prevTerm, long sequence, bool joins)
+    public void TryJoin_OfTwoRequests_JoinsOnlyConsecutiveRequests(long term, long prevIndex, long prevTerm, long sequence, bool joins)
     {
         var request = new AppendEntriesRequest
         {

@@ -40,7 +40,7 @@ public sealed class AppendTests
     }
 
     [Fact]
-    public async Task AppendEntries_RepeatedLate_KeepsWhatWasAcknowledgedSince()
+    public async Task AppendEntries_DuplicateArrivingLate_KeepsNewerAcknowledgedEntries()
     {
         await using var follower = await LoneFollower.StartAsync();
         _ = await follower.AppendAsync(1, 0, 0, 0, Entry(1, "a=1"));
@@ -53,7 +53,7 @@ public sealed class AppendTests
     }
 
     [Fact]
-    public async Task AppendEntries_ThatEndBeforeATailOfAnotherLeader_DoNotCommitThatTail()
+    public async Task AppendEntries_EndingBeforeAnotherLeadersEntries_DoesNotCommitThoseEntries()
     {
         await using var follower = await LoneFollower.StartAsync();
         _ = await follower.AppendAsync(1, 0, 0, 0, Entry(1, "a=1"), Entry(1, "b=2"), Entry(1, "c=never acknowledged"));
@@ -93,7 +93,7 @@ public sealed class AppendTests
     }
 
     [Fact]
-    public async Task AppendEntries_OfALaterTermThatDiffers_ReplacesTheUncommittedTail()
+    public async Task AppendEntries_ConflictingInANewerTerm_ReplacesTheUncommittedTail()
     {
         await using var follower = await LoneFollower.StartAsync();
         _ = await follower.AppendAsync(1, 0, 0, 1, Entry(1, "a=1"), Entry(1, "b=old"), Entry(1, "c=old"));
@@ -119,7 +119,7 @@ public sealed class AppendTests
     }
 
     [Fact]
-    public async Task AppendEntries_OfAnEarlierTerm_IsRejectedWithTheLaterOne()
+    public async Task AppendEntries_OfAnOlderTerm_IsRejectedWithTheCurrentTerm()
     {
         await using var follower = await LoneFollower.StartAsync();
         _ = await follower.AppendAsync(5, 0, 0, 0, Entry(5, "a=1"));
@@ -131,7 +131,7 @@ public sealed class AppendTests
     }
 
     [Fact]
-    public async Task AppendEntries_AgainstACommittedEntry_IsRefusedAndChangesNothing()
+    public async Task AppendEntries_ConflictingWithACommittedEntry_IsRefusedAndChangesNothing()
     {
         await using var follower = await LoneFollower.StartAsync();
         _ = await follower.AppendAsync(1, 0, 0, 1, Entry(1, "a=1"));
@@ -144,7 +144,7 @@ public sealed class AppendTests
     }
 
     [Fact]
-    public async Task AppendEntries_AfterAnUncommittedEntryThatDiffers_SendsTheLeaderBackToTheCommitIndex()
+    public async Task AppendEntries_AfterAConflictingUncommittedEntry_MakesTheLeaderRetryFromTheCommitIndex()
     {
         await using var follower = await LoneFollower.StartAsync();
         _ = await follower.AppendAsync(1, 0, 0, 1, Entry(1, "a=1"), Entry(1, "b=1"), Entry(1, "c=1"), Entry(1, "d=1"));
@@ -155,7 +155,7 @@ public sealed class AppendTests
     }
 
     [Fact]
-    public async Task AppendEntries_ThatWereAcknowledged_AreThereAfterARestart()
+    public async Task AppendEntries_OnceAcknowledged_SurviveARestart()
     {
         await using var follower = await LoneFollower.StartAsync();
         _ = await follower.AppendAsync(1, 0, 0, 1, Entry(1, "a=1"), Entry(1, "b=2"));

@@ -62,7 +62,7 @@ public sealed class FirstStartTests
         await Until.True(() => cluster.Nodes.Any(node => node.Raft.IsLeader));
         using var limit = new CancellationTokenSource(Until.Limit);
         (await cluster.Leader.Raft.Membership.ReadmitAsync(wiped.Raft.Local.Identity, limit.Token)).Should().Be(MemberChangeOutcome.Done);
-        (await cluster.Leader.Raft.Membership.ReadmitAsync(wiped.Raft.Local.Identity, limit.Token)).Should().Be(MemberChangeOutcome.Done, "it may be repeated");
+        (await cluster.Leader.Raft.Membership.ReadmitAsync(wiped.Raft.Local.Identity, limit.Token)).Should().Be(MemberChangeOutcome.Done, "the call may be repeated");
         await cluster.WaitForLeaderAsync();
         await cluster.WaitUntilInSyncAsync();
 

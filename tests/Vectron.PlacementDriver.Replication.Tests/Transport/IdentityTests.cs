@@ -5,11 +5,11 @@ using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Transport;
 
-/// <summary>A call is accepted only if both nodes have the identities that its metadata names.</summary>
+/// <summary>A call is accepted only if the identities in its metadata match both the caller and the receiver.</summary>
 public sealed class IdentityTests
 {
     [Fact]
-    public async Task Append_FromAnotherClusterOrToAnotherNodeOrIncarnation_IsRefusedByName()
+    public async Task Append_FromAnotherClusterOrToAnotherNodeOrIncarnation_IsRefusedWithTheReason()
     {
         await using var follower = await LoneFollower.StartAsync();
         var caller = follower.Caller;

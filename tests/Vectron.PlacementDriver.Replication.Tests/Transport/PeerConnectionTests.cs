@@ -150,7 +150,7 @@ public sealed class PeerConnectionTests
 
         await cluster.PutAsync(commits);
 
-        // A round that waits for the hung follower ends with its deadline, and the next one asks it again.
+        // A round that waits for the hung follower ends at its deadline, and the next round calls that follower again.
         calls.Should().BeLessThan(commits / 2);
         stall.Release();
     }

@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Transport;
 public sealed class SnapshotTransferTests
 {
     [Fact]
-    public async Task InstallSnapshot_Whole_ReplacesTheStateAndAdmitsTheNode()
+    public async Task InstallSnapshot_Complete_ReplacesTheStateAndAdmitsTheNode()
     {
         await using var follower = await LoneFollower.StartAsync();
         var snapshot = follower.Snapshot(5, 1, "a", "1");
@@ -109,7 +109,7 @@ public sealed class SnapshotTransferTests
     }
 
     [Fact]
-    public async Task Snapshot_OnItsWayToASlowFollower_DoesNotHoldUpTheLeader()
+    public async Task Snapshot_SentToASlowFollower_DoesNotBlockTheLeader()
     {
         await using var cluster = await TestCluster.StartAsync(3, options => options with { SnapshotInterval = 20 });
         var late = cluster.Followers.First();

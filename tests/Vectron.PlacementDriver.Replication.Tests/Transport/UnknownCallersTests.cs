@@ -35,7 +35,7 @@ public sealed class UnknownCallersTests : IDisposable
     }
 
     [Fact]
-    public async Task Notice_OfAMemberOnAnotherDirectory_SaysSo()
+    public async Task Notice_OfAMemberWithADifferentDataDirectory_ReportsTheDirectory()
     {
         await using var cluster = await TestCluster.StartAsync(1);
         var local = cluster.Nodes[0].Raft.Local;

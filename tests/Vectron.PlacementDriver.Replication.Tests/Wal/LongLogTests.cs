@@ -12,7 +12,7 @@ public sealed class LongLogTests
 
     // On every heartbeat, DotNext reads all entries that a follower lacks, even while the follower is down.
     [Fact]
-    public async Task Read_OfManyEntries_GivesOnlyAsManyAsCanBeSentAtOnce()
+    public async Task Read_OfManyEntries_ReturnsOnlyAsManyAsFitIntoOneRequest()
     {
         await using var opened = await OpenedLog.OpenAsync();
         await AppendAsync(opened, 1, "a=1"u8.ToArray(), Many);

@@ -159,7 +159,7 @@ public sealed class RandomLogTests : IAsyncDisposable
             }
             catch (FileNotFoundException)
             {
-                // The log no longer needed it.
+                // The log has deleted this file in the meantime.
             }
         }
 
@@ -211,7 +211,7 @@ public sealed class RandomLogTests : IAsyncDisposable
         opened.State.Values.Should().NotContain(pair => pair.Value.TrimEnd() != $"{terms[int.Parse(pair.Key)]}");
     }
 
-    // Some are large, so that there are several segments.
+    // Some entries are large, so that the log has several segments.
     private BinaryLogEntry NewEntry(long index) => new()
     {
         Term = term,

@@ -50,7 +50,7 @@ public sealed partial class SegmentLogTests
     [InlineData("copy.log")]
     [InlineData("0.log")]
     [InlineData("00000000000000000000 (1).log")]
-    public async Task Open_WithAStrayFile_NamesItAndSucceedsWithoutIt(string name)
+    public async Task Open_WithAStrayFile_NamesTheFileAndSucceedsOnceItIsRemoved(string name)
     {
         await using (var opened = await OpenedLog.OpenAsync(folder.Path))
         {
@@ -140,7 +140,7 @@ public sealed partial class SegmentLogTests
             opened.Log.Failed.IsCompleted.Should().BeFalse();
         }
 
-        File.Exists(second).Should().BeTrue("deleting it would leave a gap");
+        File.Exists(second).Should().BeTrue("deleting the segment would leave a gap");
     }
 
     private static async Task ApplyAsync(OpenedLog opened, long index)

@@ -20,7 +20,7 @@ public sealed partial class SegmentLogTests : IDisposable
     public void Dispose() => folder.Dispose();
 
     [Fact]
-    public async Task Open_Again_GivesEntriesTermAndVote()
+    public async Task Open_Again_RestoresEntriesTermAndVote()
     {
         var candidate = PeerIdentity.ToMemberId(3, Guid.NewGuid());
         await using (var opened = await OpenedLog.OpenAsync(folder.Path))
@@ -35,7 +35,7 @@ public sealed partial class SegmentLogTests : IDisposable
         (await again.ReadTermsAsync()).Should().Equal(1, 1, 4);
         again.Log.Term.Should().Be(4);
         again.Log.IsVotedFor(candidate).Should().BeTrue();
-        again.Log.IsVotedFor(PeerIdentity.ToMemberId(2, Guid.NewGuid())).Should().BeFalse("it has voted");
+        again.Log.IsVotedFor(PeerIdentity.ToMemberId(2, Guid.NewGuid())).Should().BeFalse("the node has voted");
     }
 
     [Fact]
@@ -110,7 +110,7 @@ public sealed partial class SegmentLogTests : IDisposable
     }
 
     [Fact]
-    public async Task Commit_OfManyEntries_LeavesOnlyThoseAfterTheSnapshot()
+    public async Task Commit_OfManyEntries_KeepsOnlyEntriesAfterTheSnapshot()
     {
         var payload = new byte[1 << 18];
         "a=1"u8.CopyTo(payload);
@@ -129,11 +129,11 @@ public sealed partial class SegmentLogTests : IDisposable
 
         await using var again = await OpenedLog.OpenAsync(folder.Path);
         again.Log.LastEntryIndex.Should().Be(300);
-        again.State.Applied.Should().HaveCountLessThan(300, "most of them are in the snapshot");
+        again.State.Applied.Should().HaveCountLessThan(300, "most entries are in the snapshot");
     }
 
-    // The leader counts itself before its write has finished. If followers learned of the commit before that, a power
-    // failure could undo it.
+    // The leader counts itself before its write has finished. If followers learned of the commit before the write is on
+    // disk, a power failure could undo the commit.
     [Fact]
     public async Task Commit_OfALeadersEntry_WaitsUntilItIsOnDisk()
     {
@@ -199,7 +199,7 @@ public sealed partial class SegmentLogTests : IDisposable
             (await converted.ReadTermsAsync()).Should().Equal(1, 1, 2);
             converted.Log.LastAppliedIndex.Should().Be(2);
             converted.Log.Term.Should().Be(2);
-            converted.Log.IsVotedFor(PeerIdentity.ToMemberId(2, Guid.NewGuid())).Should().BeFalse("it has voted");
+            converted.Log.IsVotedFor(PeerIdentity.ToMemberId(2, Guid.NewGuid())).Should().BeFalse("the node has voted");
             await AppendAsync(converted.Log, 4, [3]);
         }
 

@@ -107,7 +107,7 @@ public sealed class BackupScheduleTests : IDisposable
     }
 
     [Fact]
-    public async Task Run_AfterTheClusterWasResetToOlderData_KeepsBothHistories()
+    public async Task Run_AfterTheClusterWasResetToOlderData_KeepsBackupsOfBothHistories()
     {
         await RunAsync(replica, times: 8);
         var lost = Files;

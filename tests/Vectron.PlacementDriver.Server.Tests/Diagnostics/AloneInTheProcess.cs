@@ -2,7 +2,7 @@ namespace Vectron.PlacementDriver.Server.Tests.Diagnostics;
 
 /// <summary>
 /// Tests that must not run in parallel with others. Metrics exporters see the meters of every server in the process,
-/// and tests that use the whole processor would make others time out.
+/// and tests that use the whole processor would make other tests time out.
 /// </summary>
 [CollectionDefinition(Name, DisableParallelization = true)]
 public sealed class AloneInTheProcess

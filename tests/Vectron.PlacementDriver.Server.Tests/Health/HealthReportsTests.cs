@@ -22,7 +22,7 @@ public sealed class HealthReportsTests
     }
 
     [Fact]
-    public void Recent_ReusesAnExpensiveReportForAWhile()
+    public void Recent_ReusesAnExpensiveReportForALimitedTime()
     {
         var reports = new HealthReports(time);
         var first = reports.Recent(First);

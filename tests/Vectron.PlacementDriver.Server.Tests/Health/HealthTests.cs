@@ -82,7 +82,7 @@ public sealed class HealthTests : ServiceFixture, IDisposable
     }
 
     [Fact]
-    public async Task HealthCheckCommand_ReportsWhatTheNodeSays()
+    public async Task HealthCheckCommand_PrintsTheNodesAnswer()
     {
         using var output = new StringWriter { NewLine = "\n" };
         using var error = new StringWriter { NewLine = "\n" };

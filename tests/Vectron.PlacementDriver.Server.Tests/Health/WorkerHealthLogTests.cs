@@ -84,7 +84,7 @@ public sealed class WorkerHealthLogTests
         var isHealthy = true;
         await Eventually.TrueAsync(() =>
         {
-            // The monitor may take its first state at any of these steps, so worker 1 keeps changing.
+            // The monitor may read its initial state at any of these steps, so keep changing worker 1's health.
             isHealthy = !isHealthy;
             replica.Restore(State(Up(1) with { Healthy = isHealthy }, old));
             time.Advance(TimeSpan.FromSeconds(1));

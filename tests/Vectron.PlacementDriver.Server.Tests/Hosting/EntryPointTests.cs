@@ -36,7 +36,7 @@ public sealed class EntryPointTests
     }
 
     [Fact]
-    public async Task MisspeltFlag_SuggestsTheRightOne() =>
+    public async Task MisspeltFlag_SuggestsTheCorrectFlag() =>
         (await RunAsync("-datadir", "d")).Error.Should().Contain("unknown flag -datadir (did you mean -data-dir?)");
 
     [Fact]

@@ -14,7 +14,7 @@ public sealed class GoDriverDataTests : IDisposable
     [InlineData("node-1/nodehost-1/dragonboat.ds")]
     [InlineData("node-2/nodehost-2/dragonboat.ds")]
     [InlineData("node-1/nodehost-1/dragonboat.ds", "node-2/identity.json")]
-    public void Refuse_DirectoryWithTheGoDriversData_ThrowsAndNamesIt(params string[] files) =>
+    public void Refuse_DirectoryWithTheGoDriversData_ThrowsAndNamesTheDirectory(params string[] files) =>
         Start(files).Should().Throw<DataDirectoryException>().WithMessage($"*{Path.GetDirectoryName(files[0])}*vectron-pd import*");
 
     [Theory]

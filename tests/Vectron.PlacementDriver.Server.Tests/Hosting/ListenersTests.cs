@@ -33,7 +33,7 @@ public sealed class ListenersTests
     }
 
     [Fact]
-    public async Task Start_OnAnAddressOfAnotherMachine_NamesIt()
+    public async Task Start_OnAnAddressOfAnotherMachine_NamesTheAddress()
     {
         var free = new HostPort("127.0.0.1", 0);
 
@@ -57,7 +57,7 @@ public sealed class ListenersTests
     }
 
     [Fact]
-    public async Task Start_OfSeveralNodesOnTheDefaultHttpPort_GivesItToOneAndStartsAll()
+    public async Task Start_OfSeveralNodesOnTheDefaultHttpPort_StartsAllAndOnlyOneGetsThePort()
     {
         var free = new HostPort("127.0.0.1", 0);
         var http = new HostPort("localhost", FindFreePort());

@@ -9,8 +9,8 @@ namespace Vectron.PlacementDriver.Server.Tests.Hosting;
 
 public sealed class ShutdownTests : ServiceFixture
 {
-    // The tests count calls at the gate, because a command that waits at the replica may also come from a background
-    // task.
+    // The tests count calls at the gate instead of commands at the replica, because background tasks also send
+    // commands.
     private CallGate Gate => Server.Services.GetRequiredService<CallGate>();
 
     [Fact]
@@ -35,7 +35,7 @@ public sealed class ShutdownTests : ServiceFixture
     }
 
     [Fact]
-    public async Task Stop_WithAHangingCall_GivesUpAfterHalfOfTheShutdownTimeout()
+    public async Task Stop_WithAHangingCall_StopsWaitingAfterHalfOfTheShutdownTimeout()
     {
         Replica.Pause();
         var inFlight = Client.ListWorkersAsync(new ListWorkersRequest());

@@ -93,7 +93,7 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
     [Theory]
     [InlineData("/", "/ui/")]
     [InlineData("/ui", "/ui/")]
-    public async Task Page_WithoutItsTrailingSlash_Redirects(string path, string location)
+    public async Task Page_WithoutATrailingSlash_Redirects(string path, string location)
     {
         using var answer = await http.GetAsync(new Uri(Server.Http, path));
 

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 public sealed class ClusterCallsTests : ServiceFixture
 {
     [Fact]
-    public async Task GetLeader_AnswersTheLeadersAdvertisedAddress() =>
+    public async Task GetLeader_ReturnsTheLeadersAdvertisedAddress() =>
         (await Client.GetLeaderAsync(new GetLeaderRequest())).LeaderAddress.Should().Be(RunningServer.AdvertisedGrpc);
 
     [Theory]

@@ -45,7 +45,7 @@ public sealed class CollectionPlacementCallsTests : ServiceFixture
         (await Client.RebalanceAsync(new RebalanceRequest())).Started.Should().BeFalse();
 
     [Fact]
-    public async Task Rebalance_AfterWorkersJoined_BeginsMovesToThem()
+    public async Task Rebalance_AfterWorkersJoined_StartsMovesToTheNewWorkers()
     {
         await AddWorkersAsync(3);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });

@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 
 /// <summary>
-/// Names with line separators or direction marks garble output. New ones are refused, and existing collections keep
-/// working.
+/// Names with line separators or direction marks garble output. New collections with such names are refused, but
+/// existing collections keep working.
 /// </summary>
 public sealed class DisruptiveNameTests : ServiceFixture
 {
@@ -16,7 +16,7 @@ public sealed class DisruptiveNameTests : ServiceFixture
     [InlineData("backwards\u202e")]
     [InlineData("\u2066isolated")]
     [InlineData("\u200fmark")]
-    public async Task CreateCollection_UnderADisruptiveName_IsRefusedInOneVisibleLine(string name)
+    public async Task CreateCollection_WithADisruptiveName_IsRefusedWithAnEscapedOneLineError(string name)
     {
         await AddWorkersAsync(1);
 
@@ -27,7 +27,7 @@ public sealed class DisruptiveNameTests : ServiceFixture
         Replica.Current.Collections.Should().BeEmpty();
     }
 
-    // Joiners and non-joiners are part of how Persian, Hindi and others are written.
+    // Persian, Hindi and other languages need the zero-width joiner and non-joiner characters.
     [Theory]
     [InlineData("نمی\u200cخواهم")]
     [InlineData("日本語 🧑\u200d🚀")]

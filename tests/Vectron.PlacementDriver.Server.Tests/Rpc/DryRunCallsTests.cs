@@ -14,7 +14,7 @@ public sealed class DryRunCallsTests : ServiceFixture
         [.. Enum.GetNames<DryRunRequest.ChangeOneofCase>().Except([nameof(DryRunRequest.ChangeOneofCase.None)])];
 
     [Fact]
-    public async Task DryRun_OfADrain_DescribesItAndItsMovesWithoutChangingTheState()
+    public async Task DryRun_OfADrain_DescribesTheDrainAndItsMovesWithoutChangingTheState()
     {
         await PrepareAsync(4);
         var before = Replica.Current;
@@ -66,7 +66,7 @@ public sealed class DryRunCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task DryRun_OfAWriteWithAnIdempotencyKey_DoesNotUseTheKeyUp()
+    public async Task DryRun_OfAWriteWithAnIdempotencyKey_DoesNotConsumeTheKey()
     {
         await PrepareAsync(3);
         var request = new CreateCollectionRequest { Name = "new", Dimension = 4 };
@@ -79,7 +79,7 @@ public sealed class DryRunCallsTests : ServiceFixture
         Replica.Current.Collections.Should().ContainKey("new");
     }
 
-    // Membership changes need a real cluster, and are tested against one elsewhere.
+    // Membership changes need a real cluster, so other tests cover them.
     [Theory]
     [MemberData(nameof(Changes))]
     public async Task DryRun_OfEachChange_IsSupportedAndWritesNothing(string change)

@@ -18,7 +18,7 @@ public sealed class FreezeCallsTests : ServiceFixture
         (answer.Ok, answer.Message).Should().Be((true, "[]"), "workers ignore an empty list: nothing is deleted");
     }
     [Fact]
-    public async Task Heartbeat_WithSuchAShardFromOneOfSeveralWorkers_GetsAnEmptyListWithoutAFreeze()
+    public async Task Heartbeat_WithAnUnissuedShardIdFromOneOfSeveralWorkers_GetsAnEmptyListWithoutAFreeze()
     {
         await AddWorkersAsync(2);
 

@@ -70,7 +70,7 @@ public sealed class OperationsCallsTests : ServiceFixture
     [InlineData(1UL, "9", 0, StatusCode.NotFound, "worker '9' not found")]
     [InlineData(1UL, "x", 0, StatusCode.InvalidArgument, "worker_id 'x' must be")]
     [InlineData(1UL, "", -1, StatusCode.InvalidArgument, "revision -1 must not be negative")]
-    public async Task ExplainShard_UnknownOrInvalidArguments_SaysSo(ulong shard, string worker, long revision, StatusCode code, string expected)
+    public async Task ExplainShard_UnknownOrInvalidArguments_FailsWithTheReason(ulong shard, string worker, long revision, StatusCode code, string expected)
     {
         await PrepareAsync(3);
 
@@ -120,7 +120,7 @@ public sealed class OperationsCallsTests : ServiceFixture
     [InlineData("")]
     [InlineData("abc")]
     [InlineData("00000000000000000000000000000000000000000000000000000000000000zz")]
-    public async Task ApplyPlan_InvalidHash_SaysSo(string hash)
+    public async Task ApplyPlan_InvalidHash_FailsWithTheReason(string hash)
     {
         var failure = await FailureOf(Operations().ApplyPlanAsync(new ApplyPlanRequest { Hash = hash }));
 
@@ -129,7 +129,7 @@ public sealed class OperationsCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task ApplyPlan_WhenNothingHasToMoveAnyMore_SaysThat()
+    public async Task ApplyPlan_WhenNothingHasToMoveAnyMore_ReportsThatNoMovesAreNeeded()
     {
         await PrepareAsync(4);
 
@@ -177,7 +177,7 @@ public sealed class OperationsCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task PauseScheduling_ShowsUntilResumed()
+    public async Task PauseScheduling_IsReportedUntilResumed()
     {
         await Operations().PauseSchedulingAsync(new PauseSchedulingRequest { Kind = "rebalance", Reason = "night shift" });
         var paused = await Operations().GetSchedulingAsync(new GetSchedulingRequest());
@@ -191,7 +191,7 @@ public sealed class OperationsCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task Freeze_CausedByANewerState_IsShownAndCanBeLeft()
+    public async Task Freeze_CausedByANewerState_IsReportedAndCanBeEnded()
     {
         await PrepareAsync(3);
 
@@ -209,7 +209,7 @@ public sealed class OperationsCallsTests : ServiceFixture
         var after = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" });
 
         stranger.Ok.Should().BeFalse();
-        unconfirmed.Freeze.Should().BeNull("one worker alone does not stop the cluster");
+        unconfirmed.Freeze.Should().BeNull("a report from a single worker does not freeze the cluster");
         frozen.Freeze.Reason.Should().Contain("worker 2").And.Contain("epoch 99");
         frozen.Freeze.UnheardShards.Should().Be(16);
         frozen.Freeze.Obstacles.Should().ContainSingle().Which.Should().StartWith("leaders of 16 shards have not reported their members since the freeze");

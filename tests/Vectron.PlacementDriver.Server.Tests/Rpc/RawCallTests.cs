@@ -50,7 +50,7 @@ public sealed class RawCallTests : ServiceFixture
     }
 
     [Fact]
-    public async Task ARead_WithoutADeadline_EndsAtTheDefaultDeadline()
+    public async Task Read_WithoutADeadline_EndsAtTheDefaultDeadline()
     {
         await ServeDocsAsync();
         Replica.Pause();
@@ -64,7 +64,7 @@ public sealed class RawCallTests : ServiceFixture
     }
 
     [Fact]
-    public async Task ADeadline_PassesWhileTheReadWaits()
+    public async Task WaitingRead_EndsWhenItsDeadlinePasses()
     {
         await ServeDocsAsync();
         Replica.Pause();

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 public sealed class RerankerCallsTests : ServiceFixture
 {
     [Fact]
-    public async Task GetReranker_RotatesAmongTheHealthyOnes()
+    public async Task GetReranker_RotatesAmongHealthyRerankers()
     {
         await RegisterAsync("a:1", "b:1", "c:1");
         Time.Advance(TimeSpan.FromSeconds(60));
@@ -27,7 +27,7 @@ public sealed class RerankerCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task GetReranker_WithoutAHealthyOne_IsUnavailableAndSaysWhy()
+    public async Task GetReranker_WithoutAHealthyReranker_IsUnavailableAndSaysWhy()
     {
         var none = await FailureOf(Client.GetRerankerAsync(new GetRerankerRequest()));
         await RegisterAsync("a:1");
@@ -68,7 +68,7 @@ public sealed class RerankerCallsTests : ServiceFixture
     [InlineData("9", StatusCode.NotFound, "reranker '9' not found")]
     [InlineData("", StatusCode.InvalidArgument, "reranker_id is required")]
     [InlineData("x", StatusCode.InvalidArgument, "reranker_id 'x' must be a decimal number")]
-    public async Task RerankerHeartbeat_UnknownOrInvalidId_SaysSo(string id, StatusCode code, string expected)
+    public async Task RerankerHeartbeat_UnknownOrInvalidId_ReportsTheReason(string id, StatusCode code, string expected)
     {
         var status = await FailureOf(Client.RerankerHeartbeatAsync(new RerankerHeartbeatRequest { RerankerId = id }));
 

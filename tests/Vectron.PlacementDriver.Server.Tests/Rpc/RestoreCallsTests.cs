@@ -85,7 +85,7 @@ public sealed class RestoreCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task RestoreBackup_OfALevelThatEveryNodeSupports_RaisesItFirst()
+    public async Task RestoreBackup_OfALevelThatEveryNodeSupports_RaisesTheLevelFirst()
     {
         var file = await BackupOfAnotherAsync();
         var fresh = new InMemoryReplica(Time, featureLevel: FeatureLevels.First);

@@ -27,7 +27,7 @@ public sealed class RoutingCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task GetWorker_WithoutAVectorId_AnswersForTheLowestShard()
+    public async Task GetWorker_WithoutAVectorId_ReturnsTheLowestShard()
     {
         await AddWorkersAsync(1);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "one", Dimension = 4 });

@@ -70,7 +70,7 @@ public sealed class RpcInterceptorTests : ServiceFixture
     }
 
     [Fact]
-    public async Task AReadThatAsksForLocal_IsServedWithoutTheLeader()
+    public async Task LocalRead_IsServedWithoutTheLeader()
     {
         Replica.FailWith(new ReplicaException(ReplicaFailure.Unavailable, "no leader"));
 
@@ -84,7 +84,7 @@ public sealed class RpcInterceptorTests : ServiceFixture
     }
 
     [Fact]
-    public async Task AReadThatAsksForLocal_OfANodeThatMustNotServe_IsRefusedWithTheReason()
+    public async Task LocalRead_OnANodeThatMustNotServe_IsRefusedWithTheReason()
     {
         Replica.Become(status => status with { Role = ReplicaRole.Stopped, WaitingFor = "its state differs" });
 

@@ -68,7 +68,7 @@ public abstract class ServiceFixture : IAsyncLifetime
         (await Client.HeartbeatAsync(beat)).Ok.Should().BeTrue();
     }
 
-    // Tests count waiting reads, so the periodic health check must not add its own.
+    // Tests count waiting reads, so the periodic health check must not add any reads.
     private static void DisablePeriodicChecks(HealthCheckPublisherOptions health) =>
         (health.Delay, health.Period) = (TimeSpan.FromDays(1), TimeSpan.FromDays(1));
 }

@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Server.Diagnostics;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 
-/// <summary>The Raft address identifies a worker. It is case-insensitive and must be unique.</summary>
+/// <summary>The Raft address identifies a worker. The address is case-insensitive and must be unique.</summary>
 public sealed class WorkerAddressTests : ServiceFixture
 {
     [Fact]

@@ -226,7 +226,7 @@ public sealed class WorkerCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task Heartbeat_OfAWorkerWithShards_IsAnsweredWithItsListAndEpoch()
+    public async Task Heartbeat_OfAWorkerWithShards_ReturnsItsAssignmentsAndEpoch()
     {
         await AddWorkersAsync(3);
         var before = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "2" });

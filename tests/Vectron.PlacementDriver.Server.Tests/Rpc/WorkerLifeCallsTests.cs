@@ -35,7 +35,7 @@ public sealed class WorkerLifeCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task RemoveWorker_IsRefusedWithReplicasAndSucceedsWithout()
+    public async Task RemoveWorker_SucceedsOnlyIfTheWorkerHasNoReplicas()
     {
         await AddWorkersAsync(3);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
@@ -55,7 +55,7 @@ public sealed class WorkerLifeCallsTests : ServiceFixture
     [InlineData("", StatusCode.InvalidArgument)]
     [InlineData("x", StatusCode.InvalidArgument)]
     [InlineData("9", StatusCode.NotFound)]
-    public async Task EveryCall_UnknownOrInvalidWorkerId_SaysSo(string id, StatusCode expected)
+    public async Task EveryCall_UnknownOrInvalidWorkerId_FailsWithTheReason(string id, StatusCode expected)
     {
         var statuses = new[]
         {
@@ -71,7 +71,7 @@ public sealed class WorkerLifeCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task SetMaintenance_ShowsInTheListAndIsRefusedForThePast()
+    public async Task SetMaintenance_ShowsInTheListAndRefusesAnEndTimeInThePast()
     {
         await AddWorkersAsync(1);
         var until = Start.AddMinutes(5).ToUnixTimeMilliseconds();
@@ -123,7 +123,7 @@ public sealed class WorkerLifeCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task Heartbeat_ThatRepeatsAShard_DoesNotHideOneThatHasStopped()
+    public async Task Heartbeat_ThatListsAShardTwice_DoesNotHideAStoppedShard()
     {
         await AddWorkersAsync(3);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
@@ -156,7 +156,7 @@ public sealed class WorkerLifeCallsTests : ServiceFixture
     }
 
     [Fact]
-    public async Task ListWorkersForCollection_UnknownCollectionOrNoHealthyReplica_SaysSo()
+    public async Task ListWorkersForCollection_UnknownCollectionOrNoHealthyReplica_FailsWithTheReason()
     {
         await AddWorkersAsync(1);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });

@@ -22,7 +22,7 @@ public sealed class DutyTests
     public DutyTests() => replica = new InMemoryReplica(time);
 
     [Fact]
-    public void ClusterInitialization_OnTheLeaderOfANewCluster_SeedsIt()
+    public void ClusterInitialization_OnTheLeaderOfANewCluster_InitializesTheCluster()
     {
         var initialization = new ClusterInitialization(replica, SettingsReading.Read("-cluster-id 7 -max-workers 5").Options);
 

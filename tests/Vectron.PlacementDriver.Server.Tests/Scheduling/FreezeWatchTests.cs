@@ -32,7 +32,7 @@ public sealed class FreezeWatchTests
         replica.Carry(new DeclareRestore("tape 7"));
         PollFor(watch, TimeSpan.FromSeconds(150));
 
-        log.Lines.Should().HaveCount(3, "it logs at once and then once a minute")
+        log.Lines.Should().HaveCount(3, "the watch logs at once and then once a minute")
             .And.OnlyContain(line => line.Level == LogLevel.Error && line.Message.Contains("tape 7", StringComparison.Ordinal));
         log.Lines.Clear();
         replica.Carry(new LeaveFreeze(Force: false)).IsAccepted.Should().BeTrue();

@@ -11,7 +11,7 @@ public sealed class ServingWatchTests
     private readonly RecordedLog<ServingWatch> log = new();
 
     [Fact]
-    public void Next_OfANodeWithoutAMajority_SaysSoOnceAndThenRarely()
+    public void Next_OnANodeWithoutAMajority_LogsOnceAndThenRarely()
     {
         var replica = new InMemoryReplica(time);
         var watch = new ServingWatch(replica, time, log);

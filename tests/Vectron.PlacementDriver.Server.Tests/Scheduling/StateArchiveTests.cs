@@ -19,7 +19,7 @@ public sealed class StateArchiveTests
     }
 
     [Fact]
-    public void Find_APastRevision_GivesThatState()
+    public void Find_APastRevision_ReturnsThatState()
     {
         var then = Pause("one");
         Pause("two");
@@ -31,7 +31,7 @@ public sealed class StateArchiveTests
     }
 
     [Fact]
-    public void Find_BetweenTwoStates_GivesTheEarlier()
+    public void Find_BetweenTwoStates_ReturnsTheEarlierState()
     {
         var then = Pause("one");
         replica.Carry(new RecordHeartbeat(9, WorkerLoad.None, [], [], [], []));
@@ -42,7 +42,7 @@ public sealed class StateArchiveTests
     }
 
     [Fact]
-    public void Find_BeyondWhatIsKept_GivesNothing()
+    public void Find_OutsideTheArchivedRange_ReturnsNothing()
     {
         var first = Pause("first");
         for (var i = 0; i < 200; i++)

@@ -27,7 +27,7 @@ public sealed class AbuseTests : IAsyncLifetime
 
     [Theory]
     [MemberData(nameof(Attacks))]
-    public async Task Server_UnderAttack_ServesTheOthers(string name)
+    public async Task Server_UnderAttack_ServesOtherClients(string name)
     {
         var attack = Attack.All.Single(one => one.Name == name);
         var target = attack.ListenerKind == "http" ? server.Http : server.Grpc;
@@ -86,7 +86,8 @@ public sealed class AbuseTests : IAsyncLifetime
         }
     }
 
-    // A stalled machine may miss one deadline, so the call is retried. A blocked server misses all of them.
+    // A stalled machine may miss one deadline, so the call is retried. A blocked server would miss the deadline of
+    // every retry.
     private async Task ShouldServeAsync(HttpClient http)
     {
         for (var triesLeft = 2; !await IsServedAsync(); triesLeft--)

@@ -23,7 +23,7 @@ public sealed class CredentialsTests : IAsyncLifetime
     public async Task DisposeAsync() => await authority.DisposeAsync();
 
     [Fact]
-    public void Open_WithoutTls_GivesNone() => Credentials.Open(Options() with { Tls = null }).Should().BeNull();
+    public void Open_WithoutTls_ReturnsNoCredentials() => Credentials.Open(Options() with { Tls = null }).Should().BeNull();
 
     [Fact]
     public void Refresh_OfUnchangedFiles_ChangesNothing()
@@ -170,7 +170,7 @@ public sealed class CredentialsTests : IAsyncLifetime
     [InlineData("ca.pem", "", "ca.pem holds no certificate in PEM form")]
     [InlineData("node.key", "nothing", "node.key does not hold the unencrypted private key of *")]
     [InlineData("tokens", "operator anna", "tokens line 1 must be ROLE NAME SHA256 *")]
-    public void Open_WithAnUnusableFile_NamesIt(string file, string content, string expected)
+    public void Open_WithAnUnusableFile_NamesTheFile(string file, string content, string expected)
     {
         var options = Options();
         authority.Write(file, content);

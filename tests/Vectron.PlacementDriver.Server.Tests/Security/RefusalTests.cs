@@ -40,7 +40,7 @@ public sealed class RefusalTests(SecureServer server) : IClassFixture<SecureServ
             "gateway/edge may not call /vectron.placementdriver.v1.PlacementService/DrainWorker: that needs the role operator"));
     }
 
-    // This keeps the raw header readable for people and for clients that do not decode it.
+    // Minimal encoding keeps the raw header readable for people and for clients that do not decode it.
     [Fact]
     public async Task Refusal_PercentEncodesOnlyWhatTheProtocolRequires()
     {

@@ -5,7 +5,7 @@ using Grpc.Core;
 
 namespace Vectron.PlacementDriver.Server.Tests.Security;
 
-/// <summary>Sends empty gRPC requests without normalizing the path, which a regular gRPC client cannot do.</summary>
+/// <summary>Sends empty gRPC requests without normalizing the path, unlike a regular gRPC client.</summary>
 internal static class SpeltCall
 {
     /// <summary>Spellings of a path that routing or the web server might treat as the path itself.</summary>

@@ -18,7 +18,7 @@ public sealed class CommandLineTests
     [InlineData("-data-dir=a:b", "a:b")]
     [InlineData("-data-dir a -data-dir b", "b")]
     [InlineData("-insecure -data-dir x", "x")]
-    public void Parse_AValue_ReadsItAsGoDoes(string args, string expected)
+    public void Parse_AValue_IsReadLikeGosFlagPackage(string args, string expected)
     {
         var commandLine = CommandLine.Parse(args.Split(' '));
 

@@ -47,7 +47,7 @@ public sealed class HostPortTests
     [InlineData("0.0.0.0:1", "10.0.0.1:1", true)]
     [InlineData("127.0.0.1:1", "127.0.0.2:1", false)]
     [InlineData("localhost:1", "localhost:2", false)]
-    public void Overlaps_TwoListeners_KnowsWhetherTheyClash(string one, string other, bool expected)
+    public void Overlaps_TwoListeners_DetectsAConflict(string one, string other, bool expected)
     {
         HostPort.TryParse(one, out var first).Should().BeTrue();
         HostPort.TryParse(other, out var second).Should().BeTrue();

@@ -58,7 +58,7 @@ public sealed class IgnoredSettingsTests
     public void InFile_OnlyValidSettings_GivesNoWarning(string json) => InFile(json).Should().BeEmpty();
 
     [Fact]
-    public void Read_MisspeltKey_IsAnErrorWithTheRightName() =>
+    public void Read_MisspeltKey_IsAnErrorThatSuggestsTheCorrectName() =>
         SettingsReading.Read(appSettings: """{"DataDirectory": "d"}""").Errors.Should().EndWith("there is no such setting; did you mean DataDir?");
 
     private static string[] InFile(string json)

@@ -171,7 +171,7 @@ public sealed class OptionsReaderTests
     [InlineData("\ufeff1", "= \"\\ufeff1\": must be")]
     [InlineData("\"1\"", "= \"\\\"1\\\"\": must be")]
     [InlineData("1\u00a0", "= \"1\\u00a0\": must be")]
-    public void Read_ValueWithInvisibleCharacters_EscapesThem(string value, string expected) =>
+    public void Read_ValueWithInvisibleCharacters_EscapesTheCharacters(string value, string expected) =>
         SettingsReading.Read("-node-id=" + value).Errors.Should().Contain("-node-id " + expected);
 
     [Fact]

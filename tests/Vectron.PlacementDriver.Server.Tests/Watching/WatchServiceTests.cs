@@ -30,7 +30,7 @@ public sealed class WatchServiceTests : ServiceFixture
     }
 
     [Fact]
-    public async Task Watch_DrainAndUndrain_ReportsBoth()
+    public async Task Watch_DrainAndUndrain_ReportsBothChanges()
     {
         Enroll(1);
         Enroll(2);
@@ -46,7 +46,7 @@ public sealed class WatchServiceTests : ServiceFixture
     }
 
     [Fact]
-    public async Task Watch_FromARevision_SendsOnlyWhatCameAfterIt()
+    public async Task Watch_FromARevision_SendsOnlyNewerChanges()
     {
         Enroll(1);
         var (revision, uid) = (Replica.Current.Revision, Replica.Current.Identity!.Uid);
@@ -94,7 +94,7 @@ public sealed class WatchServiceTests : ServiceFixture
     }
 
     [Fact]
-    public async Task Watch_OfRoutes_NamesTheReplicaThatGetWorkerNames()
+    public async Task Watch_OfRoutes_ReportsTheSameReplicaAsGetWorker()
     {
         for (ulong number = 1; number <= 3; number++)
         {
@@ -124,7 +124,7 @@ public sealed class WatchServiceTests : ServiceFixture
     }
 
     [Fact]
-    public async Task Watch_OfEverythingIncludesMovesAndOfRoutesDoesNot()
+    public async Task Watch_OfEverything_IncludesMovesUnlikeAWatchOfRoutes()
     {
         for (ulong number = 1; number <= 4; number++)
         {

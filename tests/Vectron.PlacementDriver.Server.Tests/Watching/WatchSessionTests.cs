@@ -44,7 +44,7 @@ public sealed class WatchSessionTests
     }
 
     [Fact]
-    public async Task Watch_OfAStateThatWasReplaced_BeginsAgainWithAPicture()
+    public async Task Watch_OfAStateThatWasReplaced_RestartsWithAPicture()
     {
         var replica = new InMemoryReplica(new FakeTimeProvider());
         var reader = new PacedWriter();

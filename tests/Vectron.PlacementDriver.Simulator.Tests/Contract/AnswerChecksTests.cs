@@ -14,7 +14,7 @@ public sealed class AnswerChecksTests
     [InlineData("01")]
     [InlineData("-1")]
     [InlineData("worker-4")]
-    public void Registration_IdNotDecimal_Broken(string id)
+    public void Registration_IdNotDecimal_IsABreach(string id)
     {
         var scene = ContractScene.WithWorkers();
 
@@ -26,7 +26,7 @@ public sealed class AnswerChecksTests
     [Theory]
     [InlineData(4, "1")]
     [InlineData(1, "4")]
-    public void Registration_IdOfAnotherAddress_Broken(int worker, string id)
+    public void Registration_IdOfAnotherAddress_IsABreach(int worker, string id)
     {
         var scene = ContractScene.WithWorkers();
 
@@ -36,7 +36,7 @@ public sealed class AnswerChecksTests
     }
 
     [Fact]
-    public void Heartbeat_RegisteredWorkerRefused_Broken()
+    public void Heartbeat_RegisteredWorkerRefused_IsABreach()
     {
         var scene = ContractScene.WithWorkers();
 
@@ -46,7 +46,7 @@ public sealed class AnswerChecksTests
     }
 
     [Fact]
-    public void Heartbeat_UnknownWorkerAccepted_Broken()
+    public void Heartbeat_UnknownWorkerAccepted_IsABreach()
     {
         var scene = ContractScene.WithWorkers();
 
@@ -68,7 +68,7 @@ public sealed class AnswerChecksTests
     }
 
     [Fact]
-    public void Status_ExistingCollectionNotFound_Broken()
+    public void Status_ExistingCollectionNotFound_IsABreach()
     {
         var scene = ContractScene.WithLedDocs();
 
@@ -78,7 +78,7 @@ public sealed class AnswerChecksTests
     }
 
     [Fact]
-    public void Status_DeletedCollectionStillServed_Broken()
+    public void Status_DeletedCollectionStillServed_IsABreach()
     {
         var scene = ContractScene.WithLedDocs();
         scene.Tell(new DeleteCollectionRequest { Name = "docs" }, new DeleteCollectionResponse { Success = true });
@@ -101,7 +101,7 @@ public sealed class AnswerChecksTests
     }
 
     [Fact]
-    public void Status_UnavailableAfterAllRetries_Broken()
+    public void Status_UnavailableAfterAllRetries_IsABreach()
     {
         var scene = ContractScene.WithWorkers();
 
@@ -111,7 +111,7 @@ public sealed class AnswerChecksTests
     }
 
     [Fact]
-    public void Status_Unimplemented_BrokenUnlessAllowed()
+    public void Status_Unimplemented_IsABreachUnlessAllowed()
     {
         var scene = ContractScene.WithWorkers();
 
@@ -121,7 +121,7 @@ public sealed class AnswerChecksTests
     }
 
     [Fact]
-    public void KeyRanges_GapOrOverlap_Broken()
+    public void KeyRanges_GapOrOverlap_IsABreach()
     {
         var scene = ContractScene.WithWorkers();
         var status = ContractScene.Status();
@@ -133,7 +133,7 @@ public sealed class AnswerChecksTests
     }
 
     [Fact]
-    public void ShardIds_DifferFromRecording_Broken()
+    public void ShardIds_DifferFromRecording_IsABreach()
     {
         var scene = ContractScene.WithLedDocs();
         var recorded = ContractScene.Status();
@@ -148,7 +148,7 @@ public sealed class AnswerChecksTests
     [InlineData("")]
     [InlineData("docs,docs")]
     [InlineData("docs,ghosts")]
-    public void CollectionList_MissingDuplicateOrExtraName_Broken(string names)
+    public void CollectionList_MissingDuplicateOrExtraName_IsABreach(string names)
     {
         var scene = ContractScene.WithLedDocs();
 
@@ -160,7 +160,7 @@ public sealed class AnswerChecksTests
     }
 
     [Fact]
-    public void WorkerList_GoodAnswer_NothingBroken()
+    public void WorkerList_ValidAnswer_IsAccepted()
     {
         var scene = ContractScene.WithLedDocs();
 
@@ -174,7 +174,7 @@ public sealed class AnswerChecksTests
     [InlineData("address")]
     [InlineData("role")]
     [InlineData("state")]
-    public void WorkerList_Wrong_Broken(string what)
+    public void WorkerList_InvalidAnswer_IsABreach(string what)
     {
         var scene = ContractScene.WithLedDocs();
         var workers = ContractScene.Workers();
@@ -200,7 +200,7 @@ public sealed class AnswerChecksTests
     }
 
     [Fact]
-    public void WorkerHealth_DeadWorkerShownHealthy_Broken()
+    public void WorkerHealth_DeadWorkerShownHealthy_IsABreach()
     {
         var scene = ContractScene.WithLedDocs();
         scene.Now += TimeSpan.FromSeconds(70);
@@ -211,7 +211,7 @@ public sealed class AnswerChecksTests
     }
 
     [Fact]
-    public void WorkerHealth_LiveWorkerShownUnhealthy_Broken()
+    public void WorkerHealth_LiveWorkerShownUnhealthy_IsABreach()
     {
         var scene = ContractScene.WithLedDocs();
         var workers = ContractScene.Workers();

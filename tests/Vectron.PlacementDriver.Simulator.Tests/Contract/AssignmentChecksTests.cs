@@ -7,13 +7,13 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Contract;
 public sealed class AssignmentChecksTests
 {
     [Fact]
-    public void ValidLists_NothingBroken() => ContractScene.WithLedDocs().Breaches.Should().BeEmpty();
+    public void ValidLists_AreAccepted() => ContractScene.WithLedDocs().Breaches.Should().BeEmpty();
 
     [Theory]
     [InlineData("{}")]
     [InlineData("[")]
     [InlineData("null")]
-    public void Format_NotAnArray_Broken(string message)
+    public void Format_NotAnArray_IsABreach(string message)
     {
         var scene = ContractScene.WithDocs();
 
@@ -35,7 +35,7 @@ public sealed class AssignmentChecksTests
     [InlineData("dimension", "-4")]
     [InlineData("epoch", null)]
     [InlineData("bootstrap_members", "3")]
-    public void Format_FieldMissingOrOfWrongType_BrokenNamingTheField(string field, string? json)
+    public void Format_FieldMissingOrOfWrongType_IsABreachThatNamesTheField(string field, string? json)
     {
         var scene = ContractScene.WithWorkers();
         var docs = ContractScene.Docs();
@@ -53,7 +53,7 @@ public sealed class AssignmentChecksTests
     }
 
     [Fact]
-    public void Format_BootstrapMissing_Broken()
+    public void Format_BootstrapMissing_IsABreach()
     {
         var scene = ContractScene.WithDocs();
         var docs = ContractScene.Docs();
@@ -65,7 +65,7 @@ public sealed class AssignmentChecksTests
     }
 
     [Fact]
-    public void Order_ShardsReversed_Broken()
+    public void Order_ShardsReversed_IsABreach()
     {
         var scene = ContractScene.WithDocs();
 
@@ -75,7 +75,7 @@ public sealed class AssignmentChecksTests
     }
 
     [Fact]
-    public void Order_ShardTwice_Broken()
+    public void Order_DuplicateShard_IsABreach()
     {
         var scene = ContractScene.WithDocs();
         var docs = ContractScene.Docs();
@@ -90,7 +90,7 @@ public sealed class AssignmentChecksTests
     [InlineData("[1,2,2]")]
     [InlineData("[]")]
     [InlineData("[1,2,9]")]
-    public void Replicas_NotDistinctOrNotRegistered_Broken(string replicas)
+    public void Replicas_NotDistinctOrNotRegistered_IsABreach(string replicas)
     {
         var scene = ContractScene.WithDocs();
         var docs = ContractScene.Docs();
@@ -105,7 +105,7 @@ public sealed class AssignmentChecksTests
     [InlineData("""{"1":"r1:1","2":"r2:1"}""")]
     [InlineData("""{"1":"r1:1","2":"r2:1","3":"elsewhere:1"}""")]
     [InlineData("""{"1":"r1:1","2":"r2:1","3":"r3:1","9":"r9:1"}""")]
-    public void InitialMembers_NotTheRegisteredAddresses_Broken(string members)
+    public void InitialMembers_NotTheRegisteredAddresses_IsABreach(string members)
     {
         var scene = ContractScene.WithDocs();
         var docs = ContractScene.Docs();
@@ -117,7 +117,7 @@ public sealed class AssignmentChecksTests
     }
 
     [Fact]
-    public void Bootstrap_TrueAfterLeaderWasReported_Broken()
+    public void Bootstrap_TrueAfterLeaderWasReported_IsABreach()
     {
         var scene = ContractScene.WithDocs();
         scene.BeatWith(ContractScene.Report(1, leader: 1), ContractScene.Docs(bootstrap: false));
@@ -128,7 +128,7 @@ public sealed class AssignmentChecksTests
     }
 
     [Fact]
-    public void Bootstrap_TrueAfterFalse_Broken()
+    public void Bootstrap_TrueAfterFalse_IsABreach()
     {
         var scene = ContractScene.WithDocs();
         scene.Beat(1, ContractScene.Docs(bootstrap: false));
@@ -139,7 +139,7 @@ public sealed class AssignmentChecksTests
     }
 
     [Fact]
-    public void FrozenUntilLed_ReplicasChangeBeforeALeaderIsReported_Broken()
+    public void Replicas_ChangeBeforeALeaderIsReported_IsABreach()
     {
         var scene = ContractScene.WithDocs();
         var docs = ContractScene.Docs(epoch: 2);
@@ -151,7 +151,7 @@ public sealed class AssignmentChecksTests
     }
 
     [Fact]
-    public void ShardDefinition_OtherDimension_Broken()
+    public void ShardDefinition_DifferentDimension_IsABreach()
     {
         var scene = ContractScene.WithDocs();
         var docs = ContractScene.Docs();
@@ -163,7 +163,7 @@ public sealed class AssignmentChecksTests
     }
 
     [Fact]
-    public void ShardDefinition_OtherRange_Broken()
+    public void ShardDefinition_DifferentRange_IsABreach()
     {
         var scene = ContractScene.WithDocs();
         var docs = ContractScene.Docs();
@@ -175,7 +175,7 @@ public sealed class AssignmentChecksTests
     }
 
     [Fact]
-    public void AssignmentKept_ShardDropsOut_Broken()
+    public void AssignmentKept_ShardDisappears_IsABreach()
     {
         var scene = ContractScene.WithDocs();
         var docs = ContractScene.Docs();
@@ -197,7 +197,7 @@ public sealed class AssignmentChecksTests
     }
 
     [Fact]
-    public void AssignmentsEpoch_GoesBack_Broken()
+    public void AssignmentsEpoch_Decreases_IsABreach()
     {
         var scene = ContractScene.WithDocs();
         scene.Beat(1, ContractScene.Docs(), epoch: 5);
@@ -222,7 +222,7 @@ public sealed class AssignmentChecksTests
     }
 
     [Fact]
-    public void AssignmentsEpoch_Missing_Broken()
+    public void AssignmentsEpoch_Missing_IsABreach()
     {
         var scene = ContractScene.WithDocs();
 
@@ -232,7 +232,7 @@ public sealed class AssignmentChecksTests
     }
 
     [Fact]
-    public void ShardEpoch_GoesBack_Broken()
+    public void ShardEpoch_Decreases_IsABreach()
     {
         var scene = ContractScene.WithLedDocs();
         scene.Beat(1, ContractScene.Docs(bootstrap: false, epoch: 3));
@@ -243,7 +243,7 @@ public sealed class AssignmentChecksTests
     }
 
     [Fact]
-    public void DeletedShard_ListedAtItsOldEpoch_Broken()
+    public void DeletedShard_ListedAtItsOldEpoch_IsABreach()
     {
         var scene = ContractScene.WithLedDocs();
         scene.Tell(new DeleteCollectionRequest { Name = "docs" }, new DeleteCollectionResponse { Success = true });
@@ -254,7 +254,7 @@ public sealed class AssignmentChecksTests
     }
 
     [Fact]
-    public void DeletedShard_ListedAtARaisedEpoch_Allowed()
+    public void DeletedShard_ListedAtAHigherEpoch_IsAccepted()
     {
         var scene = ContractScene.WithLedDocs();
         scene.Tell(new DeleteCollectionRequest { Name = "docs" }, new DeleteCollectionResponse { Success = true });

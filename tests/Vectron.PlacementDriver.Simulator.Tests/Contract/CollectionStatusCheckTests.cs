@@ -12,7 +12,7 @@ public sealed class CollectionStatusCheckTests
     [InlineData("no address")]
     [InlineData("replica twice")]
     [InlineData("other distance")]
-    public void CollectionStatus_Wrong_Broken(string what)
+    public void CollectionStatus_InvalidAnswer_IsABreach(string what)
     {
         var scene = ContractScene.WithLedDocs();
         var status = ContractScene.Status();
@@ -53,7 +53,7 @@ public sealed class CollectionStatusCheckTests
     }
 
     [Fact]
-    public void CollectionStatus_RoutesLeaveOutTheLeader_NothingBroken()
+    public void CollectionStatus_RoutesOmitTheLeader_IsAccepted()
     {
         var scene = ContractScene.WithLedDocs();
         var status = ContractScene.Status();
@@ -68,7 +68,7 @@ public sealed class CollectionStatusCheckTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void CollectionStatus_ListsDeadWorkers_BrokenUnlessAllAreDead(bool oneLives)
+    public void CollectionStatus_ListsDeadWorkers_IsABreachUnlessAllAreDead(bool oneLives)
     {
         var scene = ContractScene.WithLedDocs();
         scene.Now += TimeSpan.FromSeconds(70);

@@ -30,7 +30,7 @@ public sealed class LookupChecksTests
     }
 
     [Fact]
-    public void Lookup_DeadWorker_Broken()
+    public void Lookup_ReturnsADeadWorker_IsABreach()
     {
         var scene = ContractScene.WithLedDocs();
         scene.Now += TimeSpan.FromSeconds(70);
@@ -43,7 +43,7 @@ public sealed class LookupChecksTests
     }
 
     [Fact]
-    public void Lookup_WithoutVectorReturnsAHigherShard_Broken()
+    public void Lookup_WithoutVectorReturnsAHigherShard_IsABreach()
     {
         var scene = ContractScene.WithLedDocs();
 

@@ -38,7 +38,7 @@ public sealed class LifelikeGroupsTests
         groups.Stop(1, old);
 
         Leader.Should().Be(0);
-        groups.LeaderSeenBy(1, other).Should().Be(old, "the follower has not noticed yet");
+        groups.LeaderSeenBy(1, other).Should().Be(old, "the follower has not yet noticed that the leader stopped");
         Advance(seconds: 4);
         Leader.Should().NotBe(0).And.NotBe(old);
         groups.LeaderSeenBy(1, other).Should().Be(Leader);
@@ -106,7 +106,7 @@ public sealed class LifelikeGroupsTests
 
         former.Done.Should().BeFalse();
         former.Problem.Should().Contain("former member");
-        other.Should().Be(new GroupChange(true), "its address is free again");
+        other.Should().Be(new GroupChange(true), "the former member's address is free again");
     }
 
     [Fact]
@@ -174,7 +174,7 @@ public sealed class LifelikeGroupsTests
     {
         groups.Stop(1, 2);
         groups.Lose(1, 2);
-        groups.Bootstrap(1, "docs", 2, groups.View(1)!.Members).Should().Be(StartOutcome.Running, "it may be a restart");
+        groups.Bootstrap(1, "docs", 2, groups.View(1)!.Members).Should().Be(StartOutcome.Running, "the worker may only have restarted");
         groups.Stop(1, 2);
         groups.LeadersReported([1]);
 
@@ -198,7 +198,8 @@ public sealed class LifelikeGroupsTests
 
     private void Advance(int seconds)
     {
-        // Groups advance only when accessed, so access this one every second, as running workers would.
+        // A simulated group advances only when it is accessed, so access this group every second, as running workers
+        // would.
         for (var i = 0; i < seconds; i++)
         {
             time.RunUntil(time.Elapsed + TimeSpan.FromSeconds(1));

@@ -38,9 +38,9 @@ public sealed class SnapshotsTests
         Join(4);
 
         groups.VectorsOf(1, 4).Should().Be(held);
-        groups.IndexOf(1, 4).Should().Be((ulong)entries, "it reports the full index even if it lacks vectors");
+        groups.IndexOf(1, 4).Should().Be((ulong)entries, "the new member reports the full index even if it lacks vectors");
         groups.TryRead(1, 4, key: 1).Should().Be(held == entries);
-        groups.Lost.Should().BeEmpty("the others hold everything");
+        groups.Lost.Should().BeEmpty("the other members hold all vectors");
     }
 
     [Theory]

@@ -36,7 +36,7 @@ public sealed class TraceFileTests : IDisposable
     [InlineData("""{"client":"x","method":"GetWorker","request":{}}""", "line 2")]
     [InlineData("""[]""", "line 2")]
     [InlineData("""{"ms":4,"client":"x","method":"GetWorker","request":{}}""", "earlier")]
-    public void Read_WrongLine_NamesFileAndLine(string line, string expected)
+    public void Read_InvalidLine_NamesFileAndLine(string line, string expected)
     {
         var path = Write(Good, line);
 
@@ -82,7 +82,7 @@ public sealed class TraceFileTests : IDisposable
     }
 
     [Fact]
-    public void Read_MissingFile_NamesIt()
+    public void Read_MissingFile_NamesTheFile()
     {
         var read = () => TraceFile.Read(Path.Combine(directory, "nothing"));
 

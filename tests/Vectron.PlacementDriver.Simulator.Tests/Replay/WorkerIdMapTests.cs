@@ -33,7 +33,7 @@ public sealed class WorkerIdMapTests
     }
 
     [Fact]
-    public void Translate_Drain_NamesTheSameWorker()
+    public void Translate_Drain_RefersToTheSameWorker()
     {
         var map = new WorkerIdMap();
         map.Learn(new RegisterWorkerResponse { WorkerId = "1" }, new RegisterWorkerResponse { WorkerId = "7" });

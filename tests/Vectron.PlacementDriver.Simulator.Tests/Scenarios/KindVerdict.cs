@@ -8,11 +8,11 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 
 /// <summary>
 /// Plays a scenario with one kind of worker and evaluates the result. With <c>full_snapshots</c> workers, the scenario
-/// must reach its required end. With the other kinds, moves may be blocked forever. That passes if no data is lost and
-/// the driver explains why they are blocked.
+/// must meet its end conditions. With the other kinds, moves may be blocked forever. Such a run passes if no data is
+/// lost and the driver explains why the moves are blocked.
 /// </summary>
 /// <param name="Report">The result of the run.</param>
-/// <param name="Failures">Why it failed; empty if it passed.</param>
+/// <param name="Failures">Why the run failed; empty if it passed.</param>
 /// <param name="State">The driver's last state.</param>
 internal sealed record KindVerdict(ScenarioReport Report, string[] Failures, PlacementSnapshot State)
 {
@@ -49,8 +49,8 @@ internal sealed record KindVerdict(ScenarioReport Report, string[] Failures, Pla
         return new(report, [.. failures, .. JudgeSearches(report)], state);
     }
 
-    // Incomplete searches are excused if there are search-only workers or unreported wipes, because the driver cannot
-    // know what those workers lack.
+    // Incomplete searches are allowed if there are search-only workers or unreported wipes, because the driver cannot
+    // know which vectors those workers lack.
     private static IEnumerable<string> JudgeSearches(ScenarioReport report) =>
         report.Searches.Of(RequestOutcome.Incomplete) is > 0 and var count
         && report.Scenario.SearchOnly == 0

@@ -51,8 +51,8 @@ public sealed class RandomScenarioTests
         failed.Should().BeEmpty("{0}", string.Join('\n', failed));
     }
 
-    // Balancing may use up a shard's last spare worker, which blocks a later repair. That passes if the driver reports
-    // it, and if the same scenario recovers with reserve_spare_worker=1.
+    // Balancing may use up a shard's last spare worker, which blocks a later repair. Such a run passes if the driver
+    // reports the blocked repair, and if the same scenario recovers with reserve_spare_worker=1.
     private static KindVerdict Play(Scenario scenario)
     {
         var verdict = KindVerdict.Play(scenario);

@@ -21,12 +21,12 @@ public sealed class ScenarioTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Files))]
-    public void Play_File_ReachesItsRequiredEnd(string name) => Play(name);
+    public void Play_File_MeetsItsEndConditions(string name) => Play(name);
 
     [Theory]
     [MemberData(nameof(LargeFiles))]
     [Trait("Category", "Long")]
-    public void Play_LargeFile_ReachesItsRequiredEnd(string name) => Play(name);
+    public void Play_LargeFile_MeetsItsEndConditions(string name) => Play(name);
 
     [Fact]
     public void Files_AllRequireThreeReplicasAndAnEvenSpread()

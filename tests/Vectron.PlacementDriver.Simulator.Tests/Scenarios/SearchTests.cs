@@ -7,8 +7,8 @@ using Vectron.PlacementDriver.Simulator.Workers;
 namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 
 /// <summary>
-/// A gateway searches continuously while workers die, return and restart. Each search goes to one address from its
-/// cached routes.
+/// A gateway searches continuously while workers die, return and restart. Each search goes to one address from the
+/// gateway's cached routes.
 /// </summary>
 public sealed class SearchTests
 {

@@ -22,7 +22,7 @@ public sealed class WorkerKindsTests(ITestOutputHelper output)
         ("driver-restored-mid-split", WorkerKind.Today),
         ("driver-restored-mid-split", WorkerKind.Specification),
 
-        // These have a different outcome, which separate tests below check.
+        // These combinations have a different outcome, so separate tests below check them.
         ("worker-absent-for-long", WorkerKind.FullSnapshots),
         ("zone-lost", WorkerKind.Specification),
     ];

@@ -15,7 +15,7 @@ public sealed class LiveWorkersTests
     private const int Many = 4000;
 
     [Fact]
-    public async Task GetVector_WrittenThenDeleted_IsOnEveryReplicaThenOnNone()
+    public async Task GetVector_AfterWriteAndDelete_IsFoundOnAllReplicasAndThenOnNone()
     {
         await using var scene = await StartAsync();
         var id = scene.Docs.Write(1)[0];
@@ -149,7 +149,7 @@ public sealed class LiveWorkersTests
     }
 
     [Fact]
-    public async Task RefillFrom_IncompleteDonor_CopiesItsGaps()
+    public async Task RefillFrom_IncompleteDonor_LacksTheSameVectorsAsTheDonor()
     {
         await using var scene = await StartAsync(workers: 4);
         var (donor, target) = (scene.Workers[0], scene.Workers[1]);

@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Simulation;
 public sealed class LatencyHistogramTests
 {
     [Fact]
-    public void Percentile_EvenLatencies_IsRightToFivePercent()
+    public void Percentile_EvenLatencies_IsAccurateToFivePercent()
     {
         var histogram = new LatencyHistogram();
         for (var ms = 1; ms <= 1000; ms++)

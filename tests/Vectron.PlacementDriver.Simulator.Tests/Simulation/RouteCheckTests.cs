@@ -19,7 +19,7 @@ public sealed class RouteCheckTests
     }
 
     [Fact]
-    public void Problem_OtherShard_NamesOwner()
+    public void Problem_WrongShard_NamesTheCorrectShard()
     {
         var owner = (uint)routes.ShardOf("v").Id;
 

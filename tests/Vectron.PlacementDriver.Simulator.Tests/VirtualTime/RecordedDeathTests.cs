@@ -25,7 +25,8 @@ public sealed class RecordedDeathTests
         MaxMovesPerLeader = 16,
         MaxMovesPerWorker = 100,
 
-        // The recorded workers cannot react to moves, so keep balancing from starting any before the worker dies.
+        // The recorded workers cannot react to moves, so prevent the balancer from starting a move before the worker
+        // dies.
         ReserveSpareWorker = 1,
     };
 
@@ -48,7 +49,7 @@ public sealed class RecordedDeathTests
         }
 
         state.Workers[4].Shards.Should().BeEmpty("no member is added before the dead one is removed");
-        state.Workers[victim].Shards.Should().HaveCount(16, "its removal is not confirmed");
+        state.Workers[victim].Shards.Should().HaveCount(16, "the dead worker's removal is not confirmed");
         most.Should().Be(3, "no shard may ever have a fourth member");
     }
 

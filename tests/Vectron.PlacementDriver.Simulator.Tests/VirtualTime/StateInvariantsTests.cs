@@ -8,7 +8,7 @@ using Vectron.PlacementDriver.Testing.VirtualTime;
 namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 
 /// <summary>
-/// Feeds invalid states to the invariant checker that the scenarios rely on, and verifies that it reports each.
+/// Feeds invalid states to the invariant checker that the scenarios rely on, and verifies that it reports each state.
 /// </summary>
 public sealed class StateInvariantsTests
 {

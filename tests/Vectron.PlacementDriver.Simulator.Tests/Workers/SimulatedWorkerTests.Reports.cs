@@ -49,7 +49,7 @@ public sealed partial class SimulatedWorkerTests
         beat.RunningShards.Should().BeEmpty();
         beat.ShardProgress.Should().BeEmpty();
         beat.ShardLeaderInfo.Should().BeEmpty();
-        disks[0].Directories.Keys.Should().Equal([1ul], "the disk outlives the process");
+        disks[0].Directories.Keys.Should().Equal([1ul], "the disk's data survives a restart");
     }
 
     [Fact]

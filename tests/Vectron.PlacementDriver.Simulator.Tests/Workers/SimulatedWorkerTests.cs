@@ -131,7 +131,7 @@ public sealed partial class SimulatedWorkerTests
         }
         else
         {
-            problems.Should().BeEmpty("the driver cannot distinguish this from a restart");
+            problems.Should().BeEmpty("the driver cannot distinguish this disk loss from a restart");
         }
     }
 

@@ -4,8 +4,8 @@ using System.Text;
 namespace Vectron.PlacementDriver.Testing.Abuse;
 
 /// <summary>
-/// An HTTP abuse pattern for testing the server's limits. It runs until <paramref name="RunAsync"/> completes or the
-/// server closes the connection.
+/// An HTTP abuse pattern for testing the server's limits. The attack runs until <paramref name="RunAsync"/> completes
+/// or the server closes the connection.
 /// </summary>
 /// <param name="Name">The name shown in test output.</param>
 /// <param name="ListenerKind">The listener that it targets: grpc or http.</param>

@@ -13,9 +13,7 @@ public sealed class RawHttp2 : IAsyncDisposable
 {
     private const int FlushAt = 64 * 1024;
 
-    /// <summary>
-    /// The source address of attacks. It is a different loopback address from that of well-behaved clients.
-    /// </summary>
+    /// <summary>The source address of attacks. Well-behaved clients use a different loopback address.</summary>
     public static readonly IPAddress From = IPAddress.Parse("127.0.0.66");
 
     private readonly TcpClient socket = new(new IPEndPoint(From, 0)) { NoDelay = true };

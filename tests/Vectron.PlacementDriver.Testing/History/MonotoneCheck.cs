@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Vectron.PlacementDriver.Testing.History;
 
 /// <summary>
-/// Checks that a number never decreases: a call that starts after another one has ended must not return a lower value.
-/// The check makes one pass over the sorted calls.
+/// Checks that a number never decreases: if call B starts after call A has ended, B must not return a lower value than
+/// A. The check makes one pass over the sorted calls.
 /// </summary>
 public static class MonotoneCheck
 {

@@ -14,7 +14,7 @@ internal sealed class InProcessCall(string method) : ServerCallContext
 
     protected override string PeerCore => "in-process";
 
-    // Report some deadline. For a call without one, the service would start its own timer.
+    // Always report a deadline, because the service would start its own timer for a call without a deadline.
     protected override DateTime DeadlineCore => DateTime.UnixEpoch;
 
     // Grpc.AspNetCore's GetHttpContext extension method reads this key.

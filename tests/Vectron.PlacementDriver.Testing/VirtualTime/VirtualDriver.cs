@@ -116,8 +116,8 @@ public sealed class VirtualDriver : IDisposable
     }
 
     /// <summary>
-    /// Restores the last backup into a cluster with a new identity, using the same commands and format as an operator
-    /// would.
+    /// Restores the last backup into a cluster with a new identity, using the same commands and format as a real
+    /// restore.
     /// </summary>
     public void Restore()
     {
