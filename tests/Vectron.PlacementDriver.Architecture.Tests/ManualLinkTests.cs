@@ -28,7 +28,7 @@ public sealed partial class ManualLinkTests
     public void Readme_LinksToEveryPageOfTheManual() =>
         Repository.Files("docs", "*.md").Select(Repository.Relative)
             .Except(ManualPage.All[0].RelativeLinks)
-            .Should().Equal(["docs/changing-decisions.md"], "contributing links to this one");
+            .Should().Equal(["docs/changing-decisions.md"], "the contributing guide links to this page");
 
     private static bool Resolves(ManualPage page, string link)
     {

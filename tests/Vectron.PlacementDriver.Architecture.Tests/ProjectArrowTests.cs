@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Architecture.Tests;
 /// <summary>Checks project and package references against the map in src/README.md.</summary>
 public sealed class ProjectArrowTests
 {
-    // The allowed references. A transitive one is listed if the project uses its types directly.
+    // The allowed references. A transitive reference is listed if the project uses its types directly.
     private static readonly Dictionary<string, string[]> AllowedReferences = new(StringComparer.Ordinal)
     {
         ["Protocol"] = [],

@@ -85,7 +85,7 @@ public sealed class BackupCommandTests(ClusterFixture cluster) : IDisposable
     }
 
     [Fact]
-    public async Task Check_OfADamagedBackup_SaysSo()
+    public async Task Check_OfADamagedBackup_ReportsTheDamage()
     {
         (await cluster.RunAsync("backup", File)).ExitCode.Should().Be(0);
         var bytes = await System.IO.File.ReadAllBytesAsync(File);

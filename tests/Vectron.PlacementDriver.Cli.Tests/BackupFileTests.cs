@@ -26,7 +26,7 @@ public sealed class BackupFileTests
     [InlineData("line 2", """{}""")]
     [InlineData("line 2", """{"worker":{"id":1},"shard":{"id":1}}""")]
     [InlineData("line 2", """{"worker":{"id":-1}}""")]
-    public void Check_InvalidLines_NamesTheFirst(string sentence, params string[] lines) =>
+    public void Check_InvalidLines_NamesTheFirstInvalidLine(string sentence, params string[] lines) =>
         FluentActions.Invoking(() => Check([Header, .. lines])).Should().Throw<InvalidDataException>().WithMessage($"*saved*{sentence}*");
 
     [Theory]

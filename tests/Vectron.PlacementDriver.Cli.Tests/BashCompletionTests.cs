@@ -13,7 +13,7 @@ public sealed class BashCompletionTests
     [InlineData("vectron-pd worker drain --dr", "--dry-run")]
     [InlineData("vectron-pd scheduling pau", "pause")]
     [InlineData("vectron-pd nothing-like-it", "")]
-    public async Task Tab_AfterAnUnfinishedLine_OffersWhatMayFollow(string line, params string[] expected)
+    public async Task Tab_AfterAnUnfinishedLine_OffersValidCompletions(string line, params string[] expected)
     {
         var offered = await CompleteAsync(line);
 

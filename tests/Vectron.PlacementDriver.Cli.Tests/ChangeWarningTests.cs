@@ -3,7 +3,9 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary>A change that leaves shards worse off says so, in its dry run and in the real run.</summary>
+/// <summary>
+/// A change that reduces the shards' fault tolerance prints a warning, both in a dry run and in a real run.
+/// </summary>
 public sealed class ChangeWarningTests
 {
     [Fact]
@@ -23,7 +25,7 @@ public sealed class ChangeWarningTests
     }
 
     [Fact]
-    public async Task SetPlacement_OfAnEarlierClient_WarnsAndAccepts()
+    public async Task SetPlacement_FromAnOlderClient_IsAcceptedWithAWarning()
     {
         await using var scene = await HeartbeatScene.StartAsync("a", "b", "c", "a");
         var rules = new PlacementRules { ReplicationFactor = 3, RequiredCapabilities = { "gpus" } };
@@ -36,7 +38,7 @@ public sealed class ChangeWarningTests
     }
 
     [Fact]
-    public async Task Changes_ThatLeaveShardsWorseOff_Warn()
+    public async Task Changes_ThatReduceFaultTolerance_Warn()
     {
         await using var scene = await HeartbeatScene.StartAsync("a", "b", "c", "a");
 

@@ -52,7 +52,7 @@ public sealed class ClusterFixture : IAsyncLifetime
     internal Task<CliRun> RunAsync(params string[] arguments) =>
         InProcess.RunAsync([.. arguments, "--address", Addresses]);
 
-    /// <summary>Sends a heartbeat from each worker that acknowledges the retirement of deleted shards.</summary>
+    /// <summary>Sends a heartbeat from each worker to acknowledge the retirement of deleted shards.</summary>
     internal async Task ReleaseDeletedShardsAsync()
     {
         await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [Nodes[0].Addresses.Grpc] });
@@ -71,7 +71,9 @@ public sealed class ClusterFixture : IAsyncLifetime
         }
     }
 
-    /// <summary>Sends a heartbeat from each worker that names the first replica of each shard as its leader.</summary>
+    /// <summary>
+    /// Sends a heartbeat from each worker to report the first replica of each shard as the shard's leader.
+    /// </summary>
     internal async Task ReportLeadersAsync(string collection)
     {
         var status = await Nodes[0].Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = collection });

@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 
 /// <summary>
 /// Creates and deletes collections. Each test has its own cluster, because other tests count the collections of the
-/// shared one.
+/// shared cluster.
 /// </summary>
 [Collection(ClusterScene.Name)]
 public sealed class CollectionCommandTests

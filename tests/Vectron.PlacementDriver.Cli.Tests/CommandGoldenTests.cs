@@ -116,7 +116,7 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
         await JsonAsync("scheduling-resume", "scheduling", "resume", "merge");
         foreach (var kind in new[] { "repair", "drain", "rebalance", "leader-balance" })
         {
-            // Later commands cause moves, and no worker is running to carry them out.
+            // Pause scheduling, because later commands cause moves and no worker is running to execute them.
             (await cluster.RunAsync("scheduling", "pause", kind)).ExitCode.Should().Be(0);
         }
 
@@ -242,7 +242,7 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
 
             return status.LeaderNodeId != 0 && status.LeaderNodeId != nodeId;
         },
-        () => $"a node other than {nodeId} should lead");
+        () => $"a node other than {nodeId} should be the leader");
 
     private static IEnumerable<string> Walk(Command command, string path, Predicate<Command>? wanted = null)
     {

@@ -13,7 +13,7 @@ public sealed class CommandLineTests(ClusterFixture cluster)
         (await CliProcess.RunAsync("nothing")).ExitCode.Should().Be((int)ExitCode.WrongUsage);
 
     [Fact]
-    public async Task Run_WithAMisspeltOption_NamesItWithoutPrintingUsage()
+    public async Task Run_WithAMisspeltOption_NamesTheOptionWithoutPrintingUsage()
     {
         var run = await CliProcess.RunAsync("worker", "drain", "1", "--dry-rum");
 
@@ -32,7 +32,7 @@ public sealed class CommandLineTests(ClusterFixture cluster)
     }
 
     [Fact]
-    public async Task Run_WithAnInvalidAddress_NamesIt() => GoldenOutput.ShouldEqual(
+    public async Task Run_WithAnInvalidAddress_NamesTheAddress() => GoldenOutput.ShouldEqual(
         "wrong-address", await CliProcess.RunAsync("status", "--address", "localhost"), cluster);
 
     [Fact]
@@ -71,7 +71,7 @@ public sealed class CommandLineTests(ClusterFixture cluster)
     {
         var line = $"vectron-pd --address {cluster.Addresses} {what}";
 
-        // Retry, because completion offers nothing rather than block the prompt when the driver is slow.
+        // Retry, because completion returns no suggestions when the driver is slow, to avoid blocking the prompt.
         var run = await Eventually.ResultAsync(
             () => InProcess.RunAsync($"[suggest:{line.Length}]", line), run => run.Output.Trim().Length > 0);
 

@@ -50,7 +50,7 @@ public sealed class DoctorCheckTests
     [InlineData(23, nameof(DoctorSeverity.Error), "anna.pem expires ", "request a new one")]
     [InlineData(25, nameof(DoctorSeverity.Warning), "anna.pem expires ", "every node refuses you")]
     [InlineData(167, nameof(DoctorSeverity.Warning), "anna.pem expires ", "every node refuses you")]
-    public async Task CertificateChecks_CallersCertificateExpiresSoon_SaySo(int hours, string severity, string what, string then)
+    public async Task CertificateChecks_CallersCertificateExpiresSoon_ReportTheExpiry(int hours, string severity, string what, string then)
     {
         await using var authority = TestAuthority.Create();
         var (file, _) = authority.Issue("anna", "vectron://1/operator/anna", DateTimeOffset.UtcNow.AddDays(8));
@@ -98,7 +98,7 @@ public sealed class DoctorCheckTests
     public void WorkerAddressChecks_JustWithinTheLimits_FindNothing(string borderline) => WorkerAddressChecks.Run(Fleet(borderline)).Should().BeEmpty();
 
     [Fact]
-    public void WorkerAddressChecks_OfAWorkerThatCameBackWithANewDisk_DoNotBlameItsAddress() =>
+    public void WorkerAddressChecks_OfAWorkerThatCameBackWithANewDisk_ReportNoAddressConflict() =>
         WorkerAddressChecks.Run(Fleet("replaced")).Should().NotContain(finding => finding.Check == "advertised");
 
     [Theory]
@@ -109,7 +109,7 @@ public sealed class DoctorCheckTests
     [InlineData("10.0.0.1:9191", "[::ffff:10.0.0.1]:9191", true)]
     [InlineData("w1:9191", "w1:9192", false)]
     [InlineData("w1:9191", "w2:9191", false)]
-    public void WorkerAddressChecks_OfRaftAddressesThatDifferOnlyInSpelling_FindThem(string one, string other, bool areSame)
+    public void WorkerAddressChecks_OfRaftAddressesThatDifferOnlyInSpelling_ReportBothAddresses(string one, string other, bool areSame)
     {
         var picture = Fleet("replaced");
         var workers = picture.Workers.Values.Where(worker => worker.State != "retired").ToArray();
@@ -137,7 +137,7 @@ public sealed class DoctorCheckTests
     }
 
     [Fact]
-    public void ReportedHealth_OfAnOlderNode_SaysThatItIsUnknown() =>
+    public void ReportedHealth_OfAnOlderNode_IsUnknown() =>
         ShouldSay(ReportedHealth.FindingsOf(null), "health-unknown", nameof(DoctorSeverity.Warning), "too old", "--address");
 
     private static void ShouldSay(IEnumerable<DoctorFinding> findings, string check, string severity, string what, string remedy)

@@ -4,11 +4,11 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary>What <c>worker drain --wait</c> waits for.</summary>
+/// <summary>Tests the conditions that <c>worker drain --wait</c> waits for.</summary>
 public sealed class DrainCommandTests
 {
     [Fact]
-    public void HeldBy_AWorkerWhoseLastReplicaIsBeingRemoved_CountsIt()
+    public void HeldBy_AWorkerWhoseLastReplicaIsBeingRemoved_CountsThatReplica()
     {
         var shard = new ShardView
         {
@@ -24,10 +24,10 @@ public sealed class DrainCommandTests
     }
 
     [Fact]
-    public void HeldBy_AWorkerThatIsGone_CountsNone() => DrainCommand.HeldBy(ClusterPicture.Empty, 1).Should().Be(0);
+    public void HeldBy_AWorkerThatIsGone_IsZero() => DrainCommand.HeldBy(ClusterPicture.Empty, 1).Should().Be(0);
 
     [Fact]
-    public void DetectUndrain_OnceTheWorkerStopsDraining_SaysSo()
+    public void DetectUndrain_OnceTheWorkerStopsDraining_ReportsTheUndrain()
     {
         var end = DrainCommand.DetectUndrain(1);
 
@@ -42,7 +42,7 @@ public sealed class DrainCommandTests
     }
 
     [Fact]
-    public void DetectUndrain_OfAWorkerThatIsDown_SaysSo()
+    public void DetectUndrain_OfAWorkerThatIsDown_ReportsTheUndrain()
     {
         var end = DrainCommand.DetectUndrain(1);
 

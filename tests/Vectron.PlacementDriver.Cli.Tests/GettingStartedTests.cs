@@ -9,7 +9,8 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 /// </summary>
 public sealed partial class GettingStartedTests : IDisposable
 {
-    // "dotnet run" starts the programs that were built with the tests. Like the page, it never uses native ones.
+    // "dotnet run" starts the programs that were built with the tests. Like the manual page, this test never uses the
+    // native builds.
     private const string Prelude = """
         PATH=$PATH:/usr/sbin:/sbin
         ip link set lo up

@@ -6,7 +6,10 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary>Every view of one damaged cluster shows the same health. The expected values follow from the damage alone.</summary>
+/// <summary>
+/// All views of a damaged cluster must show the same health. The expected values are derived only from the damage that
+/// the test causes.
+/// </summary>
 public sealed partial class HealthAgreementTests : IAsyncLifetime, IDisposable
 {
     private const ulong Dead = 6;
@@ -14,7 +17,7 @@ public sealed partial class HealthAgreementTests : IAsyncLifetime, IDisposable
     private readonly HttpClient http = new();
     private HeartbeatScene scene = null!;
 
-    // By shard: its status, and how many of its three replicas are live and complete.
+    // For each shard: its status, and how many of its three replicas are both live and complete.
     private Dictionary<ulong, (string Status, int Counted)> expected = [];
     private ulong[] leaderless = [];
     private ulong lastCopy;

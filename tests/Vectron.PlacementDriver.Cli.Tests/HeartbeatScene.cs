@@ -18,7 +18,7 @@ internal sealed class HeartbeatScene(ProcessCluster cluster) : IAsyncDisposable
     public PlacementDriverClient Client { get; } = new(
         new PlacementDriverClientOptions { Addresses = [cluster.Nodes[0].Addresses.Grpc], CallTimeout = Eventually.Limit });
 
-    /// <summary>The replicas that their workers do not run.</summary>
+    /// <summary>The replicas that are omitted from heartbeats, as if their workers had stopped running them.</summary>
     public HashSet<(ulong Worker, ulong Shard)> Stopped { get; } = [];
 
     /// <summary>What the node has logged.</summary>
@@ -61,7 +61,9 @@ internal sealed class HeartbeatScene(ProcessCluster cluster) : IAsyncDisposable
 
     public Task<ClusterPicture> PictureAsync() => Client.GetPictureAsync(new WatchRequest());
 
-    /// <summary>Sends a heartbeat from every worker that lives. The first replica of each shard leads it.</summary>
+    /// <summary>
+    /// Sends a heartbeat from every live worker. The first replica of each shard is reported as the leader.
+    /// </summary>
     public async Task BeatAsync()
     {
         var picture = await PictureAsync();
@@ -90,7 +92,7 @@ internal sealed class HeartbeatScene(ProcessCluster cluster) : IAsyncDisposable
             },
             () => $"worker {worker} should be down");
 
-        // On a slow machine the others may have timed out too. The last heartbeats bring them back.
+        // On a slow machine the other workers may have timed out too. The final heartbeats make them healthy again.
         await SetTimeoutsAsync(3_600_000);
         await BeatAsync();
     }

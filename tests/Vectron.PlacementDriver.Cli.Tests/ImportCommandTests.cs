@@ -195,7 +195,7 @@ public sealed class ImportCommandTests(ClusterFixture scene)
             Capabilities = { "write" },
             Zone = "zone-2",
         });
-        again.WorkerId.Should().Be("1", "its disk is bound to the id that the old driver gave it");
+        again.WorkerId.Should().Be("1", "the worker's disk is bound to the id that the old driver assigned");
         var beat = new HeartbeatRequest { WorkerId = "1", RunningShards = { Enumerable.Range(1, 16).Select(id => (ulong)id) } };
         var list = JsonDocument.Parse((await node.Client.HeartbeatAsync(beat)).Message).RootElement;
         list.GetArrayLength().Should().Be(16, "a worker deletes any shard that is missing from its list");

@@ -46,7 +46,8 @@ internal sealed class LiveScene : IAsyncDisposable
     public Task<CliRun> RunAsync(params string[] arguments) => InProcess.RunAsync([.. arguments, "--address", Address, "--timeout", "1m"]);
 
     /// <summary>Scrubs <c>docs</c>.</summary>
-    /// <returns>The exit code, and "worker:status" for each copy that is not ok, once for both shards.</returns>
+    /// <returns>The exit code, and "worker:status" for each copy that is not ok. A status that a worker has in both
+    /// shards is listed once.</returns>
     public async Task<(int ExitCode, string Findings)> ScrubAsync(params string[] arguments)
     {
         var run = await RunAsync(["scrub", "docs", "-o", "json", "--rate", "100000", .. arguments]);

@@ -15,7 +15,7 @@ public sealed class MaintenanceCommandTests
 
             var early = await scene.RunAsync("worker", "maintenance", $"{worker.Id}", "0", "--wait", "--wait-timeout", "100ms");
             early.ExitCode.Should().Be(8);
-            (await scene.RoutedAsync()).Should().NotContain(worker.Id, "it is still stopped, although its maintenance has ended");
+            (await scene.RoutedAsync()).Should().NotContain(worker.Id, "the worker is still stopped, although its maintenance has ended");
 
             await worker.StartAsync();
             (await scene.RunAsync("worker", "maintenance", $"{worker.Id}", "0", "--wait")).ExitCode.Should().Be(0);

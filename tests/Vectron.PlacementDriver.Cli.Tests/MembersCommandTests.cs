@@ -29,7 +29,7 @@ public sealed class MembersCommandTests(ClusterFixture cluster)
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Add_OfANodeThatDoesNotRun_SaysThatNothingAnswersThere()
+    public async Task Add_OfANodeThatIsNotRunning_ReportsItAsUnreachable()
     {
         // Run both at once, because the driver retries an unreachable new node for five seconds in case it is still
         // starting.
@@ -65,7 +65,7 @@ public sealed class MembersCommandTests(ClusterFixture cluster)
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Replace_OfASingleNode_LeavesTheNewOneLeading()
+    public async Task Replace_OfASingleNode_MakesTheNewNodeLeader()
     {
         await using var own = await ProcessCluster.StartAsync(1);
         await using var second = own.NewcomersToOne()[0];
@@ -103,7 +103,7 @@ public sealed class MembersCommandTests(ClusterFixture cluster)
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Replace_ADeadNode_LetsTheNewOneVote()
+    public async Task Replace_ADeadNode_LetsTheNewNodeVote()
     {
         await using var own = await ProcessCluster.StartAsync(3);
         var addresses = string.Join(',', own.Nodes.Select(node => node.Addresses.Grpc));

@@ -82,7 +82,7 @@ public sealed class OperationsCommandTests(ClusterFixture cluster)
     }
 
     [Fact]
-    public async Task Scheduling_PausedAndResumed_ShowsIt()
+    public async Task Scheduling_PausedAndResumed_ShowsTheCurrentStatus()
     {
         (await cluster.RunAsync("scheduling", "pause", "merge", "--reason", "night shift")).Output.Trim().Should().Be("merge is paused");
         (await cluster.RunAsync("scheduling")).Output.Should().StartWith("merge has been paused since ").And.Contain(": night shift");
@@ -93,7 +93,7 @@ public sealed class OperationsCommandTests(ClusterFixture cluster)
     }
 
     [Fact]
-    public async Task Moves_OfAQuietCluster_AreNone() =>
+    public async Task Moves_OfAnIdleCluster_AreEmpty() =>
         (await cluster.RunAsync("moves", "-o", "json")).Output.Should().Contain("\"onTheirWay\": 0");
 
     [Theory]

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 public sealed class OverviewTests(ClusterFixture cluster)
 {
     [Fact]
-    public async Task Status_OfAHealthyCluster_SaysSo() => await GoldenAsync("status", numbers: false, "status");
+    public async Task Status_OfAHealthyCluster_ReportsHealthy() => await GoldenAsync("status", numbers: false, "status");
 
     [Fact]
     public async Task Status_AsJson_MatchesItsGoldenFile() => await GoldenAsync("status-json", numbers: false, "status", "--output", "json");
@@ -26,7 +26,7 @@ public sealed class OverviewTests(ClusterFixture cluster)
     }
 
     [Fact]
-    public async Task Members_AsTable_HasARowForEach()
+    public async Task Members_AsTable_HaveOneRowPerNode()
     {
         var run = await cluster.RunAsync("members");
 

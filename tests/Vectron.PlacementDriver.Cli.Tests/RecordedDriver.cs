@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 
 /// <summary>
 /// Stands in for the Go driver at one moment of the recorded traffic. Each call gets the last recorded response to the
-/// same call. Methods that it does not replay return UNIMPLEMENTED, as an older driver would.
+/// same call. Methods that are not replayed return UNIMPLEMENTED, as an older driver would.
 /// </summary>
 internal sealed class RecordedDriver : PlacementService.PlacementServiceBase, IAsyncDisposable
 {

@@ -15,6 +15,6 @@ public sealed class ReportJsonTests
 
         reports.Should().NotBeEmpty();
         reports.Concat(nested).Where(type => ReportJson.Default.GetTypeInfo(type) is null)
-            .Should().BeEmpty("each needs a [JsonSerializable] line in ReportJson.cs");
+            .Should().BeEmpty("each report type needs a [JsonSerializable] line in ReportJson.cs");
     }
 }

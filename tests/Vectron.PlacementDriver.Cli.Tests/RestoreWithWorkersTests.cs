@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 
 /// <summary>
 /// A driver is destroyed while workers run, and its backup is restored into a new one. The simulated workers follow
-/// their lists as strictly as real ones, and the simulator fails if one deletes data that is still needed.
+/// their lists as strictly as real ones, and the simulator fails if a worker deletes data that is still needed.
 /// </summary>
 [Trait("Category", "Long")]
 public sealed class RestoreWithWorkersTests : IDisposable

@@ -4,7 +4,10 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary>A node is reset to an older copy of its directory, and forms a majority with one that missed the same writes.</summary>
+/// <summary>
+/// A node is reset to an older copy of its directory, and forms a majority with another node that missed the same
+/// writes.
+/// </summary>
 public sealed class RolledBackNodeTests
 {
     [Fact]
@@ -28,8 +31,8 @@ public sealed class RolledBackNodeTests
         Directory.Delete(directory, recursive: true);
         Directory.Move(older, directory);
 
-        // The two nodes must reach a term above that of the lost write. Until they write something, their log merely
-        // looks outdated.
+        // The two nodes must reach a higher term than the lost write's term. Until they write something, their log
+        // merely looks outdated.
         while (!reset.IsRunning || await TermOfAsync(reset) <= lostTerm)
         {
             await (reset.IsRunning ? Task.WhenAll(reset.KillAsync(), absent.KillAsync()) : Task.CompletedTask);

@@ -3,7 +3,10 @@ using Vectron.PlacementDriver.Cluster.Tests;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 
-/// <summary><c>scrub</c> and <c>worker confirm</c> against workers that lose vectors as Vectron's do.</summary>
+/// <summary>
+/// Tests <c>scrub</c> and <c>worker confirm</c> against workers that lose vectors in the same way as real Vectron
+/// workers.
+/// </summary>
 public sealed class ScrubCommandTests
 {
     [Fact]
@@ -14,7 +17,7 @@ public sealed class ScrubCommandTests
         var early = scene.Docs.Write(LiveScene.Many);
 
         // The worker also misses deletes. The deleted vectors that it still holds must not count as missing from the
-        // others.
+        // other replicas.
         await using (scene.Docs.StartLoad())
         {
             await scene.WhileStoppedAsync(stale, () =>
@@ -92,7 +95,7 @@ public sealed class ScrubCommandTests
     }
 
     [Fact]
-    public async Task Scrub_WhereEveryReplicaLacksSomething_RoutesToAllAndSaysSo()
+    public async Task Scrub_WhenEveryReplicaLacksVectors_RoutesToAllReplicasAndReportsIt()
     {
         await using var scene = await LiveScene.StartAsync();
         var ids = scene.Docs.Write(60);
@@ -109,7 +112,7 @@ public sealed class ScrubCommandTests
     }
 
     [Fact]
-    public async Task Scrub_WhereOneProvenReplicaMissedADelete_DoesNotBlameTheOthers()
+    public async Task Scrub_WhenOneCompleteReplicaMissedADelete_DoesNotMarkTheOtherReplicas()
     {
         await using var scene = await LiveScene.StartAsync();
         var id = scene.Docs.Write(20)[0];
@@ -124,7 +127,7 @@ public sealed class ScrubCommandTests
     }
 
     [Fact]
-    public async Task Confirm_WithoutARefill_LooksForTheVectorThatProvedTheMark()
+    public async Task Confirm_WithoutARefill_RechecksTheVectorThatCausedTheMark()
     {
         await using var scene = await LiveScene.StartAsync();
         var lost = scene.Docs.Write(20)[0];
@@ -156,7 +159,7 @@ public sealed class ScrubCommandTests
     [Theory]
     [InlineData("cosine")]
     [InlineData("dot")]
-    public async Task Scrub_OfSearchOnlyWorkers_MarksTheOneThatJoinedLate(string distance)
+    public async Task Scrub_OfSearchOnlyWorkers_MarksTheWorkerThatJoinedLate(string distance)
     {
         await using var scene = await LiveScene.StartAsync(distance: distance);
         await scene.Workers.AddSearchOnlyAsync();
@@ -171,7 +174,7 @@ public sealed class ScrubCommandTests
     }
 
     [Fact]
-    public async Task Scrub_BelowItsFeatureLevel_ReportsWhatItCannotMark()
+    public async Task Scrub_BelowItsFeatureLevel_ReportsIncompleteCopiesWithoutMarkingThem()
     {
         await using var scene = await LiveScene.StartAsync(featureLevel: 2);
         scene.Workers[0].Lose(scene.Docs.Write(20)[0]);

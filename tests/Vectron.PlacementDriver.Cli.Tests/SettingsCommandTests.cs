@@ -25,7 +25,7 @@ public sealed class SettingsCommandTests(ClusterFixture cluster)
     [InlineData("wrong-form", "max_workers")]
     [InlineData("wrong-unit", "max_workers=5s")]
     [InlineData("twice", "max_workers=5", "max_workers=6")]
-    public async Task Set_WithMistakes_NamesThem(string name, params string[] values) => GoldenOutput.ShouldEqual(
+    public async Task Set_WithInvalidSettings_NamesEachError(string name, params string[] values) => GoldenOutput.ShouldEqual(
         $"settings-{name}", await cluster.RunAsync(["settings", "set", .. values]), cluster);
 
     [Fact]

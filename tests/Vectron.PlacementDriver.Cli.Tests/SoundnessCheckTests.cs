@@ -48,7 +48,7 @@ public sealed class SoundnessCheckTests
     [InlineData(1, "missing")]
     [InlineData(2, "replicas")]
     [InlineData(2, "keys")]
-    public void Compare_OfStatesThatDiffer_SaysSo(long revision, string difference) =>
+    public void Compare_OfStatesThatDiffer_ReportsTheDifference(long revision, string difference) =>
         SoundnessChecks.Compare("a", Picture(1), "b", Picture(revision, state =>
         {
             var last = state.Shards[1];
@@ -63,7 +63,7 @@ public sealed class SoundnessCheckTests
         })).Should().ContainSingle().Which.Check.Should().Be("nodes-differ");
 
     [Fact]
-    public void Compare_OfAnotherCluster_SaysSo() =>
+    public void Compare_OfAnotherCluster_ReportsTheMismatch() =>
         SoundnessChecks.Compare("a", Picture(1), "b", Picture(1, uid: "another")).Should().ContainSingle();
 
     private static ClusterPicture Picture(long revision, Action<StateView>? change = null, string uid = "one")

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 public sealed class StatusReportTests
 {
     [Fact]
-    public void Of_Findings_ListsThoseThatDegradeAsProblemsAndTheOthersAsWarnings()
+    public void Of_Findings_ListsDegradingFindingsAsProblemsAndTheRestAsWarnings()
     {
         var report = StatusReport.Of(Answer(new ClusterHealth
         {

@@ -32,7 +32,7 @@ public sealed class VisibleOutputTests : IDisposable
         Render(console => console.MarkupLineInterpolated($"7 collection {Name} deleted")).TrimEnd().Should().Be($"7 collection {Shown} deleted");
 
     [Fact]
-    public async Task BackupCheck_OfAFileWithEscapeSequences_PrintsNone()
+    public async Task BackupCheck_OfAFileWithEscapeSequences_PrintsNoEscapeSequences()
     {
         var uid = JsonSerializer.Serialize(Name);
         var file = Write(

@@ -57,7 +57,7 @@ public sealed class PlacementDriverClientTests
         await client.CreateCollectionAsync(Creation);
 
         keys.Should().HaveCount(3).And.NotContainNulls();
-        keys.Distinct().Should().HaveCount(2, "each call has its own key, and a retry reuses it");
+        keys.Distinct().Should().HaveCount(2, "each call has its own key, and a retry reuses that key");
     }
 
     [Fact]

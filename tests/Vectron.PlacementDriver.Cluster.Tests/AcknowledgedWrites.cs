@@ -51,7 +51,7 @@ internal sealed class AcknowledgedWrites(ProcessCluster cluster) : IAsyncDisposa
         var target = acknowledged.Count + count;
         return Eventually.TrueAsync(
             () => Task.FromResult(acknowledged.Count >= target),
-            () => $"{target} writes should be acknowledged, {acknowledged.Count} were");
+            () => $"{target} writes should be acknowledged, but only {acknowledged.Count} were");
     }
 
     /// <summary>The longest gap between acknowledgements since a point in time.</summary>

@@ -38,7 +38,7 @@ internal static class Eventually
                 answers.Add(await ask());
                 return isRight(answers[^1]);
             },
-            () => $"the first of {answers.Count} answers was {answers.FirstOrDefault()}, the last {answers.LastOrDefault()}");
+            () => $"the first of {answers.Count} answers was {answers.FirstOrDefault()}, and the last was {answers.LastOrDefault()}");
         return answers[^1];
     }
 

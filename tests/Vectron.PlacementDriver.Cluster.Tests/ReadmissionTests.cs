@@ -40,7 +40,7 @@ public sealed class ReadmissionTests
                 await cluster.EnrollWorkerAsync(wiped);
                 return true;
             },
-            () => "the readmitted node and one more are a majority");
+            () => "the readmitted node and one other node form a majority");
     }
 
     [Fact]
@@ -65,7 +65,7 @@ public sealed class ReadmissionTests
                 await cluster.EnrollWorkerAsync(wiped);
                 return true;
             },
-            () => "the readmitted node and one more are a majority");
+            () => "the readmitted node and one other node form a majority");
     }
 
     internal static async Task<(int Code, string Output)> ReadmitAsync(DriverProcess through, ulong nodeId, string incarnation)

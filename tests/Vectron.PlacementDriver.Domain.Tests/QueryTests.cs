@@ -50,16 +50,16 @@ public sealed class QueryTests
         var rows = CollectionStatus.Of(cluster.Current, Docs);
 
         rows.Select(row => row.Shard.Id).Should().Equal(Docs.Routes.ShardIds);
-        rows[0].IsReady.Should().BeFalse("it never had a leader");
+        rows[0].IsReady.Should().BeFalse("the shard never had a leader");
         rows[1].IsReady.Should().BeTrue();
         rows[1].Leader!.Id.Should().Be(3);
         rows[1].Targets.Select(worker => worker.Id).Should().Equal(2, 3, 1);
         cluster.Silence(3);
-        CollectionStatus.Of(cluster.Current, Docs)[1].IsReady.Should().BeFalse("its leader is gone");
+        CollectionStatus.Of(cluster.Current, Docs)[1].IsReady.Should().BeFalse("the shard's leader is gone");
     }
 
     [Fact]
-    public void Of_Worker_GivesItsCollectionsInOrdinalOrderWithoutDeletedOnes()
+    public void Of_Worker_ListsItsCollectionsInOrdinalOrderAndOmitsDeletedCollections()
     {
         cluster.Create("b");
         cluster.Create("B");

@@ -33,7 +33,7 @@ internal sealed class TestCluster
     /// <summary>The leader's clock at the next command.</summary>
     public long UnixMs { get; set; } = 1_000_000;
 
-    /// <summary>Called after each log entry with the state before it.</summary>
+    /// <summary>Called after each log entry, with the state from before that entry.</summary>
     public Action<PlacementSnapshot>? Applied { get; set; }
 
     /// <summary>A cluster with workers 1 to <paramref name="count"/>, healthy and ready.</summary>
@@ -85,7 +85,8 @@ internal sealed class TestCluster
         Do(Heartbeat(worker) with { Leaders = [.. leaders.Select(view => new ShardLeaderReport(view.Shard, view.Leader))] });
 
     /// <summary>
-    /// Sends a heartbeat from each worker that reports its shards as running, with the first replica as the leader.
+    /// Sends a heartbeat from each worker. Each heartbeat reports the worker's shards as running, with the first
+    /// replica as the leader.
     /// </summary>
     public void ReportLeaders()
     {

@@ -49,7 +49,7 @@ public static class FuzzTargets
         new VoteRequest { Term = 3, LastIndex = 5, LastTerm = 2, ConfigurationVersion = 4, Configuration = ByteString.CopyFrom(Members()) },
     ];
 
-    /// <summary>All of them.</summary>
+    /// <summary>All fuzz targets.</summary>
     public static ImmutableArray<FuzzTarget> All { get; } =
     [
         new("entry", () => StateTargets.Golden("batch-v1-*"), StateTargets.ReadEntry),

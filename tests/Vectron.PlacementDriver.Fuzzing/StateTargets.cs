@@ -47,7 +47,7 @@ internal static class StateTargets
     }
 
     /// <summary>
-    /// Parses a snapshot twice: unchanged, and with its checksum fixed so that the fuzzer gets past it.
+    /// Parses a snapshot twice: unchanged, and with its checksum fixed so that the fuzzer gets past the checksum.
     /// </summary>
     public static void ReadSnapshot(byte[] bytes)
     {

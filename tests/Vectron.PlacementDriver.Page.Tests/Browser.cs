@@ -3,7 +3,8 @@ using Microsoft.Playwright;
 namespace Vectron.PlacementDriver.Page.Tests;
 
 /// <summary>
-/// A headless instance of the system's Chromium, shared by the tests. They are skipped if it is not installed.
+/// A headless instance of the system's Chromium, shared by the tests. The tests are skipped if Chromium is not
+/// installed.
 /// </summary>
 public sealed class Browser : IAsyncLifetime
 {

@@ -44,7 +44,7 @@ public sealed class ChartTests(Browser browser)
 
         var rates = await RatesAsync(scene);
         rates.Should().HaveCount(2);
-        rates[0].Should().Be(0, "the first sample has no earlier one to compare with");
+        rates[0].Should().Be(0, "the first sample has no earlier sample to compare with");
         rates[1].Should().BeApproximately(100, 5);
     }
 

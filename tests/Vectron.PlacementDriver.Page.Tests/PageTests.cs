@@ -55,7 +55,7 @@ public sealed class PageTests(Browser browser, StillScenes scenes, ITestOutputHe
     }
 
     [SkippableFact]
-    public async Task Map_ClickOnAShard_ExplainsIt()
+    public async Task Map_ClickOnAShard_ExplainsTheShard()
     {
         Browser.Require();
         await using var scene = await PageScene.OpenAsync(browser);

@@ -17,7 +17,7 @@ public sealed class KeyHashTests
     public void Of_Text_HashesItsUtf8Bytes(string text) =>
         KeyHash.Of(text).Should().Be(KeyHash.Of(Encoding.UTF8.GetBytes(text)));
 
-    // These lengths cover the switch from a stack buffer to a rented one.
+    // These lengths cover the switch from a stack buffer to a pooled buffer.
     [Theory]
     [InlineData(169)]
     [InlineData(170)]

@@ -37,7 +37,7 @@ internal sealed class WatcherCrowd : IAsyncDisposable
                 crowd.ThrowIfOneEnded();
                 return Task.FromResult(Volatile.Read(ref crowd.pictures) == count);
             },
-            () => $"all watchers should have a picture, {crowd.pictures} do");
+            () => $"all watchers should have the full state, but only {crowd.pictures} do");
         return crowd;
     }
 
@@ -48,7 +48,7 @@ internal sealed class WatcherCrowd : IAsyncDisposable
             ThrowIfOneEnded();
             return Task.FromResult(newest.All(seen => Volatile.Read(ref seen) == moved));
         },
-        () => $"{newest.Count(seen => seen != moved)} watchers were not told of {moved}");
+        () => $"{newest.Count(seen => seen != moved)} watchers did not receive the address {moved}");
 
     public async ValueTask DisposeAsync()
     {

@@ -40,7 +40,7 @@ public sealed class DiskFaultTests(ITestOutputHelper output)
 
         var ended = Stopwatch.GetElapsedTime(harmed);
         leader.Process.IsRunning.Should().BeFalse("a node that cannot write must exit; it printed\n" + leader.Process.Output);
-        await Eventually.TrueAsync(() => FaultGround.CanWriteAsync(others[0], 2), () => "the others should go on");
+        await Eventually.TrueAsync(() => FaultGround.CanWriteAsync(others[0], 2), () => "the other nodes should keep serving");
         foreach (var other in others)
         {
             var workers = await other.Process.Client.ListWorkersAsync(new ListWorkersRequest(), deadline: DateTime.UtcNow.AddSeconds(10));
@@ -90,7 +90,7 @@ public sealed class DiskFaultTests(ITestOutputHelper output)
         // Until space is freed, a restart fails too and changes nothing.
         victim.Process.Start();
         (await victim.Process.WaitForExitAsync()).Should().Be(3, victim.Process.Output);
-        await Eventually.TrueAsync(() => KeepAsync(other, 600), () => "the others should go on");
+        await Eventually.TrueAsync(() => KeepAsync(other, 600), () => "the other nodes should keep serving");
         for (var number = 601; number < 620; number++)
         {
             await KeepAsync(other, number);
@@ -128,7 +128,7 @@ public sealed class DiskFaultTests(ITestOutputHelper output)
         await fault.StartAsync(ground, new Random(1));
         var stalled = Stopwatch.GetTimestamp();
         var other = ground.Nodes.First(node => node != leader);
-        await Eventually.TrueAsync(() => FaultGround.CanWriteAsync(other, 2), () => "the others should elect a leader");
+        await Eventually.TrueAsync(() => FaultGround.CanWriteAsync(other, 2), () => "the other nodes should elect a leader");
         output.WriteLine($"written elsewhere {Stopwatch.GetElapsedTime(stalled).TotalMilliseconds:F0} ms after the leader's disk stalled");
         acknowledged.Add(await MustWriteAsync(other, 1));
         await fault.HealAsync(ground);

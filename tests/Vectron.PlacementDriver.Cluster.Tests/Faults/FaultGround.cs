@@ -92,7 +92,7 @@ internal sealed class FaultGround : IAsyncDisposable
 
                 return false;
             },
-            () => "a node should lead");
+            () => "a leader should be elected");
         return leader!;
     }
 

@@ -35,7 +35,7 @@ public sealed class CopySentencesTests
     }
 
     [Fact]
-    public void DownWorkerWithCompleteCopies_AdviceIsToStartItOrDeclareItsDiskLost()
+    public void DownWorkerWithCompleteCopies_AdvisesStartingItOrDeclaringItsDiskLost()
     {
         cluster.MarkDown(1);
         Report(index: 151, 2, 3);

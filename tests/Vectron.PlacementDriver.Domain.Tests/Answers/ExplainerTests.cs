@@ -34,7 +34,7 @@ public sealed class ExplainerTests
     }
 
     [Fact]
-    public void Explain_SilentReplica_WaitsForIt()
+    public void Explain_SilentReplica_WaitsForThatReplica()
     {
         ReportLeader();
         cluster.Silence(3);
@@ -67,7 +67,7 @@ public sealed class ExplainerTests
     }
 
     [Fact]
-    public void Explain_WhilePaused_SaysSo()
+    public void Explain_WhilePaused_ReportsThePause()
     {
         KillWorker3();
         cluster.Register(4);
@@ -78,7 +78,7 @@ public sealed class ExplainerTests
     }
 
     [Fact]
-    public void Explain_WhileFrozen_SaysSo()
+    public void Explain_WhileFrozen_ReportsTheFreeze()
     {
         cluster.Do(new DeclareRestore(""));
 
@@ -97,7 +97,7 @@ public sealed class ExplainerTests
     }
 
     [Fact]
-    public void Explain_WorkerThatReportsANewerState_SaysThatItGetsNoList()
+    public void Explain_WorkerThatReportsANewerState_SaysThatItsListIsWithheld()
     {
         ReportLeader();
 
@@ -117,7 +117,7 @@ public sealed class ExplainerTests
     }
 
     [Fact]
-    public void Explain_WorkerThatRunsAnUnassignedShard_SaysThatItGetsNoList()
+    public void Explain_WorkerThatRunsAnUnassignedShard_SaysThatItsListIsWithheld()
     {
         ReportLeader();
         cluster.Register(4);

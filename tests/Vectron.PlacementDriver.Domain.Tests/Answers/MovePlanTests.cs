@@ -53,7 +53,7 @@ public sealed class MovePlanTests
     }
 
     [Fact]
-    public void Next_WhileDrainsArePaused_StillPlansThem()
+    public void Next_WhileDrainsArePaused_StillPlansDrainMoves()
     {
         cluster.Do(new DrainWorker(1));
         cluster.Do(new PauseScheduling(SchedulingKind.Drain, ""));
@@ -80,7 +80,7 @@ public sealed class MovePlanTests
     }
 
     [Fact]
-    public void Progress_WithoutMoves_SaysSo() =>
+    public void Progress_WithoutMoves_ReportsThatThereAreNoMoves() =>
         MoveProgress.Of(cluster.Current).Describe(cluster.Current).Should().Equal("Nothing moves and nothing has to.");
 
     [Fact]

@@ -77,7 +77,7 @@ public sealed class ListSizeTests
         ListSize.FindUndeliverable(cluster.Current).Should().Equal(10UL);
     }
 
-    // Adds ever smaller collections until no assignment list has room for another shard.
+    // Adds smaller and smaller collections until no assignment list has room for another shard.
     private static TestCluster Fill(TestCluster cluster)
     {
         var created = 0;

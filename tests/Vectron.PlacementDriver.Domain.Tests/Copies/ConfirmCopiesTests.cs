@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Copies;
 
-/// <summary>Worker 3 has missed writes, and a scrub has marked it.</summary>
+/// <summary>Worker 3 has missed writes, and a scrub has marked its copy as incomplete.</summary>
 public sealed class ConfirmCopiesTests
 {
     private readonly OneShard one = new();
@@ -18,7 +18,7 @@ public sealed class ConfirmCopiesTests
     }
 
     [Fact]
-    public void Confirm_MarksExistingCopiesCompleteButNotFutureOnes()
+    public void Confirm_MarksExistingCopiesCompleteButNotFutureCopies()
     {
         one.Cluster.Do(one.Confirmation(3)).Should().Be(CommandOutcome.Accepted(1));
 

@@ -90,7 +90,7 @@ public sealed class MarkCopiesTests
                     {
                         allowed++;
                         CopyRule.MayReplace(one.State, one.Shard, kind, source, target: null).Should().BeTrue();
-                        marks.Should().Contain(source, "the other replicas hold the vectors that a marked one lacks").And.HaveCountLessThan(3, "if all are marked, each may hold vectors that the others lack");
+                        marks.Should().Contain(source, "the other replicas hold the vectors that a marked replica lacks").And.HaveCountLessThan(3, "if all copies are marked, each copy may hold vectors that the others lack");
                     }
                 }
             }

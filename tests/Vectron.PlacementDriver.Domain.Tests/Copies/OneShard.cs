@@ -30,7 +30,9 @@ internal sealed class OneShard
 
     public Shard Shard => Cluster.Shard(1);
 
-    /// <summary>The workers that gateways may search. The getter also asserts that all routing methods agree on them.</summary>
+    /// <summary>
+    /// The workers that gateways may search. The getter also asserts that all routing methods return the same workers.
+    /// </summary>
     public ulong[] Targets
     {
         get

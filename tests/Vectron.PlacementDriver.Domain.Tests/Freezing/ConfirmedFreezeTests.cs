@@ -47,7 +47,7 @@ public sealed class ConfirmedFreezeTests
     }
 
     [Fact]
-    public void NewerState_ReportedByTwoWorkers_FreezesTheClusterAndNamesTheSecond()
+    public void NewerState_ReportedByTwoWorkers_FreezesTheClusterAndNamesTheSecondWorker()
     {
         cluster.Do(NewerEpochHeartbeat(1));
         cluster.Do(NewerEpochHeartbeat(3));

@@ -10,7 +10,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Tests.Freezing;
 
 /// <summary>
-/// The cluster freezes when its state is older than what the workers know, so that the stale state does no harm.
+/// The cluster freezes when its state is older than what the workers know, so that the stale state cannot make workers
+/// delete data.
 /// </summary>
 public sealed class FreezeTests
 {
@@ -127,7 +128,7 @@ public sealed class FreezeTests
     }
 
     [Fact]
-    public void Leave_LeadersReportOtherMembers_AdoptsThem()
+    public void Leave_LeadersReportDifferentMembers_AdoptsTheReportedMembers()
     {
         cluster.ReportLeaders();
         cluster.Register(4);
@@ -175,7 +176,7 @@ public sealed class FreezeTests
     }
 
     [Fact]
-    public void Leave_WorkersRunShardsThatWereLost_KeepsThemUnlessForced()
+    public void Leave_WorkersRunShardsThatWereLost_KeepsTheShardsUnlessForced()
     {
         cluster.ReportLeaders();
         cluster.Do(TestCluster.Heartbeat(1) with { RunningShards = [1, 17] });
@@ -186,11 +187,11 @@ public sealed class FreezeTests
         cluster.Do(new LeaveFreeze(Force: true)).IsAccepted.Should().BeTrue();
 
         cluster.Do(TestCluster.Heartbeat(1) with { RunningShards = [1, 17] });
-        cluster.Worker(1).StrangeShardId.Should().Be(0, "the operator gave up shard 17 by forcing");
+        cluster.Worker(1).StrangeShardId.Should().Be(0, "the operator discarded shard 17 by forcing the freeze to end");
     }
 
     [Fact]
-    public void Leave_WorkerWithLostShardsReportsAfterwards_OnlyItsListIsWithheld()
+    public void Leave_WorkerWithLostShardsReportsAfterwards_WithholdsOnlyThatWorkersList()
     {
         cluster.ReportLeaders();
         cluster.Do(new DeclareRestore(""));
@@ -205,7 +206,7 @@ public sealed class FreezeTests
         cluster.ListJson(2).Should().NotBe("[]");
         cluster.Do(new DeclareRestore(""));
         cluster.Do(TestCluster.Heartbeat(3) with { RunningShards = [1, 17] });
-        cluster.Current.Freeze!.SeenShardId.Should().Be(17, "shard 17 blocks leaving the new freeze");
+        cluster.Current.Freeze!.SeenShardId.Should().Be(17, "shard 17 prevents the new freeze from ending");
     }
 
     [Fact]
@@ -232,7 +233,7 @@ public sealed class FreezeTests
         cluster.Do(new LeaveFreeze(Force: true)).Message.Should().Be("the cluster is not frozen");
 
     [Fact]
-    public void DeclareRestore_OnABackup_FreezesItBeforeAnyWorkerGetsAList()
+    public void DeclareRestore_OnABackup_FreezesTheClusterBeforeAnyWorkerGetsAList()
     {
         var restored = DeclareRestore.In(cluster.Current, "tape 7");
 

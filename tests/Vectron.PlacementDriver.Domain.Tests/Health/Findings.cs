@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Health;
 /// <summary>Shortcuts to the health report of a state.</summary>
 internal static class Findings
 {
-    /// <summary>The only finding of a check; null if it found nothing.</summary>
+    /// <summary>Returns the single finding of a check, or null if the check found nothing.</summary>
     public static Finding? FindingOf(this PlacementSnapshot state, string check) =>
         HealthReport.Of(state).Findings.SingleOrDefault(finding => finding.Check == check);
 

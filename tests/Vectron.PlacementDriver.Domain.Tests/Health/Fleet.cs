@@ -13,7 +13,9 @@ internal sealed class Fleet
     public const long Minute = 60_000;
     public const long DiskBytes = 100L << 30;
 
-    /// <summary>Starts one worker for each place: "a" for a zone, or "a/1" for a zone and a rack.</summary>
+    /// <summary>
+    /// Starts one worker for each space-separated location: "a" is a zone, and "a/1" is a zone and a rack.
+    /// </summary>
     public Fleet(string places, int featureLevel = FeatureLevels.Newest)
     {
         Cluster = TestCluster.WithWorkers(0, MovingCluster.Settings, featureLevel);

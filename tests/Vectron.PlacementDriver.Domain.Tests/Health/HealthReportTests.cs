@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
 
-/// <summary>The statuses, and the report that counts them.</summary>
+/// <summary>Tests the health statuses of workers and shards, and the report that counts them.</summary>
 public sealed class HealthReportTests
 {
     [Fact]
@@ -19,7 +19,7 @@ public sealed class HealthReportTests
     public void EmptyCluster_IsNotDegraded() => HealthReport.Of(PlacementSnapshot.Empty).IsDegraded.Should().BeFalse();
 
     [Fact]
-    public void Worker_ThatFallsSilent_GoesThroughEachStatus()
+    public void Worker_ThatStopsSendingHeartbeats_GoesThroughEachStatus()
     {
         var fleet = new Fleet("a a a").Create();
         Observe().Should().Be((WorkerHealth.Up, ReplicaHealth.Live, CopyHealth.Complete, ShardHealth.Full));
@@ -66,7 +66,7 @@ public sealed class HealthReportTests
     }
 
     [Fact]
-    public void ManyFailedWorkers_AreCountedInFewFindings()
+    public void ManyFailedWorkers_AreGroupedIntoAFewFindings()
     {
         var fleet = new Fleet(string.Join(' ', Enumerable.Repeat("a", 50)));
         fleet.Stop([.. fleet.State.Workers.Keys]);

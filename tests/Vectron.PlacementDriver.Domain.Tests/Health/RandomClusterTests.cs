@@ -8,7 +8,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
 
 /// <summary>
-/// Clusters with random zones, racks, disks, rules and outages. The test finds violations by brute force, without the checkers.
+/// Tests clusters with random zones, racks, disks, rules and outages. The test finds violations by brute force,
+/// independently of the production checkers.
 /// </summary>
 public sealed class RandomClusterTests
 {
@@ -17,18 +18,18 @@ public sealed class RandomClusterTests
 
     private static readonly string[] Zones = ["a", "b", "c", "d"];
 
-    /// <summary>Twenty seeds, or as many as <c>VECTRON_CLUSTER_SEEDS</c> says.</summary>
+    /// <summary>The seeds to run. <c>VECTRON_CLUSTER_SEEDS</c> sets their number, which is 20 by default.</summary>
     public static TheoryData<int> Seeds =>
         [.. Enumerable.Range(1, int.Parse(Environment.GetEnvironmentVariable("VECTRON_CLUSTER_SEEDS") ?? "20", CultureInfo.InvariantCulture))];
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void OnceQuiet_EachViolationIsMendedOrExplained_AndNothingMovesAgain(int seed)
+    public void AfterMovesEnd_EachViolationIsFixedOrExplainedAndNothingMovesAgain(int seed)
     {
         var fleet = Disturb(new Random(seed));
         var addedBefore = fleet.Workers.Added;
 
-        // The longest wait that ends by itself is ten minutes.
+        // Run until nothing has happened for 11 minutes, because the longest timed wait is 10 minutes.
         for (var (minutes, quiet) = (0, 0); quiet < 11; minutes++)
         {
             minutes.Should().BeLessThan(120, "the moves must end:\n{0}", minutes < 120 ? "" : RecentHistory(fleet));
@@ -49,7 +50,8 @@ public sealed class RandomClusterTests
                 fleet.Workers[shard.Id].HasQuorum(id => !fleet.Workers.Dead.Contains(id)).Should().BeFalse();
             }
 
-            // Such moves keep their share of the limits, so they can hold up others.
+            // Skip stuck moves and the shards that wait for them. A stuck move still counts towards the move limits, so
+            // it can block other moves.
             if (shard.IsMoving || (!fleet.State.MovingShards.IsEmpty && fleet.Explain(shard.Id).EndsWith("It waits until fewer moves are in progress.", StringComparison.Ordinal)))
             {
                 continue;

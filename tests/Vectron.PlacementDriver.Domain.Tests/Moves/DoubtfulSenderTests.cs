@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 public sealed class DoubtfulSenderTests
 {
     [Fact]
-    public void Leader_ThatTurnsOutToBeIncomplete_DoesNotProveTheNewReplicaComplete()
+    public void Leader_ThatTurnsOutToBeIncomplete_DoesNotMakeTheNewReplicaCountAsComplete()
     {
         var cluster = OneMove.Adding();
         foreach (var id in OneMove.Members)
@@ -59,7 +59,7 @@ public sealed class DoubtfulSenderTests
         OneMove.Beat(cluster, 4, epoch: 2, index: 150);
         OneMove.Beat(cluster, 4, epoch: 2, index: 150);
 
-        cluster.Shard(1).Move.Should().BeNull("it has caught up");
+        cluster.Shard(1).Move.Should().BeNull("the new replica has caught up");
         cluster.Current.IsComplete(cluster.Shard(1), 4).Should().BeFalse();
     }
 

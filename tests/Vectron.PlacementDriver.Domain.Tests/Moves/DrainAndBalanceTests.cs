@@ -34,7 +34,7 @@ public sealed class DrainAndBalanceTests
 
         cluster.ShouldBeHealthy(workers);
         cluster.Shard(1).LeaderId.Should().NotBe(leader);
-        cluster.Shard(1).Epoch.Should().Be(3, "one membership change adds the target and one removes the source");
+        cluster.Shard(1).Epoch.Should().Be(3, "one membership change adds the target, and another removes the source");
     }
 
     [Fact]

@@ -39,7 +39,7 @@ public sealed class DrainCheckTests
     }
 
     [Fact]
-    public void Drain_OfTwoWorkersWithOneFreeTarget_IsRefusedForTheSecond()
+    public void Drain_OfTwoWorkersWithOneFreeTarget_IsRefusedForTheSecondWorker()
     {
         var (cluster, workers) = MovingCluster.Create(4, OneShard);
         cluster.Do(new DrainWorker(1)).IsAccepted.Should().BeTrue();

@@ -6,8 +6,8 @@ using static Vectron.PlacementDriver.Domain.Tests.Moves.OneMove;
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 
 /// <summary>
-/// Which heartbeats advance a move and which do not. The shard is on workers 1 to 3, worker 2 leads it, and its replica
-/// on worker 1 moves to worker 4.
+/// Tests which heartbeats advance a move. The shard is on workers 1 to 3, worker 2 leads it, and its replica on worker
+/// 1 moves to worker 4.
 /// </summary>
 public sealed class EvidenceTests
 {
@@ -182,7 +182,7 @@ public sealed class EvidenceTests
     }
 
     [Fact]
-    public void Removal_AfterAnotherMemberRestarted_WaitsUntilItHasCaughtUp()
+    public void Removal_AfterAnotherMemberRestarted_WaitsUntilThatMemberHasCaughtUp()
     {
         var cluster = RemovalDue();
         cluster.Register(3);
@@ -258,7 +258,7 @@ public sealed class EvidenceTests
     }
 
     [Fact]
-    public void LostResponse_RevertsThePublishedEpochUntilTheLeaderReportsTheNewOne()
+    public void LostResponse_RevertsThePublishedEpochUntilTheLeaderReportsTheNewEpoch()
     {
         var cluster = Adding();
 

@@ -2,7 +2,7 @@ using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 
-/// <summary>Shards whose initial members do not all start.</summary>
+/// <summary>Tests shards in which some initial members never start their replica.</summary>
 public sealed class FoundingTests
 {
     [Fact]
@@ -45,7 +45,7 @@ public sealed class FoundingTests
         var workers = new HonestWorkers(cluster);
         workers.FailingToStart.UnionWith(cluster.Shard(1).Replicas.Take(2));
         workers.Run(300_000);
-        cluster.Current.Shards.Keys.Should().Equal([1], "they may be busy with other shards");
+        cluster.Current.Shards.Keys.Should().Equal([1], "the initial members may be busy with other shards");
 
         workers.Run(900_000);
 
@@ -54,7 +54,7 @@ public sealed class FoundingTests
     }
 
     [Fact]
-    public void Shard_MostInitialMembersNeverStartIt_GoesToOtherWorkersEvenIfTheyHoldMore()
+    public void Shard_MostInitialMembersNeverStartIt_GoesToOtherWorkersEvenIfThoseHoldMoreReplicas()
     {
         var cluster = TestCluster.WithWorkers(3, MovingCluster.Settings with { ShardsPerCollection = 1 });
         cluster.Create("first");

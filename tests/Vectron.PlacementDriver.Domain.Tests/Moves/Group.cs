@@ -18,10 +18,10 @@ internal sealed class Group(IEnumerable<ulong> initialMembers)
     public bool HasQuorum(Func<ulong, bool> isLive) =>
         Members.Count(one => Running.Contains(one) && isLive(one)) > Members.Count / 2;
 
-    /// <summary>Replaces a leader that is gone with the live member that has the lowest id.</summary>
+    /// <summary>If the leader is no longer live, elects the live member with the lowest id.</summary>
     public void Elect(Func<ulong, bool> isLive)
     {
-        // Followers that time out become candidates, and name no leader until one is elected.
+        // Followers that time out become candidates, and report no leader until the election ends.
         Leader = isLive(Leader) ? Leader : 0;
         if (HasQuorum(isLive) && !(Members.Contains(Leader) && Running.Contains(Leader) && isLive(Leader)))
         {

@@ -107,7 +107,7 @@ internal sealed class HonestWorkers(TestCluster cluster)
         }
     }
 
-    /// <summary>Finds dead workers, reviews and plans moves.</summary>
+    /// <summary>Finds dead workers, reviews the running moves and plans new moves.</summary>
     public void Schedule()
     {
         var state = cluster.Current;
@@ -260,7 +260,7 @@ internal sealed class HonestWorkers(TestCluster cluster)
         }
 
         // A member may die after the driver ordered a change and before the group applies it. The driver cannot prevent
-        // that, so it is only at fault if it already knew that the member was silent.
+        // that, so this counts as a violation only if the driver already knew that the member was silent.
         var missing = group.Members.Where(one => !group.Running.Contains(one) || !IsLive(one)).ToArray();
         var knownSilent = silentAt.GetValueOrDefault((shard, epochs[(id, shard)]), []);
         if (!group.HasQuorum(IsLive) && missing.Any(knownSilent.Contains))

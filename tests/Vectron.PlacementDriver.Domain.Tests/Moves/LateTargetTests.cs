@@ -6,7 +6,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 
 /// <summary>
-/// A repair removes the dead replica before it gives the shard to the target. These tests change the target in between.
+/// A repair removes the dead replica before it gives the shard to the target. These tests change the target worker's
+/// state between those two steps.
 /// </summary>
 public sealed class LateTargetTests
 {

@@ -61,7 +61,7 @@ public sealed class ManualMoveTests
     }
 
     [Fact]
-    public void Move_RightAfterItsCancel_IsRefusedWithoutBlamingTheTarget()
+    public void Move_RightAfterACancellation_IsRefusedWithoutReportingATargetFailure()
     {
         var (cluster, _, source, target) = Start();
         cluster.Do(new CancelMove(1));

@@ -44,7 +44,7 @@ public sealed class MoveLimitTests
     }
 
     [Fact]
-    public void Leader_WithTwoMembershipChangesInProgress_IsNotGivenAThird()
+    public void Leader_WithTwoMembershipChangesInProgress_IsNotGivenAThirdChange()
     {
         var cluster = Create(leaderOfTheOthers: 3);
         cluster.Do(new StartMoves([.. new ulong[] { 1, 2, 3 }.Select(shard => new MoveStart(shard, MoveKind.Drain, 1, 4, 1, CodedMessage.OfText("why")))]))

@@ -88,7 +88,7 @@ public sealed class MoveTimeoutsTests
     }
 
     [Fact]
-    public void RollBack_AfterAnotherReplicaDied_RemovesTheDeadOneAsARepair()
+    public void RollBack_AfterAnotherReplicaDied_RemovesTheDeadReplicaAsARepair()
     {
         var cluster = Adding();
         ExpectRetries(cluster, 1, 2, 4, 8, 16, 32);
@@ -112,7 +112,7 @@ public sealed class MoveTimeoutsTests
     }
 
     [Fact]
-    public void Removal_AfterAnotherReplicaDied_RemovesTheDeadOneInstead()
+    public void Removal_AfterAnotherReplicaDied_RemovesTheDeadReplicaInstead()
     {
         var cluster = RemovalDue();
         cluster.MarkDown(3);

@@ -31,7 +31,7 @@ public sealed class RepairTests
     public void Worker_ThatDies_NeverCausesAFourthReplica()
     {
         // Balancing adds a replica before it removes one. Reserving a spare worker prevents balancing among the
-        // remaining four.
+        // remaining four workers.
         var (cluster, workers) = MovingCluster.Create(5, MovingCluster.Settings with { ReserveSpareWorker = 1 });
         workers.Dead.Add(1);
 
@@ -99,7 +99,7 @@ public sealed class RepairTests
     }
 
     [Fact]
-    public void Worker_InMaintenanceThatTakesLongToStartItsReplicas_KeepsThem()
+    public void Worker_InMaintenanceThatStartsItsReplicasSlowly_KeepsItsReplicas()
     {
         var (cluster, workers) = MovingCluster.Create(5);
         var held = cluster.Worker(1).Shards;
@@ -127,7 +127,7 @@ public sealed class RepairTests
             cluster.Register(1);
         }
 
-        IsDeadAfter(0).Should().BeFalse("its first heartbeat comes before it has a list");
+        IsDeadAfter(0).Should().BeFalse("the worker sends its first heartbeat before it has an assignment list");
         IsDeadAfter(downAfterMs / 2).Should().BeFalse();
         IsDeadAfter(downAfterMs / 2).Should().BeTrue();
 
@@ -157,7 +157,7 @@ public sealed class RepairTests
     }
 
     [Fact]
-    public void Shard_WithoutALiveMajority_IsLeftAlone()
+    public void Shard_WithoutALiveMajority_IsNotRepaired()
     {
         var (cluster, workers) = MovingCluster.Create(5);
         var (first, second) = (cluster.Shard(1).Replicas[0], cluster.Shard(1).Replicas[1]);

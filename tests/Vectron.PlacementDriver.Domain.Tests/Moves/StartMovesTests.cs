@@ -4,7 +4,7 @@ using static Vectron.PlacementDriver.Domain.Tests.Moves.OneMove;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 
-/// <summary>Moves that the state machine refuses to start.</summary>
+/// <summary>Tests the moves that the state machine refuses to start.</summary>
 public sealed class StartMovesTests
 {
     [Fact]

@@ -108,7 +108,7 @@ public sealed class CopyRuleTests
         cluster.MarkDown(1);
         Report(index: 151, 2, 3);
 
-        MovePlanner.Plan(cluster.Current).Should().BeEmpty("its disk may hold a complete copy, and a removed member can never rejoin");
+        MovePlanner.Plan(cluster.Current).Should().BeEmpty("the worker's disk may hold a complete copy, and a removed member can never rejoin");
     }
 
     [Fact]
@@ -156,7 +156,7 @@ public sealed class CopyRuleTests
         cluster.Register(3);
         cluster.UnixMs += 10_000;
         Report(index: 0, 3);
-        cluster.Current.IsComplete(Shard, 3).Should().BeTrue("it missed nothing");
+        cluster.Current.IsComplete(Shard, 3).Should().BeTrue("the member missed no writes");
 
         cluster.Register(3);
         Report(index: 300, 1, 2);
@@ -223,7 +223,7 @@ public sealed class CopyRuleTests
     {
         cluster.Register(3);
         Report(index: 200, 1, 2);
-        cluster.Current.IsComplete(Shard, 3).Should().BeFalse("the driver does not know yet how much it missed");
+        cluster.Current.IsComplete(Shard, 3).Should().BeFalse("the driver does not know yet how many writes the member missed");
         cluster.UnixMs += 10_000;
         Report(index: 200, 1, 2, 3);
 
@@ -231,7 +231,7 @@ public sealed class CopyRuleTests
     }
 
     [Fact]
-    public void Route_WhileTheLeaderMayBeEmpty_NamesACompleteReplica()
+    public void Route_WhileTheLeaderMayBeEmpty_UsesACompleteReplica()
     {
         cluster.Register(2);
         Report(index: 300, 1, 3);
@@ -243,7 +243,7 @@ public sealed class CopyRuleTests
     }
 
     [Fact]
-    public void Route_WhileOnlyAPossiblyEmptyReplicaServes_NamesASilentCompleteOne()
+    public void Route_WhileOnlyAPossiblyEmptyReplicaServes_UsesASilentCompleteReplica()
     {
         cluster.Register(2);
         Report(index: 300, 1, 3);

@@ -10,8 +10,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Tests.Placement;
 
 /// <summary>
-/// Tests each decider with a worker that it allows and one that it refuses. The cluster has five workers, and shard 1
-/// is on workers 1 to 3.
+/// Tests each decider with one allowed and one refused worker. The cluster has five workers, and shard 1 is on workers
+/// 1 to 3.
 /// </summary>
 public sealed class DeciderTests
 {

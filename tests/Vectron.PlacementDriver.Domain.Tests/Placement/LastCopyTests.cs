@@ -8,8 +8,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Tests.Placement;
 
 /// <summary>
-/// The replication factor of a shard on workers 1, 2 and 3 is lowered to one. Worker 2 leads it. All workers now send
-/// full snapshots, but some replicas got an empty snapshot earlier.
+/// The replication factor of a shard on workers 1, 2 and 3 is lowered to one. Worker 2 leads the shard. All workers now
+/// send full snapshots, but some replicas got an empty snapshot earlier.
 /// </summary>
 public sealed class LastCopyTests
 {
@@ -39,7 +39,7 @@ public sealed class LastCopyTests
     }
 
     [Fact]
-    public void Trim_OfAReplicaThatLaterBecomesTheOnlyCompleteOne_DoesNotRemoveIt()
+    public void Trim_OfAReplicaThatLaterBecomesTheOnlyCompleteCopy_KeepsTheReplica()
     {
         Trim().Should().Be(CommandOutcome.Accepted(1));
         cluster.Put(cluster.Shard(1) with { CompleteCopies = [2] });

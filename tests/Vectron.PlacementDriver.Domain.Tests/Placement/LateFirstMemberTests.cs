@@ -4,7 +4,9 @@ using Vectron.PlacementDriver.Domain.Tests.Moves;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Placement;
 
-/// <summary>Initial members of a shard that start their replica after the others have begun to serve.</summary>
+/// <summary>
+/// Tests initial members of a shard that start their replica after the other members have begun to serve.
+/// </summary>
 public sealed class LateFirstMemberTests
 {
     [Fact]
@@ -61,7 +63,7 @@ public sealed class LateFirstMemberTests
         late.UnixMs += 20_000;
         OneMove.Beat(late, 1, epoch: 1, index: 20);
 
-        late.Shard(1).CompleteCopies!.Value.Should().Equal([2, 3], "the log that it still needs was compacted");
+        late.Shard(1).CompleteCopies!.Value.Should().Equal([2, 3], "the log entries that the member still needs were compacted");
     }
 
     [Fact]
@@ -79,7 +81,7 @@ public sealed class LateFirstMemberTests
         OneMove.Beat(late, replicas[1], epoch: 1, index: 151);
         OneMove.Beat(late, replicas[2], epoch: 1, index: 151);
 
-        MovePlanner.Plan(late.Current).Should().BeEmpty("it may have received the whole log before its first heartbeat");
+        MovePlanner.Plan(late.Current).Should().BeEmpty("the member may have received the whole log before its first heartbeat");
     }
 
     private static void ReportFromWorkers2And3(TestCluster late, ulong index)

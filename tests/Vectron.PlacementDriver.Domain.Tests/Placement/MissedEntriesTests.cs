@@ -6,7 +6,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Tests.Placement;
 
 /// <summary>
-/// A replica that missed more than the log keeps gets a snapshot, which may contain no vectors. One shard on workers 1, 2 and 3, led by 2.
+/// A replica that missed more entries than the log keeps gets a snapshot, which may contain no vectors. The cluster has
+/// one shard on workers 1, 2 and 3, and worker 2 leads it.
 /// </summary>
 public sealed class MissedEntriesTests
 {
@@ -80,7 +81,7 @@ public sealed class MissedEntriesTests
     [Theory]
     [InlineData(200, true)]
     [InlineData(201, false)]
-    public void Member_ThatIsCutOffOnlyFromItsGroup_StaysCompleteWhileTheLogHasWhatItMisses(ulong othersIndex, bool isComplete)
+    public void Member_ThatIsCutOffOnlyFromItsGroup_StaysCompleteWhileTheLogHasTheMissedEntries(ulong othersIndex, bool isComplete)
     {
         ReportNoLeader(3);
         Report(othersIndex, 1, 2);
@@ -142,7 +143,7 @@ public sealed class MissedEntriesTests
     }
 
     [Fact]
-    public void Member_ThatMatchesTheStaleVectorCountOfASilentOne_IsNotComplete()
+    public void Member_ThatMatchesTheStaleVectorCountOfASilentMember_IsNotComplete()
     {
         cluster.Put(cluster.Shard(1) with { CompleteCopies = [3] });
         ReportVectorCount(3, 290);

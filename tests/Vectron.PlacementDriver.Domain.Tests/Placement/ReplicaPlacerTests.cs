@@ -36,7 +36,7 @@ public sealed class ReplicaPlacerTests
         });
 
     [Fact]
-    public void Place_EnoughZones_PutsEachReplicaInAZoneOfItsOwn() =>
+    public void Place_EnoughZones_PutsEachReplicaInADifferentZone() =>
         Gen.Select(Gen.Int[3, 8], Gen.Int[1, 5].Array[3, 8], Gen.Int[1, 40]).Sample((_, perZone, shards) =>
         {
             var id = 0;
@@ -89,7 +89,7 @@ public sealed class ReplicaPlacerTests
     [InlineData((256L << 20) - 1, FeatureLevels.PlausibleMemory, 30)]
     [InlineData(256L << 20, FeatureLevels.PlausibleMemory, 20)]
     [InlineData(13L << 20, FeatureLevels.PlausibleMemory - 1, 20)]
-    public void Place_MemoryThatIsTooSmallForAMachine_CountsAsNotReported(long memory, int featureLevel, int onFirst)
+    public void Place_ImplausiblySmallMemory_CountsAsNotReported(long memory, int featureLevel, int onFirst)
     {
         var sets = ReplicaPlacer.Place([Worker(1, memory: memory), Worker(2, memory: 2 * memory)], 60, 1, _ => null, _ => 0, featureLevel);
 
@@ -148,7 +148,7 @@ public sealed class ReplicaPlacerTests
     }
 
     [Fact]
-    public void Place_NewWorkerAmongLoadedOnes_GetsAReplicaOfEveryShard()
+    public void Place_NewWorkerAmongLoadedWorkers_GetsAReplicaOfEveryShard()
     {
         var cluster = TestCluster.WithWorkers(4);
         cluster.Create("a");

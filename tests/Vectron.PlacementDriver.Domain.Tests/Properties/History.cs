@@ -6,7 +6,9 @@ namespace Vectron.PlacementDriver.Domain.Tests.Properties;
 /// <summary>Generates random logs: the commands and the time of each entry.</summary>
 internal static class History
 {
-    /// <summary>Entries of up to four steps each; the leader's clock mostly goes forward.</summary>
+    /// <summary>
+    /// Generates entries of up to four steps each. The leader's clock usually advances, but sometimes goes back.
+    /// </summary>
     public static Gen<(long PassedMs, Step[] Steps)[]> Any { get; } =
         Gen.Select(Gen.Long[-2_000, 20_000], Steps.AnyWithMoves.Array[1, 4]).Array[1, 60];
 
@@ -31,7 +33,7 @@ internal static class History
         return log;
     }
 
-    // Some of the writes carry a key, and some keys are used twice.
+    // Some writes get an idempotency key, and some keys are used twice.
     private static Proposal ToProposal(Command command, int entry, int position)
     {
         var number = ((uint)entry * 7) + (uint)position;

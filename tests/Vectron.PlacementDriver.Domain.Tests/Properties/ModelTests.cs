@@ -48,7 +48,7 @@ public sealed class ModelTests
 
         public ulong NextShardId { get; private set; } = 1;
 
-        // For commands that the model does not cover, it accepts the actual outcome.
+        // The model accepts the actual outcome of any command that it does not cover.
         public (RejectionReason? Reason, ulong Id) Expect(Command command, PlacementSnapshot state, CommandOutcome actual) => command switch
         {
             RegisterWorker register => ExpectRegister(register, state),
@@ -60,7 +60,8 @@ public sealed class ModelTests
             _ => (actual.Reason, actual.Id),
         };
 
-        // The owner of an address is read from the state. StateInvariantTests checks that each address has only one.
+        // The owner of an address is read from the state. StateInvariantTests checks that each address has only one
+        // owner.
         private (RejectionReason?, ulong) ExpectRegister(RegisterWorker register, PlacementSnapshot state)
         {
             var known = state.WorkerIdsByRaftAddress.TryGetValue(register.RaftAddress, out var owner) ? Find(state, owner) : null;

@@ -21,14 +21,14 @@ public sealed class StateInvariantTests
             Holds(!after.AbsentWorkers.ContainsKey(worker.Id), "no worker is both listed and absent");
             Holds(after.SearchOnlyWorkerIds.Contains(worker.Id) == worker.IsSearchOnly, "search index");
             Holds(!worker.IsSearchOnly || worker.Shards.IsEmpty, "search-only workers hold nothing");
-            Holds(worker.Shards.All(id => after.Shards[id].IsHost(worker.Id)), "shards of workers");
+            Holds(worker.Shards.All(id => after.Shards[id].IsHost(worker.Id)), "every shard of a worker lists that worker as a host");
             Holds(worker.MovingShards.SetEquals(worker.Shards.Where(id => after.Shards[id].IsMoving)), "moving");
             Holds(worker.RetiringShards.SetEquals(worker.Shards.Where(id => after.Shards[id].Retiring)), "retiring");
         }
 
         foreach (var shard in after.Shards.Values)
         {
-            Holds(shard.Hosts.All(id => after.Workers[id].Shards.Contains(shard.Id)), "workers of shards");
+            Holds(shard.Hosts.All(id => after.Workers[id].Shards.Contains(shard.Id)), "every host of a shard lists that shard");
             Holds(shard.Replicas.Distinct().Count() == shard.Replicas.Length, "one replica per worker");
             Holds(shard.LeaderId == 0 || shard.IndexOfMember(shard.LeaderId) >= 0, "leader is a member");
             Holds(shard.LeaderViews.IsEmpty || shard.LeaderViews.Length == shard.MemberCount, "a view per member");
@@ -66,8 +66,8 @@ public sealed class StateInvariantTests
         Holds(after.NextWorkerId >= before.NextWorkerId && after.NextShardId >= before.NextShardId, "counters");
         Holds(before.Workers.Keys.Concat(before.AbsentWorkers.Keys).All(
             id => after.Workers.ContainsKey(id) || after.AbsentWorkers.ContainsKey(id)), "no id is lost");
-        Holds(after.Workers.Keys.All(id => id < after.NextWorkerId), "worker ids are below the next");
-        Holds(after.Shards.Keys.All(id => id < after.NextShardId), "shard ids are below the next");
+        Holds(after.Workers.Keys.All(id => id < after.NextWorkerId), "all worker ids are below the next worker id");
+        Holds(after.Shards.Keys.All(id => id < after.NextShardId), "all shard ids are below the next shard id");
         foreach (var shard in after.Shards.Values)
         {
             if (before.Shards.TryGetValue(shard.Id, out var earlier))

@@ -13,7 +13,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Properties;
 
-/// <summary>Random steps.</summary>
+/// <summary>Generators of random steps.</summary>
 internal static class Steps
 {
     private static readonly Gen<ulong> AnyWorker = Gen.Frequency((12, Gen.ULong[1, 7]), (1, Gen.ULong[0, 12]), (1, Gen.Const(ulong.MaxValue)));
@@ -131,7 +131,9 @@ internal static class Steps
     // Raising the feature level changes the format of the stored state.
     private static Gen<Step> Raise => Gen.Const<Step>(_ => new RaiseFeatureLevel(FeatureLevels.Newest));
 
-    /// <summary>The heartbeat of a worker that runs all its shards and names one replica of each as the leader.</summary>
+    /// <summary>
+    /// The heartbeat of a worker that runs all its shards and reports one replica of each shard as the leader.
+    /// </summary>
     public static RecordHeartbeat BeatOf(PlacementSnapshot state, ulong id, int leader)
     {
         var shards = state.Workers.GetValueOrDefault(id)?.Shards ?? [];

@@ -47,7 +47,7 @@ public sealed class RerankerTests
         Find(29_999).Should().BeEmpty();
         Mark(30_000);
         cluster.Current.Rerankers[1].Healthy.Should().BeFalse();
-        Find(30_001).Should().BeEmpty("it is already marked unhealthy");
+        Find(30_001).Should().BeEmpty("the reranker is already marked unhealthy");
 
         cluster.Do(new RecordRerankerHeartbeat(1, WorkerLoad.None with { CpuMilliPercent = 7 }));
         cluster.Current.Rerankers[1].Healthy.Should().BeTrue();
@@ -73,7 +73,7 @@ public sealed class RerankerTests
     }
 
     [Fact]
-    public void FindSilent_LeaderHasNotListenedLongEnough_FindsNone()
+    public void FindSilent_LeaderWasElectedTooRecently_FindsNoReranker()
     {
         Register("a:1");
 

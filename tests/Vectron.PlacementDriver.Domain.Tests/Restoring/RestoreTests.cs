@@ -10,7 +10,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Restoring;
 
-/// <summary>Restoring a backup into a new cluster.</summary>
+/// <summary>Tests restoring a backup into a new cluster.</summary>
 public sealed class RestoreTests
 {
     private const ulong Step = 1 << 20;

@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Scheduling;
 
-/// <summary>Leader balancing among workers that support leadership transfer.</summary>
+/// <summary>Tests leader balancing among workers that support leadership transfer.</summary>
 public sealed class LeaderPlannerTests
 {
     [Fact]
@@ -34,7 +34,7 @@ public sealed class LeaderPlannerTests
     }
 
     [Fact]
-    public void Plan_WithReplicasThatMightBeEmpty_GivesLeadershipToCompleteOnesOnly()
+    public void Plan_WithReplicasThatMightBeEmpty_GivesLeadershipOnlyToCompleteReplicas()
     {
         var (cluster, _) = Cluster(WorkerCapability.LeaderTransfer);
         cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));

@@ -74,7 +74,7 @@ public sealed class LoadPlannerTests
 
         workers.Run(Hour);
 
-        workers.Added.Should().Be(0, "two honest replicas outvote the third");
+        workers.Added.Should().Be(0, "the two plausible reports outweigh the third");
         cluster.Worker(3).ShardLoads.Should().OnlyContain(load => load.Vectors == ShardLoad.MaxVectors);
     }
 
@@ -92,7 +92,7 @@ public sealed class LoadPlannerTests
 
         hot.Select(id => cluster.Shard(id).LeaderId).Should().OnlyHaveUniqueItems("each worker leads one hot shard");
         LeaderPlanner.Plan(cluster.Current).Should().BeEmpty("no leader moves back");
-        workers.Added.Should().Be(0, "leaders move, replicas stay");
+        workers.Added.Should().Be(0, "only leadership moves, and the replicas stay in place");
     }
 
     [Fact]
@@ -159,7 +159,7 @@ public sealed class LoadPlannerTests
 
         cluster.Worker(1).ShardLoads.Should().Equal(new ShardLoad(1, 5, 0), new ShardLoad(2, 20, 6_000));
         cluster.Do(TestCluster.Heartbeat(1) with { RunningShards = [.. known] });
-        cluster.Worker(1).ShardLoads.Should().HaveCount(2, "a heartbeat without shard loads keeps the previous ones");
+        cluster.Worker(1).ShardLoads.Should().HaveCount(2, "a heartbeat without shard loads keeps the previous loads");
     }
 
     private static (TestCluster Cluster, HonestWorkers Workers) Cluster(int workers, int shards, params string[] capabilities)

@@ -8,7 +8,7 @@ public sealed class PauseSchedulingTests
     private readonly TestCluster cluster = new();
 
     [Fact]
-    public void Pause_OneKind_LeavesTheOthers()
+    public void Pause_OneKind_DoesNotPauseOtherKinds()
     {
         cluster.Do(new PauseScheduling(SchedulingKind.Rebalance, "night shift"));
         cluster.Do(new PauseScheduling(SchedulingKind.Repair, ""));
@@ -32,7 +32,7 @@ public sealed class PauseSchedulingTests
     }
 
     [Fact]
-    public void Resume_EndsThePauseAndIsHarmlessWithoutOne()
+    public void Resume_EndsThePauseAndIsHarmlessIfNotPaused()
     {
         cluster.Do(new PauseScheduling(SchedulingKind.Drain, ""));
         cluster.Do(new ResumeScheduling(SchedulingKind.Drain));

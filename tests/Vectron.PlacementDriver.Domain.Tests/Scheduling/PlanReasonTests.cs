@@ -30,7 +30,7 @@ public sealed class PlanReasonTests
         var command = PlanDrain(FeatureLevels.CodedMessages);
 
         command.Moves.Single().Reason.Should().Be(MessageCode.PlanTarget.With(MessageCode.DeciderDraining.With(1), 4, 0, 3));
-        command.SinceFeatureLevel().Should().Be(FeatureLevels.CodedMessages, "nodes of the first release cannot read it");
+        command.SinceFeatureLevel().Should().Be(FeatureLevels.CodedMessages, "nodes of the first release cannot read a coded reason");
     }
 
     [Fact]

@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Scheduling;
 public sealed class SpareWorkerTests
 {
     [Fact]
-    public void FourthWorker_GetsItsShare_AndTheShardsWithoutASpareAreNamed()
+    public void FourthWorker_GetsItsShareAndShardsWithoutASpareWorkerAreReported()
     {
         var (cluster, workers) = Grow();
         MovePlan.Whole(cluster.Current).Describe(cluster.Current).Should().ContainMatch("6 shards (*) will have no spare worker*");
@@ -26,11 +26,11 @@ public sealed class SpareWorkerTests
         BalanceSentences.Of(cluster.Current).Should().Be("the replicas are balanced: 4 eligible workers hold 6 each");
 
         cluster.MarkDown(4);
-        cluster.Current.TextOf("no-spare").Should().StartWith("6 shards", "the lack of a spare now blocks their repairs");
+        cluster.Current.TextOf("no-spare").Should().StartWith("6 shards", "the lack of a spare worker now blocks the repairs of these shards");
     }
 
     [Fact]
-    public void FifthWorker_GetsShardsThatStillHaveASpareFirst()
+    public void FifthWorker_FirstGetsTheShardsThatStillHaveASpareWorker()
     {
         var (cluster, workers) = Grow();
         workers.Run(900_000);

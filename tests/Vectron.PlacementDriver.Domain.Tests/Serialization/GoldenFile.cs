@@ -4,7 +4,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Serialization;
 
 /// <summary>
 /// Files that an earlier version wrote. Every later version must read and write the same bytes. When a format gets a
-/// new version, add its files next to the old ones, which must stay readable. To write the files, run the tests with
+/// new version, add its files next to the old files, which must stay readable. To write the files, run the tests with
 /// VECTRON_GOLDEN_DIR set to this project's Golden folder.
 /// </summary>
 internal static class GoldenFile

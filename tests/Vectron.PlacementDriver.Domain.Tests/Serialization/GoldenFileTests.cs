@@ -143,8 +143,8 @@ public sealed class GoldenFileTests
             .And.ContainAll("a scrub found that worker 3 lacks vectors", "workerRegistered");
     }
 
-    // The first release rejects unknown members, and a backup may be restored into it. Its golden snapshot contains
-    // every member that it knows.
+    // The first release rejects unknown members, and a backup may be restored into that release. The release's golden
+    // snapshot contains every member that the release knows.
     [Fact]
     public void Members_AddedLater_AreOmittedFromSnapshotsForTheFirstRelease()
     {

@@ -7,7 +7,9 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Serialization;
 
-/// <summary>The fast heartbeat reader either returns the same result as the serializer or falls back to it.</summary>
+/// <summary>
+/// The fast heartbeat reader either returns the same result as the serializer or falls back to the serializer.
+/// </summary>
 public sealed class HeartbeatBatchReaderTests
 {
     private static readonly Guid Id = new("00112233-4455-6677-8899-aabbccddeeff");

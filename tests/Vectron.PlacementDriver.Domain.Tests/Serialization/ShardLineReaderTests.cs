@@ -6,7 +6,9 @@ using Vectron.PlacementDriver.Tests.Fuzz;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Serialization;
 
-/// <summary>The fast reader of shard lines either returns the same result as the serializer or falls back to it.</summary>
+/// <summary>
+/// The fast reader of shard lines either returns the same result as the serializer or falls back to the serializer.
+/// </summary>
 public sealed class ShardLineReaderTests
 {
     private const string Placed =

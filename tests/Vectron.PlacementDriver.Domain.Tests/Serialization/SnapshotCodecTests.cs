@@ -44,7 +44,7 @@ public sealed class SnapshotCodecTests
     }
 
     [Fact]
-    public void Read_NewerVersion_SaysSo()
+    public void Read_NewerVersion_ReportsTheUnsupportedVersion()
     {
         var newer = Encoding.UTF8.GetString(Sample)
             .Replace("{\"version\":1,", "{\"version\":99,\"feature\":[],", StringComparison.Ordinal);

@@ -38,7 +38,7 @@ public sealed class ShardLeadershipTests
     }
 
     [Fact]
-    public void LeaderReport_OldLeaderStepsDownAndNewOneNamesItself_IsAccepted()
+    public void LeaderReport_OldLeaderStepsDownAndNewLeaderReportsItself_IsAccepted()
     {
         cluster.Beat(1, (1, 1));
         var lists = cluster.Worker(4).AssignmentsRevision;
@@ -49,12 +49,12 @@ public sealed class ShardLeadershipTests
         cluster.Beat(2, (1, 2));
 
         Leader.Should().Be(2);
-        cluster.Worker(4).AssignmentsRevision.Should().BeGreaterThan(lists, "its list shows the leader");
+        cluster.Worker(4).AssignmentsRevision.Should().BeGreaterThan(lists, "the worker's assignment list shows the leader");
         cluster.Current.AssignmentsEpoch.Should().Be(epoch, "a leader change gives workers no new instructions");
     }
 
     [Fact]
-    public void LeaderReport_OldLeaderStopsReportingTheShard_NewOneIsAccepted()
+    public void LeaderReport_OldLeaderStopsReportingTheShard_NewLeaderIsAccepted()
     {
         cluster.Beat(1, (1, 1));
         cluster.Beat(1);
@@ -66,7 +66,7 @@ public sealed class ShardLeadershipTests
     }
 
     [Fact]
-    public void LeaderReport_OldLeaderIsUnhealthy_NewOneIsAccepted()
+    public void LeaderReport_OldLeaderIsUnhealthy_NewLeaderIsAccepted()
     {
         cluster.Beat(1, (1, 1));
         cluster.Silence(1);
@@ -77,7 +77,7 @@ public sealed class ShardLeadershipTests
     }
 
     [Fact]
-    public void LeaderReport_TwoWorkersNameThemselves_TheFirstStaysUntilAMajorityDisagrees()
+    public void LeaderReport_TwoWorkersClaimLeadership_TheFirstStaysUntilAMajorityDisagrees()
     {
         cluster.Beat(1, (1, 1));
         cluster.Beat(3, (1, 1));
@@ -86,9 +86,9 @@ public sealed class ShardLeadershipTests
         Leader.Should().Be(1);
 
         cluster.Beat(4, (1, 2));
-        Leader.Should().Be(1, "only two of five name worker 2");
+        Leader.Should().Be(1, "only two of five members report worker 2 as the leader");
         cluster.Beat(5, (1, 2));
-        Leader.Should().Be(2, "three of five name worker 2");
+        Leader.Should().Be(2, "three of five members report worker 2 as the leader");
 
         cluster.Beat(1, (1, 1));
         cluster.Beat(3, (1, 1));

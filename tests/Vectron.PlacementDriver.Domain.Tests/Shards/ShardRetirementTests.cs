@@ -39,7 +39,7 @@ public sealed class ShardRetirementTests
     }
 
     [Fact]
-    public void Heartbeat_ReleasesTheLastShards_ListKeepsOneUntilANewShardIsAssigned()
+    public void Heartbeat_ReleasesTheLastShards_ListKeepsOneShardUntilANewShardIsAssigned()
     {
         cluster.Create("other");
         cluster.Beat(1, (2, 1));
@@ -56,7 +56,7 @@ public sealed class ShardRetirementTests
         }
 
         cluster.Current.Shards.Should().BeEmpty();
-        ShardsInList(1).Should().Equal([2UL], "a worker ignores an empty list and would keep both");
+        ShardsInList(1).Should().Equal([2UL], "a worker ignores an empty list and would keep both shards");
         cluster.Create("new");
         ShardsInList(1).Should().Equal(3UL);
     }
@@ -114,7 +114,7 @@ public sealed class ShardRetirementTests
     }
 
     [Fact]
-    public void Heartbeat_WithoutTheShardLongAfterTheDeletion_ReleasesIt()
+    public void Heartbeat_WithoutTheShardLongAfterTheDeletion_ReleasesTheShard()
     {
         cluster.Delete("docs");
         cluster.UnixMs += 29_999;

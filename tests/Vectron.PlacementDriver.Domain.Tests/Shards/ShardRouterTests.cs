@@ -44,7 +44,7 @@ public sealed class ShardRouterTests
     }
 
     [Fact]
-    public void Route_LeavesOutWorkersInMaintenanceUnlessAllAre()
+    public void Route_LeavesOutWorkersInMaintenanceUnlessAllAreInMaintenance()
     {
         one.SetMaintenance(2);
         one.Targets.Should().Equal(1, 3);

@@ -9,7 +9,7 @@ using Vectron.PlacementDriver.Routing;
 
 namespace Vectron.PlacementDriver.Domain.Tests.SplitMerge;
 
-/// <summary>Splitting a shard in two, and merging two shards.</summary>
+/// <summary>Tests splitting a shard in two, and merging two shards.</summary>
 public sealed class SplitTests
 {
     [Fact]
@@ -19,10 +19,10 @@ public sealed class SplitTests
         split.Begin();
         var cluster = split.Cluster;
 
-        split.Routes.Should().Equal([1UL], "the new shards have nothing yet");
+        split.Routes.Should().Equal([1UL], "the new shards have no data yet");
         cluster.Shard(2).Range.Should().Be(new KeyRange(0, ulong.MaxValue / 2));
         cluster.Shard(3).Range.Should().Be(new KeyRange((ulong.MaxValue / 2) + 1, ulong.MaxValue));
-        cluster.Shard(2).Replicas[0].Should().NotBe(cluster.Shard(3).Replicas[0], "they are not led by the same worker");
+        cluster.Shard(2).Replicas[0].Should().NotBe(cluster.Shard(3).Replicas[0], "the new shards must have different leaders");
         var assigned = cluster.List(1).EnumerateArray().Single(item => item.GetProperty("shard_info").GetProperty("shard_id").GetUInt64() == 2);
         assigned.GetProperty("shard_info").GetProperty("origins").EnumerateArray().Select(one => one.GetUInt64()).Should().Equal(1UL);
         assigned.GetProperty("bootstrap").GetBoolean().Should().BeTrue();
@@ -41,7 +41,7 @@ public sealed class SplitTests
         split.SealedEpochOf = _ => 1;
         split.BeatAll();
         split.BeatAll();
-        split.Reshape!.Phase.Should().Be(ReshapePhase.Sealing, "an earlier seal proves nothing");
+        split.Reshape!.Phase.Should().Be(ReshapePhase.Sealing, "a seal at an older epoch does not count");
         cluster.Shard(1).Published.Should().BeNull("the leader has reported the new epoch");
 
         split.SealedEpochOf = origin => origin.Epoch;
@@ -49,7 +49,7 @@ public sealed class SplitTests
         split.Reshape.Should().BeNull();
         split.Routes.Should().Equal(2UL, 3UL);
         split.BeatAll();
-        cluster.Current.Shards.Keys.Should().NotContain(1UL, "all replicas have reported the epoch that retired it");
+        cluster.Current.Shards.Keys.Should().NotContain(1UL, "all replicas have reported the epoch that retired the old shard");
         cluster.Current.NextShardId.Should().Be(4, "shard ids are never reused");
         cluster.Current.History.Entries.Select(entry => entry.Text.ToString()).Should()
             .Contain("split of shard 1 into 2 and 3 begun: shard 1 holds 5000 vectors, the limit is 1000")
@@ -57,7 +57,7 @@ public sealed class SplitTests
     }
 
     [Fact]
-    public void Seal_IsPublishedOnceTheLeaderKnowsIt()
+    public void Seal_IsPublishedOnceTheLeaderHasReceivedIt()
     {
         var split = new SplittingCluster();
         split.Begin();
@@ -157,7 +157,7 @@ public sealed class SplitTests
         split.Cluster.ListJson(1).Should().Contain("\"origins\":[1]", "a worker that first sees a new shard now still needs its origin");
         split.Cluster.Shard(1).Should().Match<Shard>(shard => !shard.Sealed && shard.Epoch == 3 && shard.ReshapeId == 0);
         split.BeatAll();
-        split.Cluster.Current.Shards.Keys.Should().Equal([1UL], "the new shards leave their workers");
+        split.Cluster.Current.Shards.Keys.Should().Equal([1UL], "the new shards are removed from their workers");
         split.Silent.Clear();
         split.BeatAll();
         split.Plan().Should().BeEmpty("a failed split is not retried immediately");
@@ -199,7 +199,7 @@ public sealed class SplitTests
         split.Cluster.Do(new UpdateSettings([new SettingValue("merge_vectors", 300)], "test"));
         split.VectorsOf = _ => 400;
         split.BeatAll();
-        split.Plan().Should().BeEmpty("together they are above the limit");
+        split.Plan().Should().BeEmpty("the two shards together are above the limit");
         split.VectorsOf = _ => 100;
 
         split.Begin();
@@ -213,7 +213,7 @@ public sealed class SplitTests
     }
 
     [Fact]
-    public void Shards_OfASplit_DoNotMoveAndSayWhatTheyWaitFor()
+    public void Shards_OfASplit_AreNotMovedAndExplainWhy()
     {
         var split = new SplittingCluster();
         split.Begin();

@@ -8,7 +8,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.SplitMerge;
 
-/// <summary>Three workers that hold every shard. Tests control what they report.</summary>
+/// <summary>Three workers that hold every shard. Tests control what the workers report.</summary>
 internal sealed class SplittingCluster
 {
     public SplittingCluster(int shards = 1, string capability = WorkerCapability.Split, ClusterSettings? settings = null)
@@ -43,7 +43,8 @@ internal sealed class SplittingCluster
     public ShardReshape? Reshape => Cluster.Current.Reshapes.Values.SingleOrDefault();
 
     /// <summary>
-    /// Sends a heartbeat from each worker that matches its assignment list. The first replica of each shard leads.
+    /// Sends a heartbeat from each worker. Each heartbeat matches the worker's assignment list, and reports the first
+    /// replica of each shard as the leader.
     /// </summary>
     public void BeatAll()
     {

@@ -91,7 +91,7 @@ public sealed class ImportClusterTests
     }
 
     [Fact]
-    public void Register_ImportedWorkerKeepsItsIdAndANewWorkerGetsAHigherOne()
+    public void Register_ImportedWorkerKeepsItsIdAndANewWorkerGetsAHigherId()
     {
         cluster.Do(Whole);
 
@@ -106,20 +106,20 @@ public sealed class ImportClusterTests
 
         cluster.Do(TestCluster.Heartbeat(2) with { RunningShards = [3, 5, 6] }).IsAccepted.Should().BeTrue();
 
-        cluster.Worker(2).StrangeShardId.Should().Be(6, "its collection may have been created after the import");
+        cluster.Worker(2).StrangeShardId.Should().Be(6, "the shard's collection may have been created after the import");
         cluster.ListJson(2).Should().Be("[]");
         cluster.Do(TestCluster.Heartbeat(2) with { RunningShards = [3, 5] });
         cluster.List(2).GetArrayLength().Should().Be(2);
     }
 
     [Fact]
-    public void Heartbeat_WithAShardDeletedBeforeTheImport_GetsAListWithoutIt()
+    public void Heartbeat_WithAShardDeletedBeforeTheImport_GetsAListWithoutThatShard()
     {
         cluster.Do(Whole);
 
         cluster.Do(TestCluster.Heartbeat(2) with { RunningShards = [3, 4, 5] });
 
-        cluster.Worker(2).StrangeShardId.Should().Be(0, "4 is below an imported id, so it was deleted before");
+        cluster.Worker(2).StrangeShardId.Should().Be(0, "shard 4 has a lower id than an imported shard, so it was deleted before the import");
         cluster.List(2).GetArrayLength().Should().Be(2);
     }
 
@@ -219,7 +219,7 @@ public sealed class ImportClusterTests
     }
 
     [Fact]
-    public void Import_ThatWasInterrupted_IsReplacedByAnother()
+    public void Import_ThatWasInterrupted_IsReplacedByANewImport()
     {
         cluster.Do(Whole with { Parts = 2 }).IsAccepted.Should().BeTrue();
 

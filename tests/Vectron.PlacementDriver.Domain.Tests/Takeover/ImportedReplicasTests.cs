@@ -6,7 +6,9 @@ using static Vectron.PlacementDriver.Domain.Tests.Takeover.ImportSamples;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Takeover;
 
-/// <summary>Which replicas of an imported shard count as complete. The other driver may have added empty ones.</summary>
+/// <summary>
+/// Tests which replicas of an imported shard count as complete. The other driver may have added empty replicas.
+/// </summary>
 public sealed class ImportedReplicasTests
 {
     private readonly TestCluster cluster = new();
@@ -33,7 +35,7 @@ public sealed class ImportedReplicasTests
         cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
         cluster.Do(With(Shard(5, 0, ulong.MaxValue, 3, 7)));
 
-        cluster.Current.IsComplete(cluster.Shard(5), 7).Should().BeTrue("it holds everything that is left");
+        cluster.Current.IsComplete(cluster.Shard(5), 7).Should().BeTrue("the single replica holds all remaining data");
     }
 
     [Fact]
@@ -45,7 +47,7 @@ public sealed class ImportedReplicasTests
 
         Count(1, 10);
         Count(2, 300);
-        IsComplete(2).Should().BeFalse("worker 7 may hold more");
+        IsComplete(2).Should().BeFalse("worker 7 may hold more vectors");
         Count(7, 300);
         Count(2, 300);
         Count(1, 10);

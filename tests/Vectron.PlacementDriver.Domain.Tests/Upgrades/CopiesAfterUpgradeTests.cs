@@ -48,7 +48,7 @@ public sealed class CopiesAfterUpgradeTests
         cluster.Put(cluster.Shard(1) with { BootstrapMembers = [4, 5] });
         Count(1);
         Count(2);
-        cluster.Current.IsComplete(cluster.Shard(1), 2).Should().BeFalse("worker 3 may hold more");
+        cluster.Current.IsComplete(cluster.Shard(1), 2).Should().BeFalse("worker 3 may hold more vectors");
 
         Count(3);
 

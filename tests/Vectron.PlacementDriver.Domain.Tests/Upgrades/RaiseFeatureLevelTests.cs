@@ -7,7 +7,7 @@ public sealed class RaiseFeatureLevelTests
     private readonly TestCluster cluster = new(FeatureLevels.First);
 
     [Fact]
-    public void Apply_HigherLevel_RaisesItOnce()
+    public void Apply_HigherLevel_RaisesTheLevelOnce()
     {
         cluster.Do(new RaiseFeatureLevel(2)).Should().Be(CommandOutcome.Accepted(2));
         var revision = cluster.Current.Revision;
@@ -15,7 +15,7 @@ public sealed class RaiseFeatureLevelTests
         cluster.Do(new RaiseFeatureLevel(2)).Should().Be(CommandOutcome.Accepted(2));
 
         cluster.Current.FeatureLevel.Should().Be(2);
-        cluster.Current.Revision.Should().Be(revision, "the second one changed nothing");
+        cluster.Current.Revision.Should().Be(revision, "the second command changed nothing");
     }
 
     [Theory]
@@ -25,7 +25,7 @@ public sealed class RaiseFeatureLevelTests
         cluster.Do(new RaiseFeatureLevel(level)).Message.Should().Be($"feature level {level} must be from 2 to {FeatureLevels.Newest}");
 
     [Fact]
-    public void Apply_RaiseToLevel2_KeepsOldMessagesAsTextAndStoresNewOnesAsCodes()
+    public void Apply_RaiseToLevel2_KeepsOldMessagesAsTextAndStoresNewMessagesAsCodes()
     {
         cluster.Register(1);
         cluster.Beat(1);

@@ -14,7 +14,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Tests.Workers;
 
 /// <summary>
-/// Basic workers report only shard leaders. The cluster has five of them and one shard on workers 1, 2 and 3, led by 2.
+/// Basic workers report only shard leaders. The cluster has five basic workers and one shard on workers 1, 2 and 3, led
+/// by 2.
 /// </summary>
 public sealed class BasicWorkersTests
 {
@@ -31,11 +32,11 @@ public sealed class BasicWorkersTests
         ShardRouter.RouteOf(cluster.Current, cluster.Shard(1)).Targets.Select(worker => worker.Id).Should().Equal(OneMove.Members);
         MovePlanner.PlanWhole(cluster.Current).Should().BeEmpty();
         SteadyHeartbeat.Evaluate(cluster.Current, TestCluster.Heartbeat(1) with { Leaders = [new ShardLeaderReport(1, 2)] }, null, cluster.UnixMs)
-            .Should().NotBeNull("their heartbeats need no log entry either");
+            .Should().NotBeNull("basic workers' heartbeats need no log entry either");
     }
 
     [Fact]
-    public void Replicas_BelowTheirFeatureLevel_CountAsStoppedUntilItIsRaised()
+    public void Replicas_BelowTheRequiredFeatureLevel_CountAsStoppedUntilTheLevelIsRaised()
     {
         var earlier = Create(FeatureLevels.BasicWorkers - 1);
         Run(earlier, 600_000);
@@ -101,7 +102,7 @@ public sealed class BasicWorkersTests
     public void Drain_IsRefusedWithTheReason() => cluster.Do(new DrainWorker(1)).Message.ToString().Should().Contain(Reason);
 
     [Fact]
-    public void Repair_WaitsWithTheReason()
+    public void Repair_WaitsAndReportsTheReason()
     {
         cluster.Do(new DeclareDiskLost(1));
 
@@ -123,7 +124,7 @@ public sealed class BasicWorkersTests
     }
 
     [Fact]
-    public void Move_ToAWorkerThatTurnsOutToBeBasic_IsGivenUpBeforeItBecomesAMember()
+    public void Move_ToAWorkerThatTurnsOutToBeBasic_IsAbortedBeforeTheWorkerBecomesAMember()
     {
         var moving = OneMove.Starting();
 
@@ -142,7 +143,7 @@ public sealed class BasicWorkersTests
         cluster.Delete("docs");
 
         Run(cluster, 25_000);
-        cluster.Current.Shards.Should().ContainSingle("gateways may still have its route");
+        cluster.Current.Shards.Should().ContainSingle("gateways may still have the shard's route");
         Run(cluster, 5_000);
 
         cluster.Current.Shards.Should().BeEmpty();

@@ -62,11 +62,11 @@ public sealed class MarkWorkersUnhealthyTests
     }
 
     [Fact]
-    public void FindSilent_LeaderHasListenedForLessThanTheLimit_FindsNone() =>
+    public void FindSilent_LeaderWasElectedLessThanTheTimeoutAgo_FindsNoWorker() =>
         LivenessCheck.FindSilent(cluster.Current, cluster.UnixMs + 100_000, cluster.UnixMs + 70_001).Should().BeEmpty();
 
     [Fact]
-    public void FindSilent_LeaderHasListenedLongEnough_FindsTheSilentOnes()
+    public void FindSilent_LeaderWasElectedLongEnoughAgo_FindsTheSilentWorkers()
     {
         var since = cluster.UnixMs;
         var last = cluster.Worker(2).LastHeartbeatUnixMs;

@@ -15,7 +15,7 @@ public sealed class RegisterWorkerTests
 
         cluster.Worker(2).RaftAddress.Should().Be("worker-3:9191");
         cluster.Worker(2).State.Should().Be(WorkerState.Joining);
-        cluster.Worker(2).Healthy.Should().BeFalse("it has not sent a heartbeat yet");
+        cluster.Worker(2).Healthy.Should().BeFalse("the worker has not sent a heartbeat yet");
         cluster.Worker(2).LastHeartbeatUnixMs.Should().Be(cluster.UnixMs);
     }
 
@@ -180,7 +180,7 @@ public sealed class RegisterWorkerTests
     [InlineData("18446744073709551616", "must be a decimal number")]
     [InlineData("1\0", "must be a decimal number")]
     [InlineData("1\0\0", "must be a decimal number")]
-    public void FindIdFault_NotAnId_SaysSo(string text, string expected) =>
+    public void FindIdFault_InvalidId_ReportsTheFault(string text, string expected) =>
         WorkerRule.FindIdFault(text, out _).Should().Contain(expected);
 
     [Fact]

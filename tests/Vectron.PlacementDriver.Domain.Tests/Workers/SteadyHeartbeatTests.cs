@@ -66,9 +66,9 @@ public sealed class SteadyHeartbeatTests
         var cluster = ClusterWithLeader();
 
         IsSteady(cluster, Beat() with { RunningShards = [] }).Should().BeFalse("a replica stopped");
-        IsSteady(cluster, Beat() with { Leaders = [new ShardLeaderReport(1, Sender)] }).Should().BeFalse("it names another leader");
-        IsSteady(cluster, Beat() with { Leaders = [] }).Should().BeFalse("it no longer names a leader");
-        IsSteady(cluster, Beat() with { RunningShards = [1, 99] }).Should().BeFalse("it runs an unknown shard");
+        IsSteady(cluster, Beat() with { Leaders = [new ShardLeaderReport(1, Sender)] }).Should().BeFalse("the worker reports a different leader");
+        IsSteady(cluster, Beat() with { Leaders = [] }).Should().BeFalse("the worker no longer reports a leader");
+        IsSteady(cluster, Beat() with { RunningShards = [1, 99] }).Should().BeFalse("the worker runs an unknown shard");
         IsSteady(cluster, Beat() with { WorkerId = 99 }).Should().BeFalse("no worker has this id");
     }
 

@@ -11,7 +11,7 @@ public sealed class WorkerIdentityTests
     private readonly TestCluster cluster = TestCluster.WithWorkers(0, new ClusterSettings { ShardsPerCollection = 2, ReplicationFactor = 1 });
 
     [Fact]
-    public void Register_WithAnotherDisk_RetiresTheIdAndGetsANewOne()
+    public void Register_WithADifferentDisk_RetiresTheOldIdAndAssignsANewId()
     {
         StartWithReplicas("old");
         var list = cluster.ListJson(1);
@@ -19,7 +19,7 @@ public sealed class WorkerIdentityTests
         Register("new").Id.Should().Be(2);
 
         cluster.Worker(1).Should().BeEquivalentTo(new { IsRetired = true, IsDown = true, Healthy = false, RaftAddress = "worker-1:9191" });
-        cluster.Worker(1).Shards.Should().HaveCount(2, "its replicas stay listed until they are replaced");
+        cluster.Worker(1).Shards.Should().HaveCount(2, "the retired worker's replicas stay listed until they are replaced");
         cluster.ListJson(1).Should().Be(list);
         cluster.Worker(2).RaftAddress.Should().Be("worker-1:9191");
         cluster.Beat(1).ShouldBeRejected(
@@ -75,7 +75,7 @@ public sealed class WorkerIdentityTests
     }
 
     [Fact]
-    public void DeclareDiskLost_WorkerWithReplicas_RetiresItForGood()
+    public void DeclareDiskLost_WorkerWithReplicas_RetiresTheWorkerPermanently()
     {
         StartWithReplicas("disk");
 

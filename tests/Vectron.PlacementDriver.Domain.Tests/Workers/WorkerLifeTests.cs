@@ -47,7 +47,7 @@ public sealed class WorkerLifeTests
     }
 
     [Fact]
-    public void FindDown_LeaderHasNotListenedForTheWholeLimit_FindsNone()
+    public void FindDown_LeaderWasElectedLessThanTheTimeoutAgo_FindsNoWorker()
     {
         var now = cluster.UnixMs + 10_000_000;
 
@@ -56,7 +56,7 @@ public sealed class WorkerLifeTests
     }
 
     [Fact]
-    public void FindDown_DownTimeoutBelowTheUnhealthyTimeout_UsesTheLongerOne()
+    public void FindDown_DownTimeoutBelowTheUnhealthyTimeout_UsesTheLongerTimeout()
     {
         cluster.Do(UpdateSettings.To(cluster.Current.Settings with { UnhealthyAfterMs = 60_000, DownAfterMs = 1_000 }));
 
@@ -73,7 +73,7 @@ public sealed class WorkerLifeTests
     }
 
     [Fact]
-    public void Maintenance_SilentWorker_IsUnhealthyButNotDownUntilItEnds()
+    public void Maintenance_SilentWorker_IsUnhealthyButNotDownUntilMaintenanceEnds()
     {
         cluster.Create("docs");
         var until = cluster.UnixMs + 3_600_000;
@@ -242,7 +242,7 @@ public sealed class WorkerLifeTests
     }
 
     [Fact]
-    public void Forget_ForgottenWorkers_DoNotCountForTheLimit()
+    public void Forget_ForgottenWorkers_DoNotCountTowardsTheLimit()
     {
         cluster.Do(UpdateSettings.To(cluster.Current.Settings with { MaxWorkers = 4 }));
         cluster.Register(5).Reason.Should().Be(RejectionReason.LimitReached);

@@ -195,7 +195,7 @@ public sealed class LeadershipTransferTests
         var term = leader.Raft.LeadershipTerm;
 
         (await AskToStandAsync(follower, leader, term - 1)).Should().BeFalse();
-        (await AskToStandAsync(leader, follower, term)).Should().BeFalse("it leads");
+        (await AskToStandAsync(leader, follower, term)).Should().BeFalse("the node is the leader");
 
         leader.Raft.IsLeader.Should().BeTrue();
         leader.Raft.LeadershipTerm.Should().Be(term);
