@@ -44,7 +44,7 @@ public sealed partial class PlacementDriverClient
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw stream.OutOfTime(timeout);
+            throw stream.ToTimeoutException(timeout);
         }
 
         throw new InvalidOperationException("the watch ended unexpectedly");

@@ -24,7 +24,7 @@ public sealed partial class PlacementDriverClient : IAsyncDisposable
     /// <exception cref="ArgumentException">Some options are invalid; the message lists them.</exception>
     public PlacementDriverClient(PlacementDriverClientOptions options, TimeProvider? time = null)
     {
-        ClientOptionsValidator.ThrowIfWrong(options);
+        ClientOptionsValidator.ThrowIfInvalid(options);
         runner = new CallRunner(options, time ?? TimeProvider.System);
         Admin = new PlacementDriverAdmin(runner);
         this.options = options;

@@ -57,5 +57,5 @@ public sealed record PlacementDriverClientOptions
     /// <exception cref="ArgumentException">
     /// Some options are invalid. The message lists each invalid option with its value and the allowed values.
     /// </exception>
-    public static void Validate(PlacementDriverClientOptions options) => ClientOptionsValidator.ThrowIfWrong(options);
+    public static void Validate(PlacementDriverClientOptions options) => ClientOptionsValidator.ThrowIfInvalid(options);
 }

@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Replication;
 /// <param name="stateUnixMs">Returns the time of this node's applied state, in Unix milliseconds.</param>
 public sealed class ClusterClock(TimeProvider time, Func<long> stateUnixMs)
 {
-    private const int SlowerBy = 10;
+    private const int SlowdownDivisor = 10;
 
     private readonly Lock sync = new();
     private long lastTicks = DateTimeOffset.UnixEpoch.Ticks;
@@ -30,9 +30,9 @@ public sealed class ClusterClock(TimeProvider time, Func<long> stateUnixMs)
             {
                 var timestamp = time.GetTimestamp();
                 var elapsed = time.GetElapsedTime(lastTimestamp, timestamp).Ticks;
-                var onward = lastTicks + elapsed - (elapsed / SlowerBy);
+                var slowed = lastTicks + elapsed - (elapsed / SlowdownDivisor);
                 var state = DateTimeOffset.UnixEpoch.Ticks + (stateUnixMs() * TimeSpan.TicksPerMillisecond);
-                lastTicks = Math.Max(Math.Max(time.GetUtcNow().UtcTicks, onward), state);
+                lastTicks = Math.Max(Math.Max(time.GetUtcNow().UtcTicks, slowed), state);
                 lastTimestamp = timestamp;
                 return (lastTicks - DateTimeOffset.UnixEpoch.Ticks) / TimeSpan.TicksPerMillisecond;
             }

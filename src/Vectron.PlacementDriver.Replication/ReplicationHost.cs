@@ -226,7 +226,7 @@ public sealed class ReplicationHost : IReplica, IAsyncDisposable
             throw new ReplicaException(ReplicaFailure.Unavailable, obstacle);
         }
 
-        if (leaders.HasNoneFor(longestElection))
+        if (leaders.IsLeaderlessFor(longestElection))
         {
             throw new ReplicaException(ReplicaFailure.Unavailable, status.WhyUnavailable);
         }

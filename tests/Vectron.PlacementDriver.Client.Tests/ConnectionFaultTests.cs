@@ -28,7 +28,7 @@ public sealed class ConnectionFaultTests
         var failure = Failure(new HttpRequestException(HttpRequestError.InvalidResponse, "no handshake", closed));
 
         ConnectionFault.Describe(failure).Should().Be("it closed the connection without an answer");
-        ConnectionFault.IsLasting(failure).Should().BeFalse("the call must be retried, because the node may come back");
+        ConnectionFault.IsPermanent(failure).Should().BeFalse("the call must be retried, because the node may come back");
     }
 
     private static RpcException Failure(Exception cause) => new(new Status(StatusCode.Unavailable, "detail", cause));

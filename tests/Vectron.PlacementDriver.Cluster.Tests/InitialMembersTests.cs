@@ -20,8 +20,8 @@ public sealed class InitialMembersTests
         cluster.Nodes[1].Start();
         stranger.Start();
 
-        await SaysAsync(cluster.Nodes[0], $"node 3 at {cluster.Nodes[2].Addresses.Raft} was started with -initial-members {string.Join(',', wrong)}, this node with {string.Join(',', members)}");
-        await SaysAsync(stranger, $"node 1 at {cluster.Nodes[0].Addresses.Raft} was started with -initial-members {string.Join(',', members)}, this node with {string.Join(',', wrong)}");
+        await SaysAsync(cluster.Nodes[0], $"node 3 at {cluster.Nodes[2].Addresses.Raft} was started with -initial-members {string.Join(',', wrong)}, but this node was started with {string.Join(',', members)}");
+        await SaysAsync(stranger, $"node 1 at {cluster.Nodes[0].Addresses.Raft} was started with -initial-members {string.Join(',', members)}, but this node was started with {string.Join(',', wrong)}");
         foreach (var node in new[] { cluster.Nodes[0], cluster.Nodes[1], stranger })
         {
             await RefusesAsync(node);

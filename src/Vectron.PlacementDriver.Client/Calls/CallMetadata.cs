@@ -35,7 +35,7 @@ internal static class CallMetadata
     /// Whether the trailers of an UNAVAILABLE response prove that nothing was written. This is true if the trailers
     /// come from a driver node and do not mark the outcome as unknown.
     /// </summary>
-    public static bool DeniesWrite(Metadata trailers) =>
+    public static bool ProvesNothingWritten(Metadata trailers) =>
         trailers.GetValue(RoleTrailer) is not null && trailers.GetValue(OutcomeTrailer) != UnknownOutcome;
 
     /// <summary>

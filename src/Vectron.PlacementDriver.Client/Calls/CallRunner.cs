@@ -32,7 +32,7 @@ internal sealed class CallRunner : IDisposable
                 Delay = options.InitialBackoff,
                 MaxDelay = options.MaxBackoff,
                 ShouldHandle = args => ValueTask.FromResult(
-                    args.Context.Properties.GetValue(PendingKey, null!).MayBeRepeated(args.Outcome.Exception)),
+                    args.Context.Properties.GetValue(PendingKey, null!).ShouldRetry(args.Outcome.Exception)),
             })
             .Build();
     }
@@ -69,7 +69,7 @@ internal sealed class CallRunner : IDisposable
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw pending.OutOfTime(timeout);
+            throw pending.ToTimeoutException(timeout);
         }
         catch (RpcException) when (cancellationToken.IsCancellationRequested)
         {
@@ -77,11 +77,11 @@ internal sealed class CallRunner : IDisposable
         }
         catch (RpcException) when (overall.IsCancellationRequested)
         {
-            throw pending.OutOfTime(timeout);
+            throw pending.ToTimeoutException(timeout);
         }
         catch (RpcException)
         {
-            throw pending.GivenUp();
+            throw pending.ToException();
         }
         finally
         {
@@ -106,7 +106,7 @@ internal sealed class CallRunner : IDisposable
         var node = pending.Leader is { } leader && NodeAddress.TryParse(leader, options.Security is not null, out _)
             ? nodes.At(leader)
             : nodes.Current;
-        pending.Starts(node);
+        pending.BeginAttempt(node);
         var soon = time.GetUtcNow() + attemptTimeout;
         var deadline = (soon < end ? soon : end).UtcDateTime;
         try
@@ -119,7 +119,7 @@ internal sealed class CallRunner : IDisposable
         {
             if (pending.Failed(failure))
             {
-                nodes.MoveOnFrom(node);
+                nodes.AdvancePast(node);
             }
 
             throw;

@@ -10,7 +10,7 @@ internal static class ClientOptionsValidator
     /// <exception cref="ArgumentException">
     /// Some options are invalid. The message lists each invalid option with its value and the allowed values.
     /// </exception>
-    public static void ThrowIfWrong(PlacementDriverClientOptions options)
+    public static void ThrowIfInvalid(PlacementDriverClientOptions options)
     {
         var problems = Problems(options).ToArray();
         if (problems.Length > 0)

@@ -26,7 +26,7 @@ internal static class ConnectionFault
     /// <summary>
     /// Whether the failure is permanent: only one side uses TLS, or this client rejects the node's certificate.
     /// </summary>
-    public static bool IsLasting(RpcException failure) =>
+    public static bool IsPermanent(RpcException failure) =>
         ServerIsPlainText(failure) || HasHttp2Error(failure, InadequateSecurity) || CertificateRejection(failure) is not null;
 
     // A listener without TLS does not answer with a handshake, so SslStream finds no valid frame.

@@ -28,7 +28,7 @@ internal sealed class NodeRing(IEnumerable<string> addresses, Func<string, Drive
     /// Advances to the next node, unless another call has already moved on from the failed node. This way, many calls
     /// that fail together advance the position only once.
     /// </summary>
-    public void MoveOnFrom(DriverNode failed)
+    public void AdvancePast(DriverNode failed)
     {
         var failedPosition = Array.IndexOf(nodes, failed);
         if (failedPosition >= 0)

@@ -15,7 +15,7 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
     /// <summary>The leader's address if the last attempt was redirected; otherwise null.</summary>
     public string? Leader { get; private set; }
 
-    public void Starts(DriverNode node)
+    public void BeginAttempt(DriverNode node)
     {
         lastNode = node;
         Attempts++;
@@ -32,7 +32,7 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
         // later connection failure.
         var keepEarlier = failure.StatusCode == StatusCode.Cancelled
             || (failure.StatusCode == StatusCode.DeadlineExceeded && lastFailure is not null)
-            || (NeverArrived(failure) && lastFailure is { Status.Detail.Length: > 0 } said && !NeverArrived(said))
+            || (NeverArrived(failure) && lastFailure is { Status.Detail.Length: > 0 } earlier && !NeverArrived(earlier))
             || Leader is not null;
         lastFailure = keepEarlier ? lastFailure : failure;
         if (!IsNodeFailure(failure))
@@ -40,7 +40,7 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
             return false;
         }
 
-        if (ConnectionFault.IsLasting(failure))
+        if (ConnectionFault.IsPermanent(failure))
         {
             unusable.Add(lastNode!.Address);
         }
@@ -52,18 +52,18 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
     /// <summary>
     /// Whether to retry after this failure. Retries stop once every node has failed with a configuration error.
     /// </summary>
-    public bool MayBeRepeated(Exception? failure) =>
+    public bool ShouldRetry(Exception? failure) =>
         failure is RpcException rpc
         && IsNodeFailure(rpc)
         && unusable.Count < nodes
         && (kind != CallKind.Write || idempotencyKey.Length > 0 || NothingWritten(rpc));
 
-    public PlacementDriverException GivenUp() => Describe(
+    public PlacementDriverException ToException() => Describe(
         lastFailure is null || IsNodeFailure(lastFailure)
             ? $"{method} failed at {lastNode?.Address} and cannot be retried"
             : $"{method} was refused by {lastNode?.Address}");
 
-    public PlacementDriverException OutOfTime(TimeSpan timeout) =>
+    public PlacementDriverException ToTimeoutException(TimeSpan timeout) =>
         Describe($"{method} got no answer within {timeout.TotalSeconds:0.###} s and {Attempts} attempt(s)");
 
     // Whether the failure is specific to this node. Any other status is the driver's decision, and every node would
@@ -71,13 +71,13 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
     private bool IsNodeFailure(RpcException failure) =>
         failure.StatusCode is StatusCode.Unavailable or StatusCode.Internal or StatusCode.DeadlineExceeded
         || (failure.StatusCode == StatusCode.Cancelled && !caller.IsCancellationRequested)
-        || ConnectionFault.IsLasting(failure)
+        || ConnectionFault.IsPermanent(failure)
         || CallMetadata.LeaderIn(failure.Trailers) is not null;
 
     private static bool NothingWritten(RpcException failure) =>
         NeverArrived(failure)
         || CallMetadata.LeaderIn(failure.Trailers) is not null
-        || (failure.StatusCode == StatusCode.Unavailable && CallMetadata.DeniesWrite(failure.Trailers));
+        || (failure.StatusCode == StatusCode.Unavailable && CallMetadata.ProvesNothingWritten(failure.Trailers));
 
     private static bool NeverArrived(RpcException failure) =>
         failure.Status.DebugException is HttpRequestException
@@ -86,12 +86,12 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
                 or HttpRequestError.NameResolutionError
                 or HttpRequestError.SecureConnectionError
         }
-        || ConnectionFault.IsLasting(failure);
+        || ConnectionFault.IsPermanent(failure);
 
     private PlacementDriverException Describe(string what)
     {
         var status = lastFailure is null ? StatusCode.DeadlineExceeded
-            : ConnectionFault.IsLasting(lastFailure) ? StatusCode.Unavailable
+            : ConnectionFault.IsPermanent(lastFailure) ? StatusCode.Unavailable
             : lastFailure.StatusCode;
         var detail = lastFailure is null ? "" : ConnectionFault.Describe(lastFailure) is { } fault
             ? $"{lastNode?.Address}: {fault}"

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Client.Calls;
 /// <summary>Sets up TLS and tokens for a client's connections. The files may be replaced at run time.</summary>
 internal sealed class SecureConnections(ClientSecurity security, TimeProvider time)
 {
-    private static readonly TimeSpan TokenLife = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan TokenCacheTime = TimeSpan.FromSeconds(5);
 
     private readonly Lock sync = new();
     private X509Certificate2? certificate;
@@ -69,7 +69,7 @@ internal sealed class SecureConnections(ClientSecurity security, TimeProvider ti
     {
         lock (sync)
         {
-            if (token.Length == 0 || time.GetElapsedTime(tokenRead) > TokenLife)
+            if (token.Length == 0 || time.GetElapsedTime(tokenRead) > TokenCacheTime)
             {
                 var found = File.ReadAllText(security.TokenFile!).Trim();
                 token = found.Length > 0 && found.All(letter => letter is > ' ' and <= '~')

@@ -28,7 +28,7 @@ internal sealed class WatchPlace(WatchRequest first)
     }
 
     /// <summary>Discards an incomplete snapshot after the stream ended.</summary>
-    public void BreakOff()
+    public void DiscardPartialSnapshot()
     {
         if (inPicture)
         {

@@ -43,15 +43,15 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
             }
 
             cancellationToken.ThrowIfCancellationRequested();
-            place.BreakOff();
-            nodes.MoveOnFrom(node);
+            place.DiscardPartialSnapshot();
+            nodes.AdvancePast(node);
             await Task.Delay(pause, time, cancellationToken).ConfigureAwait(false);
             pause = pause * 2 < options.MaxBackoff ? pause * 2 : options.MaxBackoff;
         }
     }
 
     /// <summary>Creates the exception for a caller whose timeout expired.</summary>
-    public PlacementDriverException OutOfTime(TimeSpan timeout)
+    public PlacementDriverException ToTimeoutException(TimeSpan timeout)
     {
         var status = lastFailure?.StatusCode ?? StatusCode.DeadlineExceeded;
         var detail = lastFailure?.Status.Detail ?? "";

@@ -18,10 +18,10 @@ internal static class LogCheck
     public static void Run(string logPath, LogSealRecord seal, ILogger logger)
     {
         CheckVote(Path.Combine(logPath, LogFiles.NodeState), seal);
-        MendCheckpoint(Path.Combine(logPath, LogFiles.Checkpoint), seal, logger);
+        RepairCheckpoint(Path.Combine(logPath, LogFiles.Checkpoint), seal, logger);
     }
 
-    private static void MendCheckpoint(string path, LogSealRecord seal, ILogger logger)
+    private static void RepairCheckpoint(string path, LogSealRecord seal, ILogger logger)
     {
         var bytes = File.ReadAllBytes(path);
         var version = BinaryPrimitives.ReadUInt32LittleEndian(bytes);

@@ -15,16 +15,16 @@ public sealed class BeatLedger
     /// <summary>
     /// The maximum number of workers in one command. It limits how long that command delays other commands.
     /// </summary>
-    private const int MaxAtOnce = 4_096;
+    private const int MaxWorkersPerCommand = 4_096;
 
     /// <summary>
     /// The approximate limit on load data in one command. The command must reach each follower in one piece, well
     /// within an election timeout.
     /// </summary>
-    private const int MaxBytesAtOnce = 3 << 20;
+    private const int MaxBytesPerCommand = 3 << 20;
 
     /// <summary>Small changes of a worker's load are written only at every third interval.</summary>
-    private const int TimesPerLoad = 3;
+    private const int IntervalsPerLoadWrite = 3;
 
     private const long LongestIntervalMs = 10_000;
     private const int IntervalsUntilUnhealthy = 3;
@@ -41,7 +41,7 @@ public sealed class BeatLedger
 
     /// <summary>Whether the command is full, in which case more workers may be due.</summary>
     public static bool IsFull(RecordSteadyBeats beats) =>
-        beats.WorkerIds.Length >= MaxAtOnce || beats.Loads.Sum(load => (long)load.EstimateBytes()) >= MaxBytesAtOnce;
+        beats.WorkerIds.Length >= MaxWorkersPerCommand || beats.Loads.Sum(load => (long)load.EstimateBytes()) >= MaxBytesPerCommand;
 
     /// <summary>
     /// Checks whether a proposal is a steady heartbeat; see <see cref="SteadyHeartbeat.Evaluate"/>. A proposal with an
@@ -95,10 +95,10 @@ public sealed class BeatLedger
         }
 
         return due.Count == 0 ? null : Write(
-            due.OrderBy(pair => pair.Written.LastHeartbeatUnixMs).Take(MaxAtOnce),
+            due.OrderBy(pair => pair.Written.LastHeartbeatUnixMs).Take(MaxWorkersPerCommand),
             unixMs,
-            MaxBytesAtOnce,
-            pair => unixMs - loadsWritten.GetValueOrDefault(pair.Heard.Id) >= intervalMs * TimesPerLoad);
+            MaxBytesPerCommand,
+            pair => unixMs - loadsWritten.GetValueOrDefault(pair.Heard.Id) >= intervalMs * IntervalsPerLoadWrite);
     }
 
     /// <summary>

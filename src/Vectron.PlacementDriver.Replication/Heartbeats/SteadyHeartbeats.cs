@@ -24,7 +24,7 @@ internal delegate Task<(SendResult Result, PendingBatch.Stamp? Applied)> AppendP
 /// </remarks>
 internal sealed class SteadyHeartbeats
 {
-    private const int Crowd = 64;
+    private const int BusyThreshold = 64;
 
     private static readonly TimeSpan PauseForMore = TimeSpan.FromMilliseconds(5);
 
@@ -42,7 +42,7 @@ internal sealed class SteadyHeartbeats
         this.clock = clock;
         this.ledger = ledger;
         proofs = new RequestCoalescer<PlacementSnapshot?>(
-            ProveStateAsync, callers => callers < Crowd ? PauseForMore : TimeSpan.Zero, time, crowd: Crowd);
+            ProveStateAsync, callers => callers < BusyThreshold ? PauseForMore : TimeSpan.Zero, time, crowd: BusyThreshold);
     }
 
     /// <summary>Called with every command that this node receives as the leader.</summary>

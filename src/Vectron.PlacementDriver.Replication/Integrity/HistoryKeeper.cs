@@ -31,7 +31,7 @@ internal sealed class HistoryKeeper
         (this.directory, this.snapshots, this.engine) = (directory, snapshots, engine);
         (this.elections, this.gate, this.logger) = (elections, gate, logger);
         gate.ConflictFound += Record;
-        gate.Replacing += KeepAside;
+        gate.Replacing += BackUpHistory;
     }
 
     /// <summary>Why this node must not serve; empty if there is no conflict.</summary>
@@ -54,7 +54,7 @@ internal sealed class HistoryKeeper
     }
 
     /// <summary>If a conflict was found, reports the conflict and keeps this node out of elections.</summary>
-    public async Task StandAsideIfDueAsync()
+    public async Task StepDownOnConflictAsync()
     {
         if (gate.Conflict is null)
         {
@@ -65,7 +65,7 @@ internal sealed class HistoryKeeper
         IntegrityLog.HistoryConflicts(logger, directory.Identity.NodeId, Reason);
         try
         {
-            await elections.StandAsideAsync(engine.Lifetime);
+            await elections.StepDownPermanentlyAsync(engine.Lifetime);
         }
         catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
         {
@@ -84,10 +84,10 @@ internal sealed class HistoryKeeper
             IntegrityLog.ConflictNotRecorded(logger, directory.ConflictPath, e.Message);
         }
 
-        _ = StandAsideIfDueAsync();
+        _ = StepDownOnConflictAsync();
     }
 
-    private void KeepAside(SnapshotHeader header)
+    private void BackUpHistory(SnapshotHeader header)
     {
         try
         {

@@ -26,7 +26,7 @@ internal sealed class FirstStart(
     /// <summary>
     /// Logs a warning if the configured initial members are ignored because the stored member list differs from them.
     /// </summary>
-    public void WarnOfIgnoredMembers()
+    public void WarnIfInitialMembersIgnored()
     {
         var known = string.Join(',', members.Current.Sorted.Select(member => new InitialMember(member.NodeId, member.Address)));
         if (members.Current.Version != MemberList.NoVersion && known != local.InitialMembers)
@@ -40,7 +40,7 @@ internal sealed class FirstStart(
     /// </summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        var notice = long.MinValue;
+        var lastLogged = long.MinValue;
         while (members.Current.Version == MemberList.NoVersion)
         {
             var answers = await Task.WhenAll(options.InitialMembers.Select(member => AskAsync(member, cancellationToken)));
@@ -57,9 +57,9 @@ internal sealed class FirstStart(
             }
 
             problem = string.Join("; ", waiting.Select(answer => answer.Problem));
-            if (notice == long.MinValue || time.GetElapsedTime(notice) >= options.Timings.WaitingNotice)
+            if (lastLogged == long.MinValue || time.GetElapsedTime(lastLogged) >= options.Timings.WaitingNotice)
             {
-                notice = time.GetTimestamp();
+                lastLogged = time.GetTimestamp();
                 TransportLog.FirstStartWaits(logger, local.InitialMembers, problem);
             }
 
@@ -86,13 +86,13 @@ internal sealed class FirstStart(
 
         if (other.MinProtocol > LocalPeer.ProtocolVersion || other.MaxProtocol < LocalPeer.ProtocolVersion)
         {
-            return $"{name} speaks protocol {other.MinProtocol} to {other.MaxProtocol}, this node {LocalPeer.ProtocolVersion}";
+            return $"{name} speaks protocol {other.MinProtocol} to {other.MaxProtocol}, but this node speaks {LocalPeer.ProtocolVersion}";
         }
 
-        return answer.KnownIncarnations.Count > 0 ? FindAbsence(name, answer, local) : FindDifference(name, other, local);
+        return answer.KnownIncarnations.Count > 0 ? FindMembershipProblem(name, answer, local) : FindDifference(name, other, local);
     }
 
-    private static string? FindAbsence(string name, HelloResponse answer, LocalPeer local)
+    private static string? FindMembershipProblem(string name, HelloResponse answer, LocalPeer local)
     {
         var self = local.Identity;
         if (!answer.KnownIncarnations.TryGetValue(self.NodeId, out var known))
@@ -108,8 +108,8 @@ internal sealed class FirstStart(
                 : $"{name} belongs to a cluster of nodes {Ids(answer)}, but this node's -initial-members names {string.Join(", ", local.InitialIds)}";
         }
 
-        return $"{name} knows this node as {known}, but this data directory is a new one, {self.Incarnation:N}" +
-              $"{(local.Neighbours.Length > 0 ? $" beside that of {local.Neighbours}: check whether volumes were swapped" : "")}. Restore the " +
+        return $"{name} knows this node as {known}, but this data directory is new and has incarnation {self.Incarnation:N}" +
+              $"{(local.Neighbours.Length > 0 ? $". It lies next to the directory of {local.Neighbours}: check whether volumes were swapped" : "")}. Restore the " +
               $"old directory, or readmit node {self.NodeId} with incarnation {self.Incarnation:N}";
     }
 
@@ -123,7 +123,7 @@ internal sealed class FirstStart(
         }
 
         return other.InitialMembers == local.InitialMembers ? null
-            : $"{name} was started with -initial-members {other.InitialMembers}, this node with {local.InitialMembers}";
+            : $"{name} was started with -initial-members {other.InitialMembers}, but this node was started with {local.InitialMembers}";
     }
 
     private async Task<FirstStartAnswer> AskAsync(InitialMember member, CancellationToken cancellationToken)
@@ -143,7 +143,7 @@ internal sealed class FirstStart(
         catch (RpcException e)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            return new FirstStartAnswer(Identity: null, $"node {member.NodeId} at {member.Address}, {UnsentCall.FindMistake(e) ?? $"which does not answer ({e.StatusCode})"}");
+            return new FirstStartAnswer(Identity: null, $"node {member.NodeId} at {member.Address}, {UnsentCall.FindMisconfiguration(e) ?? $"which does not answer ({e.StatusCode})"}");
         }
     }
 }

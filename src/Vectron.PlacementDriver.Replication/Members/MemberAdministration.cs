@@ -71,7 +71,7 @@ public sealed class MemberAdministration
             return NotLeader;
         }
 
-        if (FindSizeFault(Current.Count) is { } fault)
+        if (FindSizeProblem(Current.Count) is { } fault)
         {
             return Refuse(fault);
         }
@@ -159,7 +159,7 @@ public sealed class MemberAdministration
     private static MemberChangeResult Refuse(string reason) => new(MemberChangeOutcome.Refused, reason);
 
     // Nodes at feature level 1 refuse to start with five initial members.
-    private string? FindSizeFault(int count) => count switch
+    private string? FindSizeProblem(int count) => count switch
     {
         >= MembershipChanges.LargestSize => $"there are {count} members: a cluster has at most five, and one more while a node is replaced",
         > 3 when featureLevel() < FeatureLevels.FiveNodes =>
@@ -186,14 +186,14 @@ public sealed class MemberAdministration
         {
             return ((await node.Hello.AskWithRetriesAsync(nodeId, address, cancellationToken)).Receiver, null);
         }
-        catch (RpcException silent)
+        catch (RpcException failure)
         {
             cancellationToken.ThrowIfCancellationRequested();
             return (null, new MemberChangeResult(
                 MemberChangeOutcome.Unreachable,
-                UnsentCall.FindMistake(silent) is { } mistake
+                UnsentCall.FindMisconfiguration(failure) is { } mistake
                     ? $"node {nodeId} at {address} cannot be reached: {mistake}"
-                    : $"nothing answers at {address} ({silent.StatusCode}): start node {nodeId} there, then retry"));
+                    : $"nothing answers at {address} ({failure.StatusCode}): start node {nodeId} there, then retry"));
         }
     }
 
@@ -202,7 +202,7 @@ public sealed class MemberAdministration
             ? Refuse($"the node at {address} is node {found?.NodeId} of cluster {found?.ClusterNumber}: correct -node-id or -cluster-id")
         : !found.Empty && found.ClusterUid != node.Local.ClusterUid
             ? Refuse($"node {nodeId} at {address} holds the data of another cluster: give it an empty -data-dir")
-        : PeerHello.FindLevelFault(found, featureLevel()) is { } fault ? Refuse(fault)
+        : PeerHello.FindFeatureLevelProblem(found, featureLevel()) is { } fault ? Refuse(fault)
         : !Guid.TryParseExact(found.Incarnation, "N", out _) ? Refuse($"node {nodeId} at {address} has no incarnation")
         : null;
 
@@ -214,7 +214,7 @@ public sealed class MemberAdministration
                 ? Refuse($"the node at {member.Address} is not node {member.NodeId} of this cluster: correct its settings")
             : found.Incarnation != member.Incarnation.ToString("N")
                 ? Refuse($"node {member.NodeId} at {member.Address} runs with incarnation {found.Incarnation}: readmit that incarnation if it is the right one")
-            : PeerHello.FindLevelFault(found, featureLevel()) is { } fault ? Refuse(fault)
+            : PeerHello.FindFeatureLevelProblem(found, featureLevel()) is { } fault ? Refuse(fault)
             : null;
     }
 }

@@ -67,22 +67,22 @@ internal sealed class MemberSurvey(RaftNode node, StatusReporter status, Replica
             var roundTrip = time.GetElapsedTime(sent);
             return Read(report, answer, time.GetUtcNow() - (roundTrip / 2), roundTrip);
         }
-        catch (RpcException silent)
+        catch (RpcException failure)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            return report with { Problem = Describe(silent), ProblemKind = KindOf(silent) };
+            return report with { Problem = Describe(failure), ProblemKind = KindOf(failure) };
         }
     }
 
     /// <summary>Explains why a member did not answer.</summary>
-    internal static string Describe(RpcException silent) => UnsentCall.IsUnknownHost(silent)
+    internal static string Describe(RpcException failure) => UnsentCall.IsUnknownHost(failure)
         ? "its host name cannot be resolved"
-        : UnsentCall.RefusalIn(silent)
-            ?? (silent.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded ? "does not answer" : silent.Status.Detail);
+        : UnsentCall.FindCertificateRejection(failure)
+            ?? (failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded ? "does not answer" : failure.Status.Detail);
 
-    private static MemberProblem KindOf(RpcException silent) =>
-        UnsentCall.RefusalIn(silent) is not null ? MemberProblem.Certificate
-        : CallGuard.IsOfOtherDirectory(silent) ? MemberProblem.OtherDirectory
+    private static MemberProblem KindOf(RpcException failure) =>
+        UnsentCall.FindCertificateRejection(failure) is not null ? MemberProblem.Certificate
+        : CallGuard.IsDirectoryMismatch(failure) ? MemberProblem.OtherDirectory
         : MemberProblem.Silent;
 
     private static MemberReport Read(MemberReport report, DescribeResponse answer, DateTimeOffset at, TimeSpan roundTrip) =>

@@ -104,7 +104,7 @@ internal sealed class MembershipChanges(
             // A restarted single node also needs this: a new member cannot catch up until the leader has an entry of
             // its own term.
             await CommitEmptyEntryAsync(cancellationToken);
-            await engine.MembersFollowedAsync();
+            await engine.SyncMembersAsync();
             return await change();
         }
         catch (Exception e) when (IsLossOfLeadership(e) && !cancellationToken.IsCancellationRequested)
@@ -166,7 +166,7 @@ internal sealed class MembershipChanges(
             return MemberChangeOutcome.Unreachable;
         }
 
-        await engine.MembersFollowedAsync();
+        await engine.SyncMembersAsync();
         ConsensusLog.MemberAdded(logger, member);
         return MemberChangeOutcome.Done;
     }
@@ -189,7 +189,7 @@ internal sealed class MembershipChanges(
             return MemberChangeOutcome.NotLeader;
         }
 
-        await engine.MembersFollowedAsync();
+        await engine.SyncMembersAsync();
         ConsensusLog.MemberRemoved(logger, member);
         return MemberChangeOutcome.Done;
     }

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Replication.Members;
 internal sealed class PeerHello(LocalPeer local, RaftTimings timings, TimeProvider time)
 {
     /// <summary>Explains why a node cannot join a cluster at this feature level, or returns null if it can.</summary>
-    public static string? FindLevelFault(NodeIdentity node, int featureLevel)
+    public static string? FindFeatureLevelProblem(NodeIdentity node, int featureLevel)
     {
         var supported = Math.Max(FeatureLevels.First, (int)node.MaxFeatureLevel);
         return supported >= featureLevel

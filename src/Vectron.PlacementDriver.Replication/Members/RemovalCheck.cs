@@ -34,7 +34,7 @@ internal sealed class RemovalCheck(RaftEngine cluster, LocalPeer local, PeerHell
             try
             {
                 var answer = await hello.AskAsync(member.NodeId, member.Address, isEmpty: false, cancellationToken);
-                if (IsOfThisCluster(answer) && answer.MembersVersion > members.Version && !Knows(answer))
+                if (BelongsToThisCluster(answer) && answer.MembersVersion > members.Version && !Knows(answer))
                 {
                     return true;
                 }
@@ -48,7 +48,7 @@ internal sealed class RemovalCheck(RaftEngine cluster, LocalPeer local, PeerHell
         return false;
     }
 
-    private bool IsOfThisCluster(HelloResponse answer) => answer.Receiver?.ClusterNumber == local.ClusterNumber;
+    private bool BelongsToThisCluster(HelloResponse answer) => answer.Receiver?.ClusterNumber == local.ClusterNumber;
 
     private bool Knows(HelloResponse answer) =>
         answer.KnownIncarnations.TryGetValue(local.Identity.NodeId, out var incarnation)

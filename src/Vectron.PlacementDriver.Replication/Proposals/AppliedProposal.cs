@@ -4,5 +4,5 @@ namespace Vectron.PlacementDriver.Replication.Proposals;
 
 /// <summary>The result of a proposal.</summary>
 /// <param name="Outcome">The state machine's answer.</param>
-/// <param name="Index">The log index at which it was applied.</param>
+/// <param name="Index">The log index at which the proposal was applied.</param>
 internal readonly record struct AppliedProposal(CommandOutcome Outcome, long Index);

@@ -17,8 +17,8 @@ internal sealed class ElectionControl(RaftEngine cluster) : IDisposable
     private const int NoWaitMs = 0;
     private const int MaxTries = 10;
 
-    private readonly SemaphoreSlim turn = new(1);
-    private bool aside;
+    private readonly SemaphoreSlim stateLock = new(1);
+    private bool isExcluded;
 
     /// <summary>
     /// Starts an election now instead of waiting for the election timeout. To win, the node still needs a majority of
@@ -29,9 +29,9 @@ internal sealed class ElectionControl(RaftEngine cluster) : IDisposable
     /// </param>
     /// <param name="cancellationToken">Cancels the operation.</param>
     /// <returns>False if this node is the leader, is excluded from elections, or is in another term.</returns>
-    public async Task<bool> StandNowAsync(long term, CancellationToken cancellationToken)
+    public async Task<bool> StartElectionAsync(long term, CancellationToken cancellationToken)
     {
-        await turn.WaitAsync(cancellationToken);
+        await stateLock.WaitAsync(cancellationToken);
         try
         {
             if (!cluster.LeadershipToken.IsCancellationRequested || cluster.AuditTrail.Term != term)
@@ -39,7 +39,7 @@ internal sealed class ElectionControl(RaftEngine cluster) : IDisposable
                 return false;
             }
 
-            cluster.WasAskedToStandIn(term);
+            cluster.RecordTimeoutNow(term);
 
             // Leaving standby starts a timer with the field's current value. The field is then restored, so that the
             // election gets the full timeout.
@@ -51,54 +51,54 @@ internal sealed class ElectionControl(RaftEngine cluster) : IDisposable
         }
         finally
         {
-            _ = turn.Release();
+            _ = stateLock.Release();
         }
     }
 
     /// <summary>Keeps this node out of elections until <see cref="ReturnAsync"/>. It still follows and votes.</summary>
-    public async Task KeepOutAsync(CancellationToken cancellationToken)
+    public async Task SuspendElectionsAsync(CancellationToken cancellationToken)
     {
-        await turn.WaitAsync(cancellationToken);
+        await stateLock.WaitAsync(cancellationToken);
         try
         {
             await EnterStandbyAsync(cancellationToken);
         }
         finally
         {
-            _ = turn.Release();
+            _ = stateLock.Release();
         }
     }
 
     /// <summary>Lets this node start elections again, unless it was excluded permanently.</summary>
     public async Task ReturnAsync(CancellationToken cancellationToken)
     {
-        await turn.WaitAsync(cancellationToken);
+        await stateLock.WaitAsync(cancellationToken);
         try
         {
-            if (!aside)
+            if (!isExcluded)
             {
                 _ = await cluster.RevertToNormalModeAsync(cancellationToken);
             }
         }
         finally
         {
-            _ = turn.Release();
+            _ = stateLock.Release();
         }
     }
 
     /// <summary>Gives up leadership and never leads again in this process.</summary>
-    public async Task StandAsideAsync(CancellationToken cancellationToken)
+    public async Task StepDownPermanentlyAsync(CancellationToken cancellationToken)
     {
-        await turn.WaitAsync(cancellationToken);
+        await stateLock.WaitAsync(cancellationToken);
         try
         {
-            aside = true;
+            isExcluded = true;
             _ = await cluster.GiveUpLeadershipAsync(cancellationToken);
             await EnterStandbyAsync(cancellationToken);
         }
         finally
         {
-            _ = turn.Release();
+            _ = stateLock.Release();
         }
     }
 
@@ -121,7 +121,7 @@ internal sealed class ElectionControl(RaftEngine cluster) : IDisposable
     }
 
     /// <inheritdoc/>
-    public void Dispose() => turn.Dispose();
+    public void Dispose() => stateLock.Dispose();
 
     // DotNext ignores the call if the node's role changes while the call waits for the lock, for example at the end of
     // an election. So retry.

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 internal sealed class EntryGate
 {
     private readonly Lock sync = new();
-    private int underWay;
+    private int inFlight;
     private TaskCompletionSource? idle;
 
     /// <summary>
@@ -18,7 +18,7 @@ internal sealed class EntryGate
     {
         lock (sync)
         {
-            underWay += idle is null ? 1 : 0;
+            inFlight += idle is null ? 1 : 0;
             return idle is null;
         }
     }
@@ -28,7 +28,7 @@ internal sealed class EntryGate
     {
         lock (sync)
         {
-            if (--underWay == 0)
+            if (--inFlight == 0)
             {
                 _ = idle?.TrySetResult();
             }
@@ -43,7 +43,7 @@ internal sealed class EntryGate
         lock (sync)
         {
             idle ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            if (underWay == 0)
+            if (inFlight == 0)
             {
                 _ = idle.TrySetResult();
             }

@@ -16,8 +16,8 @@ internal sealed class FollowerReplicator : IDisposable
 
     // Limit the requests in flight to a slow or silent member. DotNext's heartbeats queue behind them and must be
     // answered well within an election timeout.
-    private const int MaxUnderWay = 64;
-    private const long MaxBytesUnderWay = 256 << 10;
+    private const int MaxInFlight = 64;
+    private const long MaxBytesInFlight = 256 << 10;
 
     private readonly IRaftEngine engine;
     private readonly TimeProvider time;
@@ -123,8 +123,8 @@ internal sealed class FollowerReplicator : IDisposable
         if (engine.Term != term
             || engine.LeadershipToken.IsCancellationRequested
             || Appends.SentIndexIn(term) is not { } sent
-            || Appends.UnderWay >= MaxUnderWay
-            || Appends.BytesUnderWay >= MaxBytesUnderWay)
+            || Appends.InFlight >= MaxInFlight
+            || Appends.BytesInFlight >= MaxBytesInFlight)
         {
             return false;
         }
@@ -141,7 +141,7 @@ internal sealed class FollowerReplicator : IDisposable
     }
 
     // Only requests with entries count. Heartbeats and commit updates are answered at once, so entries need not wait for them.
-    private TimeSpan UntilEntries() => Appends.EntriesUnderWay == 0 ? TimeSpan.Zero : Pace - time.GetElapsedTime(lastSent);
+    private TimeSpan UntilEntries() => Appends.EntriesInFlight == 0 ? TimeSpan.Zero : Pace - time.GetElapsedTime(lastSent);
 
     // The next entry normally carries the commit index. If no entry follows soon, send the index alone. Waiting for the
     // next heartbeat would delay the watchers on that member.

@@ -11,24 +11,24 @@ internal sealed class LeaderWatch(TimeProvider? time = null) : IDisposable
 
     // When the leader was lost. A node starts without a leader.
     private long lostAt = (time ?? TimeProvider.System).GetTimestamp();
-    private volatile bool isLed;
+    private volatile bool isLeaderKnown;
 
     /// <summary>Cancelled at the next change of leader.</summary>
     public CancellationToken UntilChange => Volatile.Read(ref untilChange).Token;
 
     /// <summary>Whether no leader has been known for longer than the given time.</summary>
-    public bool HasNoneFor(TimeSpan longest) => !isLed && time.GetElapsedTime(Volatile.Read(ref lostAt)) > longest;
+    public bool IsLeaderlessFor(TimeSpan longest) => !isLeaderKnown && time.GetElapsedTime(Volatile.Read(ref lostAt)) > longest;
 
     /// <summary>Signals a change of leader. Called under Raft's lock, so waiting callers continue on other threads.</summary>
     /// <param name="hasLeader">Whether a leader is known.</param>
     public void Signal(bool hasLeader = true)
     {
-        if (isLed && !hasLeader)
+        if (isLeaderKnown && !hasLeader)
         {
             Volatile.Write(ref lostAt, time.GetTimestamp());
         }
 
-        isLed = hasLeader;
+        isLeaderKnown = hasLeader;
         // The old source is not disposed, because callers may still link to its token. It has no timer, so nothing
         // leaks.
         var ended = Interlocked.Exchange(ref untilChange, new CancellationTokenSource());

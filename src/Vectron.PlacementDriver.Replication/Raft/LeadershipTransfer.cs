@@ -30,7 +30,7 @@ internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, El
 
     /// <summary>Transfers leadership and continues as a follower that may lead again.</summary>
     public Task<bool> TransferAsync(CancellationToken cancellationToken) =>
-        JoinAsync(() => HandOverAndReturnAsync(cancellationToken), cancellationToken);
+        JoinAsync(() => HandOverAndResumeAsync(cancellationToken), cancellationToken);
 
     // Run one transfer at a time. Otherwise the first transfer to finish would reopen the entry gate and re-enable
     // elections while the second is still running.
@@ -69,7 +69,7 @@ internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, El
         }
     }
 
-    private async Task<bool> HandOverAndReturnAsync(CancellationToken cancellationToken)
+    private async Task<bool> HandOverAndResumeAsync(CancellationToken cancellationToken)
     {
         if (cluster.LeadershipToken.IsCancellationRequested)
         {
@@ -100,7 +100,7 @@ internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, El
             shortly.CancelAfter(cluster.ElectionTimeout);
             await entries.CloseAsync().WaitAsync(shortly.Token);
             return await FindSuccessorAsync(shortly.Token) is { } successor
-                && await GiveToAsync(successor, cancellationToken);
+                && await TransferToAsync(successor, cancellationToken);
         }
         catch (Exception e) when (e is OperationCanceledException or NotLeaderException or QuorumUnreachableException or TimeoutException)
         {
@@ -132,7 +132,7 @@ internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, El
         }
     }
 
-    private async Task<bool> GiveToAsync(PeerMember successor, CancellationToken cancellationToken)
+    private async Task<bool> TransferToAsync(PeerMember successor, CancellationToken cancellationToken)
     {
         var term = cluster.LeadershipTerm;
         if (!await cluster.GiveUpLeadershipAsync(cancellationToken))
@@ -140,7 +140,7 @@ internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, El
             return false;
         }
 
-        await candidacy.KeepOutAsync(cancellationToken);
+        await candidacy.SuspendElectionsAsync(cancellationToken);
         ConsensusLog.HandedOver(logger, local.Identity.NodeId, successor.Identity.NodeId);
         var longest = cluster.ElectionTimeout * TimeoutsWithoutLeader;
         using (candidacy.VoteAtOnce())

@@ -20,7 +20,7 @@ internal sealed partial class RaftEngine
     public bool WasRemoved => Volatile.Read(ref removedIn) is not MemberList.NoVersion and var version && version == members.Current.Version;
 
     /// <summary>Completes once Raft uses the newest member list that was saved.</summary>
-    public Task MembersFollowedAsync()
+    public Task SyncMembersAsync()
     {
         var turn = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         return changes.Writer.TryWrite(turn) ? turn.Task : Task.CompletedTask;
@@ -33,7 +33,7 @@ internal sealed partial class RaftEngine
     {
         if (await members.SaveConfigurationAsync(list, version, LifecycleToken))
         {
-            await MembersFollowedAsync();
+            await SyncMembersAsync();
         }
     }
 
@@ -62,33 +62,33 @@ internal sealed partial class RaftEngine
 
     // A new list proves that the previous list is committed. A node that acknowledges the new list must already use the
     // previous list to count majorities, so adopt the previous list now instead of waiting for the state machine.
-    private async ValueTask<Result<ReplicationStatus>> FollowListsAsync(ValueTask<Result<ReplicationStatus>> taking)
+    private async ValueTask<Result<ReplicationStatus>> AdoptMemberListsAsync(ValueTask<Result<ReplicationStatus>> taking)
     {
         var result = await taking;
-        await FollowListsInLogAsync(LifecycleToken);
+        await AdoptCommittedListsAsync(LifecycleToken);
         return result;
     }
 
-    private async Task FollowListsInLogAsync(CancellationToken cancellationToken)
+    private async Task AdoptCommittedListsAsync(CancellationToken cancellationToken)
     {
         await ListsInLog.SaveCommittedAsync(log, members, cancellationToken);
-        await MembersFollowedAsync();
+        await SyncMembersAsync();
     }
 
     // Called while the log applies entries. Waiting for Raft's lock here would deadlock with an append that waits for the log.
     private ValueTask OnMembersChangedAsync(IClusterConfiguration<PeerIdentity> configuration, CancellationToken cancellationToken)
     {
-        _ = MembersFollowedAsync();
+        _ = SyncMembersAsync();
         return ValueTask.CompletedTask;
     }
 
-    private async Task FollowChangesAsync()
+    private async Task ProcessMemberChangesAsync()
     {
         await foreach (var turn in changes.Reader.ReadAllAsync())
         {
             try
             {
-                await FollowMembersAsync(members.Current, LifecycleToken);
+                await ApplyMemberListAsync(members.Current, LifecycleToken);
                 _ = turn.TrySetResult();
             }
             catch (OperationCanceledException)
@@ -105,7 +105,7 @@ internal sealed partial class RaftEngine
         }
     }
 
-    private async Task FollowMembersAsync(MemberConfiguration list, CancellationToken cancellationToken)
+    private async Task ApplyMemberListAsync(MemberConfiguration list, CancellationToken cancellationToken)
     {
         var wasAdmitted = TryGetMember(local.Identity.MemberId) is not null;
         await using (var scope = await ChangeConfigurationAsync(cancellationToken))

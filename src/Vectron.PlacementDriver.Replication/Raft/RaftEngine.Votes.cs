@@ -10,13 +10,13 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// <summary>Handles this node's part in elections, as a candidate and as a voter.</summary>
 internal sealed partial class RaftEngine
 {
-    private long askedToStandIn = -2;
+    private long timeoutNowTerm = -2;
 
     /// <summary>Decides how long this node waits for pre-votes and votes.</summary>
     public VoteRounds VoteRounds { get; }
 
     /// <summary>Records that the leader of a term has resigned and asked this node to stand for election.</summary>
-    public void WasAskedToStandIn(long term) => Volatile.Write(ref askedToStandIn, term);
+    public void RecordTimeoutNow(long term) => Volatile.Write(ref timeoutNowTerm, term);
 
     /// <summary>
     /// Creates a candidate's vote request. It includes the candidate's member list, for voters that do not know
@@ -30,7 +30,7 @@ internal sealed partial class RaftEngine
             Term = term,
             LastIndex = lastIndex,
             LastTerm = lastTerm,
-            AskedToStand = term - Volatile.Read(ref askedToStandIn) is 0 or 1, // A pre-vote carries the old term, a vote the new one.
+            AskedToStand = term - Volatile.Read(ref timeoutNowTerm) is 0 or 1, // A pre-vote carries the old term, a vote the new one.
         };
         if (list.Version > 0)
         {

@@ -98,9 +98,9 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
     public override async Task StartAsync(CancellationToken cancellationToken = default)
     {
         IRaftCluster.SetConfigurationStorage(AuditTrail, members);
-        await FollowMembersAsync(members.Current, cancellationToken);
+        await ApplyMemberListAsync(members.Current, cancellationToken);
         members.ConfigurationChanged += OnMembersChangedAsync;
-        following = FollowChangesAsync();
+        following = ProcessMemberChangesAsync();
         if (Members.Count == 1 && !Members.Single().IsRemote)
         {
             // DotNext would let a single node resume its old term, although entries that it wrote in that term may have
@@ -109,7 +109,7 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
         }
 
         await base.StartAsync(cancellationToken);
-        await FollowListsInLogAsync(cancellationToken);
+        await AdoptCommittedListsAsync(cancellationToken);
         IsServing = true;
         StartFollowing();
     }
@@ -153,7 +153,7 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
         var taking = AppendEntriesAsync(
             IdOf(caller), request.Term, new WireEntryProducer(request.Entries, overlap.Skipped),
             overlap.PrevIndex, overlap.PrevTerm, request.CommitIndex, stateVersion: 0, LifecycleToken);
-        return HasMemberList(request) ? FollowListsAsync(taking) : taking;
+        return HasMemberList(request) ? AdoptMemberListsAsync(taking) : taking;
     }
 
     /// <summary>Installs a snapshot: first the member list, then the state.</summary>

@@ -161,7 +161,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     /// <exception cref="DataDirectoryException">The log is damaged.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        FirstStart.WarnOfIgnoredMembers();
+        FirstStart.WarnIfInitialMembersIgnored();
         if (options.InitialMembers.Length == 1 && members.Current.Version == MemberList.NoVersion)
         {
             // A single node forms the cluster by itself.
@@ -171,7 +171,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         Engine.LeadershipChanged += PublishMembersWhenDue;
         StateMachine.SnapshotFailed += StartLeadershipTransfer;
         await Engine.StartAsync(cancellationToken);
-        await History.StandAsideIfDueAsync();
+        await History.StepDownOnConflictAsync();
         background = Task.WhenAll(
             watchdog.RunAsync(Lifetime),
             StopQuietlyAsync(FirstStart.RunAsync(Lifetime)),
@@ -236,7 +236,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         {
             // Step down even if the write failed. As the leader, this node would return wrong outcomes to the callers
             // of every node.
-            await elections.StandAsideAsync(cancellationToken);
+            await elections.StepDownPermanentlyAsync(cancellationToken);
         }
     }
 

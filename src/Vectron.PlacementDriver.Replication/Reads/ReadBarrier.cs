@@ -12,12 +12,12 @@ namespace Vectron.PlacementDriver.Replication.Reads;
 /// </summary>
 internal sealed class ReadBarrier
 {
-    private const int Crowd = 256;
+    private const int BusyThreshold = 256;
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan AskDeadline = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ApplyLimit = TimeSpan.FromSeconds(20);
-    private static readonly TimeSpan PauseAfterCrowd = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan PauseWhenBusy = TimeSpan.FromMilliseconds(1);
 
     private readonly IConsensus node;
     private readonly ReplicatedPlacement placement;
@@ -35,7 +35,7 @@ internal sealed class ReadBarrier
         this.whyUnavailable = whyUnavailable;
         this.time = time;
         rounds = new RequestCoalescer<Task<PlacementSnapshot>?>(
-            FindStateAsync, callers => callers > Crowd ? PauseAfterCrowd : TimeSpan.Zero, time, "here");
+            FindStateAsync, callers => callers > BusyThreshold ? PauseWhenBusy : TimeSpan.Zero, time, "here");
     }
 
     /// <summary>

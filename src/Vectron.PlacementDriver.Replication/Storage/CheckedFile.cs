@@ -55,7 +55,7 @@ internal static class CheckedFile
         if (found > version)
         {
             throw new DataDirectoryException(
-                $"{name} has version {found}, this program knows versions up to {version}: run the newer program");
+                $"{name} has version {found}, but this program knows versions up to {version}: run the newer program");
         }
 
         var json = bytes[(end + 1)..];

@@ -141,7 +141,7 @@ internal sealed class DataDirectory : IDisposable
         }
         else if (LearnedClusterUid != uid)
         {
-            throw DataDirectoryException.Damaged($"{UidPath} belongs to cluster {LearnedClusterUid}, the log to cluster {uid}");
+            throw DataDirectoryException.Damaged($"{UidPath} belongs to cluster {LearnedClusterUid}, but the log belongs to cluster {uid}");
         }
     }
 
@@ -161,7 +161,7 @@ internal sealed class DataDirectory : IDisposable
     {
         _ = Directory.CreateDirectory(SnapshotPath);
         DurableFile.DeleteDirectory(UnfinishedLogPath); // An interrupted conversion may have filled the disk.
-        RequireEverythingMarked();
+        RequireMarkedFiles();
         RefuseQuarantined();
         if (File.Exists(IdentityPath))
         {
@@ -177,7 +177,7 @@ internal sealed class DataDirectory : IDisposable
         {
             throw new DataDirectoryException(
                 $"data directory {Path} belongs to node {Identity.NodeId} of cluster {Identity.ClusterNumber}, " +
-                $"this is node {nodeId} of cluster {clusterNumber}: correct -data-dir, -node-id or -cluster-id");
+                $"but this is node {nodeId} of cluster {clusterNumber}: correct -data-dir, -node-id or -cluster-id");
         }
 
         if (File.Exists(UidPath))
@@ -208,7 +208,7 @@ internal sealed class DataDirectory : IDisposable
     private DirectoryMarker? ReadMarker() =>
         IsMarked ? CheckedFile.Read(MarkerPath, MarkerKind, MarkerVersion, StorageJson.Default.DirectoryMarker) : null;
 
-    private void RequireEverythingMarked()
+    private void RequireMarkedFiles()
     {
         var marker = ReadMarker();
         if (marker is null)

@@ -10,11 +10,11 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 internal sealed class DiskWatch(ReplicationOptions options, TimeProvider time, ILogger logger)
 {
     // A single slow write happens on any busy machine.
-    private const int WritesWorthReporting = 3;
-    private const int ThreadsThatWaitForTheDisk = 4;
+    private const int MinSlowWrites = 3;
+    private const int BlockedThreadReserve = 4;
     private const long NotWriting = long.MinValue;
 
-    private static readonly TimeSpan Memory = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan ReportWindow = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan PauseBetweenWarnings = TimeSpan.FromMinutes(1);
 
     private readonly Queue<(long At, TimeSpan Took)> slow = new();
@@ -36,7 +36,7 @@ internal sealed class DiskWatch(ReplicationOptions options, TimeProvider time, I
         {
             lock (slow)
             {
-                return slow.Count == WritesWorthReporting && time.GetElapsedTime(slow.Peek().At) <= Memory
+                return slow.Count == MinSlowWrites && time.GetElapsedTime(slow.Peek().At) <= ReportWindow
                     ? string.Create(
                         CultureInfo.InvariantCulture,
                         $"recent writes to the log took up to {slow.Max(write => write.Took).TotalMilliseconds:F0} ms, and should take less than {options.Timings.SlowWrite.TotalMilliseconds:F0} ms")
@@ -67,7 +67,7 @@ internal sealed class DiskWatch(ReplicationOptions options, TimeProvider time, I
         lock (slow)
         {
             slow.Enqueue((now, took));
-            if (slow.Count > WritesWorthReporting)
+            if (slow.Count > MinSlowWrites)
             {
                 _ = slow.Dequeue();
             }
@@ -85,6 +85,6 @@ internal sealed class DiskWatch(ReplicationOptions options, TimeProvider time, I
     private static void ReserveThreads()
     {
         ThreadPool.GetMinThreads(out var workers, out var ports);
-        _ = ThreadPool.SetMinThreads(Math.Max(workers, Environment.ProcessorCount + ThreadsThatWaitForTheDisk), ports);
+        _ = ThreadPool.SetMinThreads(Math.Max(workers, Environment.ProcessorCount + BlockedThreadReserve), ports);
     }
 }

@@ -20,7 +20,7 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// <para>
 /// Apply time matters too, because a restart must replay the log, and just a few entries may place a million shards. A
 /// snapshot is due when the apply time exceeds both <see cref="ReplayAllowance"/> and the duration of the last
-/// snapshot. For a large state, the limit drops to <see cref="RestingReplayAllowance"/> once the last snapshot is at
+/// snapshot. For a large state, the limit drops to <see cref="IdleReplayAllowance"/> once the last snapshot is at
 /// least 30 seconds old and its age is at least ten times the time it took to write. This lets an idle cluster restart
 /// quickly.
 /// </para>
@@ -31,7 +31,7 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
     private const int LeastShareOfSnapshot = 4;
 
     private static readonly TimeSpan ReplayAllowance = TimeSpan.FromSeconds(4);
-    private static readonly TimeSpan RestingReplayAllowance = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan IdleReplayAllowance = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan MinRest = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(5);
 
@@ -191,7 +191,7 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
 
     private bool IsReplayLong()
     {
-        if (appliedSinceCapture < RestingReplayAllowance)
+        if (appliedSinceCapture < IdleReplayAllowance)
         {
             return false;
         }

@@ -50,7 +50,7 @@ internal sealed record SnapshotFileHeader(long Index, long Term, long Length, st
         if (version > Version)
         {
             throw new DataDirectoryException(
-                $"{name} has version {version}, this program knows versions up to {Version}: run the newer program");
+                $"{name} has version {version}, but this program knows versions up to {Version}: run the newer program");
         }
 
         return TryNumber(parts[2], out var index) && TryNumber(parts[3], out var term) && TryNumber(parts[4], out var length)

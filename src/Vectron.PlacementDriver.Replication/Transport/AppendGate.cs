@@ -66,7 +66,7 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
         try
         {
             RequireOrder(request);
-            RequireOneHistory(await HistoryCheck.FindAsync(engine, request, caller.From, cancellationToken));
+            RequireSameHistory(await HistoryCheck.FindAsync(engine, request, caller.From, cancellationToken));
             ReplicationMetrics.AppendsReceived.Add(1);
             var overlap = await AppendOverlap.FindAsync(engine, request, cancellationToken);
             if (overlap.Skipped > 0)
@@ -101,7 +101,7 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
         await gate.WaitAsync(cancellationToken);
         try
         {
-            RequireOneHistory(await HistoryCheck.FindAsync(engine, header, caller.From, cancellationToken));
+            RequireSameHistory(await HistoryCheck.FindAsync(engine, header, caller.From, cancellationToken));
             if (header.Term >= engine.Term && header.SnapshotIndex <= engine.CommitIndex)
             {
                 return new InstallSnapshotResponse { Term = engine.Term, Outcome = AppendOutcome.Replicated };
@@ -131,7 +131,7 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
     /// <inheritdoc />
     public void Dispose() => gate.Dispose();
 
-    private void RequireOneHistory(HistoryConflict? found)
+    private void RequireSameHistory(HistoryConflict? found)
     {
         if (found is not null && conflict is null)
         {

@@ -27,9 +27,9 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
 
     private readonly SemaphoreSlim sendLock = new(1);
     private readonly FollowerProgress position = new();
-    private int underWay;
-    private int entriesUnderWay;
-    private long bytesUnderWay;
+    private int inFlight;
+    private int entriesInFlight;
+    private long bytesInFlight;
     private long commitSent;
 
     /// <summary>Raised when a request of the replicator or of a round was answered or has failed. Handlers must only signal.</summary>
@@ -45,13 +45,13 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     public long MatchIndex => position.MatchIndex;
 
     /// <summary>The number of unanswered requests.</summary>
-    public int UnderWay => Volatile.Read(ref underWay);
+    public int InFlight => Volatile.Read(ref inFlight);
 
     /// <summary>The number of unanswered requests with entries, which the member has to write to disk before it answers.</summary>
-    public int EntriesUnderWay => Volatile.Read(ref entriesUnderWay);
+    public int EntriesInFlight => Volatile.Read(ref entriesInFlight);
 
     /// <summary>The total size of the unanswered requests.</summary>
-    public long BytesUnderWay => Interlocked.Read(ref bytesUnderWay);
+    public long BytesInFlight => Interlocked.Read(ref bytesInFlight);
 
     /// <summary>The highest commit index that was sent to the member.</summary>
     public long CommitSent => Interlocked.Read(ref commitSent);
@@ -214,9 +214,9 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         using var span = traced.StartAppend(request.PrevIndex, request.Entries.Count, peer.NodeId);
         request.Traceparent = span?.Id ?? string.Empty;
         var (start, size, hasEntries) = (Stopwatch.GetTimestamp(), request.CalculateSize(), Math.Min(request.Entries.Count, 1));
-        _ = Interlocked.Increment(ref underWay);
-        _ = Interlocked.Add(ref entriesUnderWay, hasEntries);
-        _ = Interlocked.Add(ref bytesUnderWay, size);
+        _ = Interlocked.Increment(ref inFlight);
+        _ = Interlocked.Add(ref entriesInFlight, hasEntries);
+        _ = Interlocked.Add(ref bytesInFlight, size);
         try
         {
             var answering = channel.AppendEntriesAsync(request, cancellationToken);
@@ -232,9 +232,9 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         }
         finally
         {
-            _ = Interlocked.Add(ref bytesUnderWay, -size);
-            _ = Interlocked.Add(ref entriesUnderWay, -hasEntries);
-            _ = Interlocked.Decrement(ref underWay);
+            _ = Interlocked.Add(ref bytesInFlight, -size);
+            _ = Interlocked.Add(ref entriesInFlight, -hasEntries);
+            _ = Interlocked.Decrement(ref inFlight);
             Answered?.Invoke();
         }
     }

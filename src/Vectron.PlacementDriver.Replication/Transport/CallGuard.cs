@@ -13,7 +13,7 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
     private const string OtherDirectoryKey = "vectron-other-directory";
 
     // Nodes of the first release send no trailer, so their refusal is recognized by this text.
-    private const string OtherDirectoryWords = "its data directory is not the one that was admitted";
+    private const string OtherDirectoryText = "its data directory is not the one that was admitted";
 
     private string lastRefusal = string.Empty;
 
@@ -21,7 +21,7 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
     /// <exception cref="RpcException">FAILED_PRECONDITION or INVALID_ARGUMENT, naming both sides.</exception>
     public PeerCaller RequireMember(ServerCallContext context)
     {
-        var caller = RequireBothEnds(context);
+        var caller = RequireMatchingIdentities(context);
         var members = local.Members;
         if (!local.IsAdmitted)
         {
@@ -40,7 +40,7 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
     /// <exception cref="RpcException">FAILED_PRECONDITION or INVALID_ARGUMENT, naming both sides.</exception>
     public PeerCaller RequireLeader(ServerCallContext context)
     {
-        var caller = RequireBothEnds(context);
+        var caller = RequireMatchingIdentities(context);
         var members = local.Members;
         if (caller.MembersVersion < 0)
         {
@@ -56,11 +56,11 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
 
     /// <summary>Checks a call that changes nothing, and that a node may make before it is admitted.</summary>
     /// <exception cref="RpcException">FAILED_PRECONDITION or INVALID_ARGUMENT, naming both sides.</exception>
-    public void RequireSameDirectories(ServerCallContext context) => _ = RequireBothEnds(context);
+    public void RequireSameDirectories(ServerCallContext context) => _ = RequireMatchingIdentities(context);
 
     private string Here => $"node {local.Identity.NodeId} ({local.Identity.Incarnation:N})";
 
-    private PeerCaller RequireBothEnds(ServerCallContext context)
+    private PeerCaller RequireMatchingIdentities(ServerCallContext context)
     {
         var caller = PeerMetadata.Read(context.RequestHeaders);
         if (context.GetHttpContext().Features.Get<AuthenticatedNode>() is { } proven && proven.NodeId != caller.From)
@@ -70,21 +70,21 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
 
         if (caller.Cluster != local.ClusterNumber)
         {
-            throw Refuse($"{Here} belongs to cluster {local.ClusterNumber}, but the caller, node {caller.From}, to cluster {caller.Cluster}");
+            throw Refuse($"{Here} belongs to cluster {local.ClusterNumber}, but node {caller.From} is calling from cluster {caller.Cluster}");
         }
 
         if (caller.ClusterUid.Length > 0 && local.ClusterUid.Length > 0 && caller.ClusterUid != local.ClusterUid)
         {
-            throw Refuse($"{Here} belongs to cluster {local.ClusterUid}, but the caller, node {caller.From}, to cluster {caller.ClusterUid}");
+            throw Refuse($"{Here} belongs to cluster {local.ClusterUid}, but node {caller.From} is calling from cluster {caller.ClusterUid}");
         }
 
         if (caller.To != local.Identity.NodeId)
         {
-            throw Refuse($"this is {Here}, but the caller, node {caller.From}, wants node {caller.To}: correct the addresses");
+            throw Refuse($"this is {Here}, but calling node {caller.From} wants node {caller.To}: correct the addresses");
         }
 
         return caller.ToIncarnation == local.Identity.Incarnation ? caller : throw RefuseDirectory(
-            $"this is {Here}, but the caller, node {caller.From}, knows it as {caller.ToIncarnation:N}: its data directory is " +
+            $"this is {Here}, but calling node {caller.From} knows it as {caller.ToIncarnation:N}: its data directory is " +
             $"not the one that was admitted. Restore that directory, or readmit node {local.Identity.NodeId} " +
             $"with incarnation {local.Identity.Incarnation:N}");
     }
@@ -96,9 +96,9 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
         : $"node {caller.From} ({caller.FromIncarnation:N}) is not a member of the cluster that {Here} knows";
 
     /// <summary>Whether a node refused a call because its data directory is not the one that the caller knows.</summary>
-    public static bool IsOfOtherDirectory(RpcException refusal) =>
+    public static bool IsDirectoryMismatch(RpcException refusal) =>
         refusal.Trailers.Get(OtherDirectoryKey) is not null
-        || refusal.Status.Detail.Contains(OtherDirectoryWords, StringComparison.Ordinal);
+        || refusal.Status.Detail.Contains(OtherDirectoryText, StringComparison.Ordinal);
 
     private RpcException RefuseDirectory(string reason) =>
         new(Refuse(reason).Status, new Metadata { { OtherDirectoryKey, local.Identity.Incarnation.ToString("N") } });

@@ -27,7 +27,7 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
     private readonly Client bulkClient;
     private readonly Lock streaming = new();
     private AppendStream? stream;
-    private Identification? streamsAs;
+    private Identification? streamIdentity;
     private Identification? identification;
 
     /// <summary>Creates the channel. It connects on first use.</summary>
@@ -171,11 +171,11 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
         lock (streaming)
         {
             var identity = Identify();
-            if (stream is null or { HasFailed: true } || (streamsAs != identity && stream.IsIdle))
+            if (stream is null or { HasFailed: true } || (streamIdentity != identity && stream.IsIdle))
             {
                 stream?.Dispose();
                 stream = new AppendStream(controlClient.StreamEntries(new CallOptions(identity.Metadata)), timings.Append, time);
-                streamsAs = identity;
+                streamIdentity = identity;
             }
 
             return stream;

@@ -23,7 +23,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IElec
     // DotNext commits the median index of the first answers that form a majority. In a larger cluster, that is safe
     // only if each answer covers the whole round. An answer to a snapshot, or to part of a long list of entries, covers
     // only part of the round.
-    private const int LargestSizeThatCountsParts = 3;
+    private const int MaxMembersForPartialAnswers = 3;
 
     private readonly RaftEngine cluster;
     private readonly AppendSender? appends;
@@ -130,7 +130,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IElec
             }
 
             // After a refused append there is no sent index, so DotNext can go back as far as it needs to.
-            if (cluster.Members.Count > LargestSizeThatCountsParts && appends?.SentIndexIn(term) is { } sent)
+            if (cluster.Members.Count > MaxMembersForPartialAnswers && appends?.SentIndexIn(term) is { } sent)
             {
                 replication.NextIndex = Math.Max(replication.NextIndex, Math.Min(sent, appends.MatchIndexIn(term)) + 1);
             }
@@ -243,7 +243,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IElec
 
     // Keeps DotNext from counting a partial answer towards a commit. The pipeline counts it instead.
     private HeartbeatResult Uncounted(HeartbeatResult result) =>
-        result is HeartbeatResult.ReplicatedWithLeaderTerm && cluster.Members.Count > LargestSizeThatCountsParts
+        result is HeartbeatResult.ReplicatedWithLeaderTerm && cluster.Members.Count > MaxMembersForPartialAnswers
             ? HeartbeatResult.Replicated
             : result;
 

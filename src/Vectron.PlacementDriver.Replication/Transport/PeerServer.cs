@@ -107,7 +107,7 @@ internal sealed class PeerServer(
         _ = guard.RequireMember(context);
         return new StandForElectionResponse
         {
-            Standing = await candidacy.StandNowAsync(request.Term, context.CancellationToken),
+            Standing = await candidacy.StartElectionAsync(request.Term, context.CancellationToken),
         };
     }
 

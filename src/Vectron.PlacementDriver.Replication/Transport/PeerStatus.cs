@@ -37,7 +37,7 @@ internal sealed class PeerStatus(PeerIdentity peer, ILogger logger)
         else if (changed && failure is not OperationCanceledException)
         {
             var reason = failure is not RpcException rpc ? failure.Message
-                : UnsentCall.FindMistake(rpc) ?? $"{rpc.StatusCode}: {rpc.Status.Detail}";
+                : UnsentCall.FindMisconfiguration(rpc) ?? $"{rpc.StatusCode}: {rpc.Status.Detail}";
             TransportLog.PeerSilent(logger, peer.NodeId, peer.Address, reason);
         }
     }

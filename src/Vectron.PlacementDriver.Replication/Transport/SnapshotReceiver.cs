@@ -136,7 +136,7 @@ internal sealed class SnapshotReceiver(
         {
             throw PeerRequestCheck.Invalid(
                 $"the header says index {header.SnapshotIndex}, term {header.SnapshotTerm}, " +
-                $"the snapshot index {stored.Index}, term {stored.Term}");
+                $"but the snapshot has index {stored.Index}, term {stored.Term}");
         }
     }
 }

@@ -17,7 +17,7 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 internal sealed class SnapshotSender(
     PeerIdentity peer, PeerChannel channel, AppendSender appends, SnapshotStore snapshots, RaftTimings timings, ILogger logger)
 {
-    private static readonly TimeSpan PauseWithoutRoom = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan DiskFullPause = TimeSpan.FromSeconds(5);
 
     private long transferIndex;
     private Task<InstallSnapshotResponse?>? transfer;
@@ -101,7 +101,7 @@ internal sealed class SnapshotSender(
             if (e is RpcException { StatusCode: StatusCode.ResourceExhausted })
             {
                 // The member's disk is full. Without a pause, the next round would fail at once for the same reason.
-                await Task.Delay(PauseWithoutRoom, lifetime).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await Task.Delay(DiskFullPause, lifetime).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
             return null;

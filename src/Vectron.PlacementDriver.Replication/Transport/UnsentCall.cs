@@ -25,23 +25,23 @@ internal static class UnsentCall
     /// Describes the misconfiguration that caused the failure, as a clause about the other node. Returns null if that
     /// node may simply be down.
     /// </summary>
-    public static string? FindMistake(RpcException failure) =>
+    public static string? FindMisconfiguration(RpcException failure) =>
         IsUnknownHost(failure) ? "its host name cannot be resolved: correct the name, or the name server"
-        : MeetsPlainText(failure) ? "it answers in plain text and this node speaks TLS: give all nodes -tls-cert, -tls-key and -tls-ca, or none"
-        : MeetsTls(failure) ? "it does not accept plain text: if it runs with TLS, this node needs -tls-cert, -tls-key and -tls-ca too"
-        : RefusalIn(failure);
+        : PeerIsPlainText(failure) ? "it answers in plain text and this node speaks TLS: give all nodes -tls-cert, -tls-key and -tls-ca, or none"
+        : PeerRequiresTls(failure) ? "it does not accept plain text: if it runs with TLS, this node needs -tls-cert, -tls-key and -tls-ca too"
+        : FindCertificateRejection(failure);
 
     /// <summary>Whether the other node's host name cannot be resolved, so that no connection was even tried.</summary>
     public static bool IsUnknownHost(RpcException failure) => Causes(failure).Any(cause => cause
         is SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain });
 
     // A listener without TLS does not answer with a handshake, so SslStream finds no valid frame.
-    private static bool MeetsPlainText(RpcException failure) =>
+    private static bool PeerIsPlainText(RpcException failure) =>
         Causes(failure).Any(cause => cause is AuthenticationException { InnerException: null }
             && cause.Message.Contains("frame", StringComparison.Ordinal));
 
     // A listener with TLS answers plain text with this error. The first release only closed the connection.
-    private static bool MeetsTls(RpcException failure) =>
+    private static bool PeerRequiresTls(RpcException failure) =>
         Causes(failure).Any(cause => cause is HttpProtocolException { ErrorCode: InadequateSecurity })
         || failure.Status.DebugException is HttpRequestException { HttpRequestError: HttpRequestError.InvalidResponse or HttpRequestError.ResponseEnded };
 
@@ -57,5 +57,5 @@ internal static class UnsentCall
     /// Returns why this node rejected the other node's certificate, without the messages of the wrapping exceptions.
     /// Returns null for any other failure.
     /// </summary>
-    public static string? RefusalIn(RpcException failure) => Causes(failure).OfType<AuthenticationException>().FirstOrDefault()?.Message;
+    public static string? FindCertificateRejection(RpcException failure) => Causes(failure).OfType<AuthenticationException>().FirstOrDefault()?.Message;
 }

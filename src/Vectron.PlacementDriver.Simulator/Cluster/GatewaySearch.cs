@@ -27,7 +27,7 @@ internal sealed class GatewaySearch(Func<string, SimulatedWorker?> reach)
     {
         var asked = routes.Shards.Select(shard => Pick(shard, query)).Where(address => address.Length > 0).Distinct().Select(reach).ToArray();
         return asked.Length == 0 || asked.Contains(null) ? null
-            : routes.Shards.All(shard => Array.Exists(asked, worker => worker!.SearchesAllOf(shard.ShardId))) ? RequestOutcome.Served
+            : routes.Shards.All(shard => Array.Exists(asked, worker => worker!.HasCompleteCopyOf(shard.ShardId))) ? RequestOutcome.Served
             : RequestOutcome.Incomplete;
     }
 

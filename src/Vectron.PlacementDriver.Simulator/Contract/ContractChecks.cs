@@ -8,7 +8,7 @@ internal static class ContractChecks
 {
     /// <summary>All checks, for runs that make one call at a time, so that each answer reflects all earlier calls.</summary>
     /// <param name="unimplementedAllowed">RPCs that may answer UNIMPLEMENTED.</param>
-    public static ImmutableArray<IContractCheck> ForOneAtATime(ImmutableArray<string> unimplementedAllowed) =>
+    public static ImmutableArray<IContractCheck> ForSequentialCalls(ImmutableArray<string> unimplementedAllowed) =>
     [
         new StatusCheck(unimplementedAllowed),
         new RegistrationCheck(),
@@ -20,14 +20,14 @@ internal static class ContractChecks
         new BootstrapCheck(),
         new ShardEpochCheck(),
         new LookupCheck(),
-        .. ForCallsThatCarryRetirements(),
+        .. ForConcurrentCallsWithDeletions(),
     ];
 
     /// <summary>
     /// The checks of <see cref="ForConcurrentCalls"/>, plus the checks that depend on which collections had been
     /// deleted before a call was sent. The caller must set <see cref="Exchange.Retirements"/>.
     /// </summary>
-    public static ImmutableArray<IContractCheck> ForCallsThatCarryRetirements() => [new DeletedShardCheck(), .. ForConcurrentCalls()];
+    public static ImmutableArray<IContractCheck> ForConcurrentCallsWithDeletions() => [new DeletedShardCheck(), .. ForConcurrentCalls()];
 
     /// <summary>The checks that hold regardless of the order in which answers arrive.</summary>
     public static ImmutableArray<IContractCheck> ForConcurrentCalls() =>

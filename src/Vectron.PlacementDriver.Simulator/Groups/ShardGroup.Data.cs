@@ -24,7 +24,7 @@ internal sealed partial class ShardGroup
     {
         get
         {
-            if (memberIds.Any(IsInStepAndWhole))
+            if (memberIds.Any(IsCaughtUpWithoutGaps))
             {
                 return false;
             }
@@ -95,7 +95,7 @@ internal sealed partial class ShardGroup
     /// <summary>The last index on a replica's disk; 0 for a new replica.</summary>
     public ulong IndexOnDisk(ulong id) => (ulong)AppliedBy(replicas.GetValueOrDefault(id));
 
-    private bool IsInStepAndWhole(ulong id) =>
+    private bool IsCaughtUpWithoutGaps(ulong id) =>
         replicas.GetValueOrDefault(id) is { Complete: true, InStep: true, Gaps.IsEmpty: true };
 
     /// <summary>Whether a replica can serve writes and linearizable reads.</summary>

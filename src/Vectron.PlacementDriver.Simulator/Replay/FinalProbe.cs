@@ -21,7 +21,7 @@ internal sealed class FinalProbe(ReplayOptions options, ReplayCaller caller, Con
         foreach (var endpoint in caller.Endpoints)
         {
             var first = await AskAsync(endpoint, "ListCollections", new ListCollectionsRequest(), cancellationToken);
-            if (ReplayCaller.IsRepeated(first.Status))
+            if (ReplayCaller.IsRetryable(first.Status))
             {
                 silent.Add(endpoint.Address);
                 continue;

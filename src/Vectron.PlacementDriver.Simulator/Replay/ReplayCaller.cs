@@ -38,12 +38,12 @@ internal sealed class ReplayCaller(ReplayOptions options, TimeProvider time) : I
             next = (next + 1) % Endpoints.Length;
         }
 
-        var end = Elapsed + options.Patience;
+        var end = Elapsed + options.RetryTimeout;
         for (var attempt = 1; ; attempt++)
         {
             var answer = await CallOnceAsync(Endpoints[next], source, method, request, cancellationToken);
             var exchange = answer with { Attempts = attempt, Recorded = recorded };
-            if (!IsRepeated(exchange.Status) || Elapsed > end)
+            if (!IsRetryable(exchange.Status) || Elapsed > end)
             {
                 return exchange;
             }
@@ -81,7 +81,7 @@ internal sealed class ReplayCaller(ReplayOptions options, TimeProvider time) : I
     }
 
     /// <summary>Whether a status means that the node was unavailable, so that the call should be retried.</summary>
-    public static bool IsRepeated(StatusCode status) => status is StatusCode.Unavailable or StatusCode.Internal
+    public static bool IsRetryable(StatusCode status) => status is StatusCode.Unavailable or StatusCode.Internal
         or StatusCode.DeadlineExceeded or StatusCode.Cancelled;
 
     public void Dispose()

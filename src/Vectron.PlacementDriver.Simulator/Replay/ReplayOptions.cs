@@ -18,7 +18,7 @@ internal sealed record ReplayOptions
     public ImmutableArray<string> UnimplementedAllowed { get; init; } = [];
 
     /// <summary>How long a call is retried while no node is available.</summary>
-    public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(20);
+    public TimeSpan RetryTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
     /// <summary>How long one node may take before the next is asked.</summary>
     public TimeSpan AttemptTimeout { get; init; } = TimeSpan.FromSeconds(3);

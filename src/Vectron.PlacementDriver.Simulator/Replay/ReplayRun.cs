@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Simulator.Replay;
 /// </summary>
 internal sealed class ReplayRun(ReplayOptions options, TimeProvider time)
 {
-    private readonly ContractInspector inspector = new(ContractChecks.ForOneAtATime(options.UnimplementedAllowed));
+    private readonly ContractInspector inspector = new(ContractChecks.ForSequentialCalls(options.UnimplementedAllowed));
     private readonly WorkerIdMap ids = new();
 
     /// <summary>Plays all calls, then checks the final state on every node.</summary>
@@ -87,7 +87,7 @@ internal sealed class ReplayRun(ReplayOptions options, TimeProvider time)
         {
             var other = await caller.CallOnceAsync(endpoint, source, call.Method, request, cancellationToken);
             // A node may be down while the others serve. If it does answer, the answer must be correct.
-            if (!ReplayCaller.IsRepeated(other.Status))
+            if (!ReplayCaller.IsRetryable(other.Status))
             {
                 inspector.Examine(other with { Recorded = call.Response });
             }

@@ -33,7 +33,8 @@ internal sealed record Scenario
     public int Collections { get; init; } = 1;
 
     /// <summary>Whether workers report the ids of their data disks, which today's workers do not do.</summary>
-    public bool NamesDisks { get; init; }
+    [JsonPropertyName("names_disks")]
+    public bool ReportsDiskIds { get; init; }
 
     /// <summary>Whether workers can split and merge shards and report shard sizes. Today's workers cannot.</summary>
     public bool CanSplit { get; init; }
@@ -89,14 +90,14 @@ internal sealed record Scenario
         IsSearchOnly = number > Workers + Spare,
         Splits = CanSplit && number <= Workers + Spare,
         Zone = Zones.IsEmpty ? "" : Zones[(number - 1) % Zones.Length],
-        NamesItsDisk = NamesDisks,
+        ReportsDiskId = ReportsDiskIds,
         MemoryBytes = (Kind == WorkerKind.Today ? 12L + (number % 3) : 13L) << 20,
-        CollectsEarly = (number + Seed) % 2 == 0,
+        ReportsMembershipLate = (number + Seed) % 2 == 0,
     };
 
     /// <summary>The same scenario with another kind of worker.</summary>
     public Scenario With(WorkerKind kind) => kind == WorkerKind.Specification
-        ? this with { SpecificationOnly = true, NamesDisks = false, CanSplit = false }
+        ? this with { SpecificationOnly = true, ReportsDiskIds = false, CanSplit = false }
         : this with { SpecificationOnly = false, FullSnapshots = kind == WorkerKind.FullSnapshots };
 
     /// <summary>Returns the numbers of the workers that a step selects.</summary>

@@ -56,7 +56,7 @@ internal static class ScenarioFile
         Require("end.replicas", scenario.End.Replicas, 1, 7);
         Require("end.refusals", scenario.End.Refusals ?? 0, 0, int.MaxValue);
         Require("end.spread", scenario.End.Spread, 0, int.MaxValue);
-        if (scenario.SpecificationOnly && (scenario.NamesDisks || scenario.CanSplit))
+        if (scenario.SpecificationOnly && (scenario.ReportsDiskIds || scenario.CanSplit))
         {
             throw new FormatException("specification_only is true, so names_disks and can_split must be false");
         }

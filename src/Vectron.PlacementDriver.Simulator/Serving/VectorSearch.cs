@@ -9,11 +9,11 @@ internal static class VectorSearch
 {
     // The worker's settings MaxVectors and EfSearch.
     private const int SegmentSize = 100_000;
-    private const int MostPerSegment = 100;
+    private const int MaxResultsPerSegment = 100;
 
     // In a segment that is too large to scan fully, a search misses one in this many vectors. The rate is chosen, not
     // measured.
-    private const ulong OverlooksOneIn = 50;
+    private const ulong MissOneIn = 50;
 
     /// <summary>Finds the nearest vectors. The same query on the same worker always misses the same vectors.</summary>
     /// <param name="index">The vectors to search.</param>
@@ -27,10 +27,10 @@ internal static class VectorSearch
     {
         var chance = KeyHash.Of(string.Create(CultureInfo.InvariantCulture, $"{workerId} {string.Join(' ', query)}"));
         return index.Chunk(SegmentSize).SelectMany(segment => segment
-            .Where(vector => segment.Length <= MostPerSegment || SplitMix.Of(chance ^ KeyHash.Of(vector.Id)) % OverlooksOneIn != 0)
+            .Where(vector => segment.Length <= MaxResultsPerSegment || SplitMix.Of(chance ^ KeyHash.Of(vector.Id)) % MissOneIn != 0)
             .Select(vector => (vector.Id, Distance: Between(query, vector.Values.AsSpan(), distance)))
             .OrderBy(found => found.Distance)
-            .Take(MostPerSegment));
+            .Take(MaxResultsPerSegment));
     }
 
     private static double Between(ReadOnlySpan<float> one, ReadOnlySpan<float> other, string distance)

@@ -47,7 +47,7 @@ internal sealed class CollectionInquiry(DriverCalls calls, ContractInspector ins
                 new GetCollectionStatusRequest { Name = name },
                 calls.Client.GetCollectionStatusAsync,
                 cancellationToken,
-                mayBeRefusedAs: StatusCode.NotFound);
+                allowedStatus: StatusCode.NotFound);
             if (status is not null)
             {
                 if (inspector.Found(version, status, retired => groups.CollectionExists(name, retired)))

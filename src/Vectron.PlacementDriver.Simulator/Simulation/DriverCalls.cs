@@ -35,7 +35,7 @@ internal sealed class DriverCalls(
     /// <param name="request">The request.</param>
     /// <param name="call">Sends the request.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <param name="mayBeRefusedAs">A status that counts as a regular answer, not as a failure.</param>
+    /// <param name="allowedStatus">A status that counts as a regular answer, not as a failure.</param>
     /// <param name="settle">
     /// Runs before the answer is checked, to fetch information that the checks need. If it returns false, the answer is
     /// treated as lost.
@@ -46,7 +46,7 @@ internal sealed class DriverCalls(
         TRequest request,
         Func<TRequest, PlacementCallOptions?, CancellationToken, Task<PlacementAnswer<TResponse>>> call,
         CancellationToken cancellationToken,
-        StatusCode? mayBeRefusedAs = null,
+        StatusCode? allowedStatus = null,
         Func<TResponse, Task<bool>>? settle = null)
         where TRequest : class, IMessage
         where TResponse : class, IMessage
@@ -79,7 +79,7 @@ internal sealed class DriverCalls(
         catch (PlacementDriverException failure)
         {
             counters.CountAttempts(failure.Attempts);
-            if (failure.StatusCode != mayBeRefusedAs)
+            if (failure.StatusCode != allowedStatus)
             {
                 counters.CountError(method, failure.StatusCode);
             }

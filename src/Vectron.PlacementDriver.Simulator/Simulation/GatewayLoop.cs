@@ -54,7 +54,7 @@ internal sealed class GatewayLoop(
                 await FetchAsync(name, cancellationToken);
             }
 
-            counters.SeeShardsLed(known.ShardsLed);
+            counters.SetShardsWithLeader(known.ShardsLed);
             await Task.Delay(WatchPause, time, cancellationToken);
         }
     }
@@ -113,7 +113,7 @@ internal sealed class GatewayLoop(
             new GetWorkerRequest { Collection = collection, VectorId = vector },
             calls.Client.GetWorkerAsync,
             cancellationToken,
-            mayBeRefusedAs: StatusCode.NotFound);
+            allowedStatus: StatusCode.NotFound);
         if (status == StatusCode.NotFound)
         {
             await CheckMissingAsync(collection, before, cancellationToken);

@@ -14,7 +14,7 @@ internal static class RouteCheck
         if (answer.ShardId != owner.Id)
         {
             return $"'{vectorId}' (hash {KeyHash.Of(vectorId)}) was sent to shard {answer.ShardId}, "
-                + $"its owner is {owner.Id}";
+                + $"but it belongs to shard {owner.Id}";
         }
 
         // A leader that is being moved away is no longer listed as a replica, but it serves until a new leader takes

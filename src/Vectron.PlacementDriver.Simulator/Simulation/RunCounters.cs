@@ -67,7 +67,7 @@ internal sealed class RunCounters
 
     public void CountCollection() => Interlocked.Increment(ref collections);
 
-    public void SeeShardsLed(int count) => Volatile.Write(ref shardsLed, count);
+    public void SetShardsWithLeader(int count) => Volatile.Write(ref shardsLed, count);
 
     public void CountError(string method, StatusCode status) =>
         errors.AddOrUpdate((method, status), 1, (_, count) => count + 1);

@@ -18,7 +18,7 @@ internal sealed class SimulationRun : IAsyncDisposable
     private readonly ImmutableArray<SimulatedWorker> workers;
     private readonly ShardGroups groups;
     private readonly KnownRoutes routes = new();
-    private readonly ContractInspector inspector = new(ContractChecks.ForCallsThatCarryRetirements());
+    private readonly ContractInspector inspector = new(ContractChecks.ForConcurrentCallsWithDeletions());
     private CancellationTokenSource processes = new();
     private TimeSpan? allLedAfter;
 
@@ -81,7 +81,7 @@ internal sealed class SimulationRun : IAsyncDisposable
         [
             .. workers.Select((worker, i) => LiveAsync(worker, i, stop.Token)),
             UntilStoppedAsync(ServeAsync, stop.Token),
-            UntilStoppedAsync(RestartOnTimeAsync, stop.Token),
+            UntilStoppedAsync(RestartAtScheduledTimeAsync, stop.Token),
         ]);
         return new SimulationReport
         {
@@ -164,7 +164,7 @@ internal sealed class SimulationRun : IAsyncDisposable
         }
     }
 
-    private async Task RestartOnTimeAsync(CancellationToken stop)
+    private async Task RestartAtScheduledTimeAsync(CancellationToken stop)
     {
         if (options.RestartWorkersAt is { } moment)
         {
@@ -184,7 +184,7 @@ internal sealed class SimulationRun : IAsyncDisposable
         await Task.WhenAll(
         [
             gateways[0].WatchAsync(stop),
-            NoteAllLedAsync(stop),
+            RecordTimeToLeadersAsync(stop),
             .. gateways.Select((gateway, number) => LookUpAsync(gateway, number, stop)),
         ]);
     }
@@ -206,7 +206,7 @@ internal sealed class SimulationRun : IAsyncDisposable
         }
     }
 
-    private async Task NoteAllLedAsync(CancellationToken stop)
+    private async Task RecordTimeToLeadersAsync(CancellationToken stop)
     {
         while (Counters.ShardsLed < options.Collections * options.ShardsExpected)
         {

@@ -9,7 +9,7 @@ internal static class Lies
     // The worker claims shards 1 to this id. These ids exist in every test cluster, whereas an unknown id would look
     // like state from another driver.
     private const ulong ForeignShards = 6;
-    private const ulong StrangeLeader = 1_000_000;
+    private const ulong NonMemberLeader = 1_000_000;
 
     public static void Distort(HeartbeatRequest beat, WorkerLie lie)
     {
@@ -21,7 +21,7 @@ internal static class Lies
             case WorkerLie.NamesStrangeLeader:
                 foreach (var view in beat.ShardLeaderInfo)
                 {
-                    view.LeaderId = StrangeLeader;
+                    view.LeaderId = NonMemberLeader;
                 }
 
                 break;

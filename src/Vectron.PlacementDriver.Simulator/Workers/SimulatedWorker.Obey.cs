@@ -23,7 +23,7 @@ internal sealed partial class SimulatedWorker
             return;
         }
 
-        groups.LeadersReported(namedLeaders);
+        groups.LeadersReported(shardsWithReportedLeader);
         if (Profile.KnowsNewerFields && response.AssignmentsEpoch < highestEpoch)
         {
             tally.CountDroppedAnswer();
@@ -37,7 +37,7 @@ internal sealed partial class SimulatedWorker
             return;
         }
 
-        StopAbsent(list);
+        StopUnassigned(list);
         toReconcile.Clear();
         foreach (var item in list)
         {
@@ -53,7 +53,7 @@ internal sealed partial class SimulatedWorker
         }
     }
 
-    private void StopAbsent(ImmutableArray<Assignment> list)
+    private void StopUnassigned(ImmutableArray<Assignment> list)
     {
         var wanted = list.Select(item => item.ShardId).ToHashSet();
         foreach (var shardId in running.Keys.Where(shardId => !wanted.Contains(shardId)).ToArray())

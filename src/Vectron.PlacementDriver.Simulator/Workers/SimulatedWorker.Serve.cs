@@ -34,10 +34,10 @@ internal sealed partial class SimulatedWorker
 
     /// <summary>Searches the worker's own copy of one shard. No leader is needed.</summary>
     public RequestOutcome Search(ulong shardId, ulong epoch) => Refusal(shardId, epoch)
-        ?? (SearchesAllOf(shardId) ? RequestOutcome.Served : groups.IsLateInitialMember(shardId, Id) ? RequestOutcome.Behind : RequestOutcome.Incomplete);
+        ?? (HasCompleteCopyOf(shardId) ? RequestOutcome.Served : groups.IsLateInitialMember(shardId, Id) ? RequestOutcome.Behind : RequestOutcome.Incomplete);
 
     /// <summary>Whether a search of this worker's copy finds everything that any running replica would find.</summary>
-    public bool SearchesAllOf(ulong shardId) =>
+    public bool HasCompleteCopyOf(ulong shardId) =>
         running.TryGetValue(shardId, out var replica) ? replica.CopiesFrom == 0 || !groups.HasWorseCopy(shardId, Id) : groups.Entries(shardId) == 0;
 
     /// <summary>

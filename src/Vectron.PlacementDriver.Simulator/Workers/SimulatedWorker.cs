@@ -19,7 +19,7 @@ internal sealed partial class SimulatedWorker(
     private readonly Dictionary<ulong, ulong> epochs = [];
     private readonly List<ShardLeaderTransferAck> unsentAcks = [];
     private readonly List<string> problems = [];
-    private readonly List<ulong> namedLeaders = [];
+    private readonly List<ulong> shardsWithReportedLeader = [];
     private ImmutableArray<ShardMembershipInfo> collected = [];
     private ulong highestEpoch;
     private DateTimeOffset? lastMembership;
@@ -40,7 +40,7 @@ internal sealed partial class SimulatedWorker(
     public IEnumerable<ulong> RunningShards => running.Keys;
 
     /// <summary>Creates the registration request, which is the worker's first call after a start.</summary>
-    public RegisterWorkerRequest Registration(DateTimeOffset now) => ForThisKind(new RegisterWorkerRequest
+    public RegisterWorkerRequest Registration(DateTimeOffset now) => StripUnknownFields(new RegisterWorkerRequest
     {
         GrpcAddress = Profile.GrpcAddress,
         RaftAddress = Profile.RaftAddress,
@@ -50,7 +50,7 @@ internal sealed partial class SimulatedWorker(
         MemoryBytes = Profile.MemoryBytes,
         DiskBytes = 500L << 30,
         Zone = Profile.Zone,
-        DataIncarnation = Profile.NamesItsDisk ? disk.Incarnation : "",
+        DataIncarnation = Profile.ReportsDiskId ? disk.Incarnation : "",
     });
 
     /// <summary>Accepts the id that the driver assigned.</summary>
@@ -85,7 +85,7 @@ internal sealed partial class SimulatedWorker(
             DiskUsagePercent = 50,
         };
         ReportMembership(beat, now);
-        namedLeaders.Clear();
+        shardsWithReportedLeader.Clear();
         foreach (var (shardId, replica) in running)
         {
             var leader = groups.LeaderSeenBy(shardId, Id);
@@ -94,7 +94,7 @@ internal sealed partial class SimulatedWorker(
             beat.ShardProgress.Add(Progress(shardId, replica));
             if (leader != 0 && Lie == WorkerLie.None)
             {
-                namedLeaders.Add(shardId);
+                shardsWithReportedLeader.Add(shardId);
             }
 
             if (Profile.Splits)
@@ -158,7 +158,7 @@ internal sealed partial class SimulatedWorker(
         return taken;
     }
 
-    private RegisterWorkerRequest ForThisKind(RegisterWorkerRequest request) => Profile.KnowsNewerFields ? request : SpecifiedFields.Of(request);
+    private RegisterWorkerRequest StripUnknownFields(RegisterWorkerRequest request) => Profile.KnowsNewerFields ? request : SpecifiedFields.Of(request);
 
     private void ReportMembership(HeartbeatRequest beat, DateTimeOffset now)
     {
@@ -172,7 +172,7 @@ internal sealed partial class SimulatedWorker(
 
         var memberships = CollectMembership();
         lastMembership = memberships.IsEmpty ? lastMembership : now;
-        if (Profile.CollectsEarly)
+        if (Profile.ReportsMembershipLate)
         {
             collected = memberships;
         }

@@ -42,11 +42,11 @@ internal sealed record WorkerProfile(string GrpcAddress, string RaftAddress)
     public long MemoryBytes { get; init; } = 13L << 20;
 
     /// <summary>Whether the worker reports the id of its data disk. Today's workers do not.</summary>
-    public bool NamesItsDisk { get; init; }
+    public bool ReportsDiskId { get; init; }
 
     /// <summary>
     /// Whether the worker reports group memberships one heartbeat late. The reports then predate its latest assignment
     /// list.
     /// </summary>
-    public bool CollectsEarly { get; init; }
+    public bool ReportsMembershipLate { get; init; }
 }

@@ -56,7 +56,7 @@ public sealed class WatchPlaceTests
         var place = AtRevisionFive();
         place.Take(Picture(8, first: true, last: false)).Should().BeTrue();
 
-        place.BreakOff();
+        place.DiscardPartialSnapshot();
 
         place.Request.AfterRevision.Should().Be(0);
     }
@@ -66,7 +66,7 @@ public sealed class WatchPlaceTests
     {
         var place = AtRevisionFive();
 
-        place.BreakOff();
+        place.DiscardPartialSnapshot();
 
         place.Request.AfterRevision.Should().Be(5);
     }

@@ -27,7 +27,7 @@ public sealed class MemberSurveyTests
         var failure = Failure(StatusCode.Unavailable, new HttpRequestException("Name or service not known", new SocketException((int)error)));
 
         MemberSurvey.Describe(failure).Should().Be("its host name cannot be resolved");
-        UnsentCall.FindMistake(failure).Should().StartWith("its host name cannot be resolved: correct the name");
+        UnsentCall.FindMisconfiguration(failure).Should().StartWith("its host name cannot be resolved: correct the name");
     }
 
     [Fact]
@@ -42,7 +42,7 @@ public sealed class MemberSurveyTests
     [InlineData("this is node 1 (a1), the caller, node 2, knows it as a2: its data directory is not the one that was admitted. Restore that directory, or readmit node 1 with incarnation a1", true)]
     [InlineData("this is node 1 (a1), the caller, node 2, means node 3: correct the addresses", false)]
     public void IsOfOtherDirectory_ForAFirstReleaseRefusal_MatchesTheText(string words, bool expected) =>
-        CallGuard.IsOfOtherDirectory(new RpcException(new Status(StatusCode.FailedPrecondition, words))).Should().Be(expected);
+        CallGuard.IsDirectoryMismatch(new RpcException(new Status(StatusCode.FailedPrecondition, words))).Should().Be(expected);
 
     private static RpcException Failure(StatusCode code, Exception? cause) => new(new Status(code, "detail", cause!));
 }

@@ -41,17 +41,17 @@ public sealed class LeaderWaitTests : IDisposable
         var clock = new SettableTimeProvider(DateTimeOffset.UnixEpoch);
         using var watch = new LeaderWatch(clock);
         clock.Advance(Patience * 2);
-        watch.HasNoneFor(Patience).Should().BeTrue("a node begins without a leader");
+        watch.IsLeaderlessFor(Patience).Should().BeTrue("a node begins without a leader");
 
         watch.Signal(hasLeader: true);
         clock.Advance(Patience * 2);
-        watch.HasNoneFor(Patience).Should().BeFalse();
+        watch.IsLeaderlessFor(Patience).Should().BeFalse();
 
         watch.Signal(hasLeader: false);
-        watch.HasNoneFor(Patience).Should().BeFalse("an election may be under way");
+        watch.IsLeaderlessFor(Patience).Should().BeFalse("an election may be under way");
         clock.Advance(Patience * 2);
         watch.Signal(hasLeader: false);
-        watch.HasNoneFor(Patience).Should().BeTrue("a lost election changes nothing");
+        watch.IsLeaderlessFor(Patience).Should().BeTrue("a lost election changes nothing");
     }
 
     [Fact]

@@ -45,7 +45,7 @@ public sealed class ReplicatedPlacementTests
     {
         var node = new NodeIdentity { NodeId = 4, Version = "0.1.0", MaxFeatureLevel = supported };
 
-        var fault = PeerHello.FindLevelFault(node, level);
+        var fault = PeerHello.FindFeatureLevelProblem(node, level);
 
         if (expected is null)
         {

@@ -29,11 +29,11 @@ public sealed partial class PipelineTests
         time.Advance(FollowerReplicator.Pace);
         first.Answer();
         second.Answer();
-        await Until.True(() => first.Sender.UnderWay + second.Sender.UnderWay == 0);
+        await Until.True(() => first.Sender.InFlight + second.Sender.InFlight == 0);
         Append("b");
         first.Answer();
         second.Answer();
-        await Until.True(() => log.CommitIndex == 2 && first.Sender.UnderWay + second.Sender.UnderWay == 0);
+        await Until.True(() => log.CommitIndex == 2 && first.Sender.InFlight + second.Sender.InFlight == 0);
         var before = first.Requests.Count();
 
         time.Advance(FollowerReplicator.Pace);
@@ -106,7 +106,7 @@ public sealed partial class PipelineTests
 
         first.Answer();
 
-        await Until.True(() => first.Sender.UnderWay == 0);
+        await Until.True(() => first.Sender.InFlight == 0);
         first.Sender.MatchIndexIn(7).Should().Be(0);
         pipeline.ReachesMajority(7).Should().BeFalse();
     }

@@ -220,7 +220,7 @@ public sealed partial class PipelineTests
             time.Advance(FollowerReplicator.Pace);
         }
 
-        first.Sender.BytesUnderWay.Should().BeInRange(256 << 10, 400 << 10);
+        first.Sender.BytesInFlight.Should().BeInRange(256 << 10, 400 << 10);
         first.Requests.Should().HaveCount(1 + 3);
         first.Answer();
         await Until.True(() => first.Requests.Count() > 4);

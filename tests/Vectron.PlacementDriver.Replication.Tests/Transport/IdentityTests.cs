@@ -14,7 +14,7 @@ public sealed class IdentityTests
         await using var follower = await LoneFollower.StartAsync();
         var caller = follower.Caller;
 
-        await IsRefused(follower, caller with { Cluster = 8 }, "to cluster 7", "to cluster 8");
+        await IsRefused(follower, caller with { Cluster = 8 }, "to cluster 7", "from cluster 8");
         await IsRefused(follower, caller with { To = 3 }, "node 2", "wants node 3");
         await IsRefused(follower, caller with { ToIncarnation = Guid.Empty }, "readmit node 2", caller.ToIncarnation.ToString("N"));
         await IsRefused(follower, caller with { MembersVersion = -1 }, "node 1", "not admitted");

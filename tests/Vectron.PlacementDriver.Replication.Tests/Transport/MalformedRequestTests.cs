@@ -39,7 +39,7 @@ public sealed class MalformedRequestTests
         { "configuration", header => header.Configuration = ByteString.CopyFromUtf8("garbage") },
         { "ends after", header => header.Length++ },
         { "is longer than", header => header.Length-- },
-        { "the snapshot index", header => header.SnapshotIndex++ },
+        { "the snapshot has index", header => header.SnapshotIndex++ },
     };
 
     [Fact]

@@ -15,7 +15,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Contract;
 /// </summary>
 internal sealed class ContractScene
 {
-    private readonly ContractInspector inspector = new(ContractChecks.ForOneAtATime([]));
+    private readonly ContractInspector inspector = new(ContractChecks.ForSequentialCalls([]));
 
     private ContractScene()
     {

@@ -54,7 +54,7 @@ internal sealed record KindVerdict(ScenarioReport Report, string[] Failures, Pla
     private static IEnumerable<string> JudgeSearches(ScenarioReport report) =>
         report.Searches.Of(RequestOutcome.Incomplete) is > 0 and var count
         && report.Scenario.SearchOnly == 0
-        && (report.Scenario.NamesDisks || report.Scenario.Steps.All(step => step.Do != StepKind.Wipe))
+        && (report.Scenario.ReportsDiskIds || report.Scenario.Steps.All(step => step.Do != StepKind.Wipe))
             ? [$"{count} searches were answered by an incomplete replica while a complete one was running"]
             : [];
 
@@ -90,5 +90,5 @@ internal sealed record KindVerdict(ScenarioReport Report, string[] Failures, Pla
     // Creating a collection counts too: if a worker is down at that time, the placement ends up uneven.
     private static bool NeedsMoves(Scenario scenario) => scenario.End.Moves != 0 && scenario.Steps.Any(step =>
         step.Do is StepKind.Kill or StepKind.Drain or StepKind.Remove or StepKind.Start or StepKind.Create
-        || (step.Do == StepKind.Wipe && scenario.NamesDisks));
+        || (step.Do == StepKind.Wipe && scenario.ReportsDiskIds));
 }

@@ -51,14 +51,14 @@ internal static class RandomScenario
             Spare = Spare,
             Zones = random.Next(3) == 0 ? ["a", "b", "c"] : [],
             Collections = collections,
-            NamesDisks = random.Next(2) == 0,
+            ReportsDiskIds = random.Next(2) == 0,
             LossPerMille = random.Next(3) == 0 ? random.Next(200) : 0,
             Steps = [.. splits ? Splits : [], .. Steps(random, workers, collections)],
             // Allow any number of refusals. The driver rightly refuses a drain while a worker that it needs as a target
             // is silent.
             End = new ScenarioEnd { Within = TimeSpan.FromHours(4), Spread = int.MaxValue, Refusals = null },
         };
-        return scenario with { NamesDisks = scenario.NamesDisks || WipesWhileTwoOthersAreAway(scenario.Steps) };
+        return scenario with { ReportsDiskIds = scenario.ReportsDiskIds || WipesWhileTwoOthersAreAway(scenario.Steps) };
     }
 
     public static Scenario Of(int seed, WorkerKind kind)
@@ -67,7 +67,7 @@ internal static class RandomScenario
         return kind switch
         {
             // The driver cannot detect a lost disk on today's workers unless they report disk ids.
-            WorkerKind.Today => scenario with { NamesDisks = true },
+            WorkerKind.Today => scenario with { ReportsDiskIds = true },
 
             // These workers cannot report disk ids. Replace wipes with restarts if an unreported wipe would lose
             // writes.

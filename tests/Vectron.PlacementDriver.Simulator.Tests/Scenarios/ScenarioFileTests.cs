@@ -33,7 +33,7 @@ public sealed class ScenarioFileTests
             Spare = 2,
             Zones = ["a", "b"],
             Collections = 3,
-            NamesDisks = true,
+            ReportsDiskIds = true,
             LossPerMille = 10,
             Steps =
             [

@@ -52,7 +52,7 @@ public sealed class SearchTests
             Workers = 3,
             Collections = 0,
             FullSnapshots = false,
-            NamesDisks = true,
+            ReportsDiskIds = true,
             Steps =
             [
                 new() { At = TimeSpan.Zero, Do = StepKind.Set, Setting = "shards_per_collection", Value = 2 },

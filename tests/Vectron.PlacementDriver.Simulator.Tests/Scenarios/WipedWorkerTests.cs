@@ -31,7 +31,7 @@ public sealed class WipedWorkerTests
     [InlineData(false)]
     public void Play_ReportedWipeWhileTheOnlyOtherCopyIsDown_WaitsForThatCopy(bool fullSnapshots)
     {
-        var report = VirtualScenario.Play(WipeWhileOthersAreAway() with { NamesDisks = true, FullSnapshots = fullSnapshots });
+        var report = VirtualScenario.Play(WipeWhileOthersAreAway() with { ReportsDiskIds = true, FullSnapshots = fullSnapshots });
 
         report.Missed.Should().BeEmpty("{0}", ScenarioText.Explain(report));
     }

@@ -23,7 +23,7 @@ internal sealed class AssignmentsEpochCheck : IContractCheck
         {
             yield return "assignments_epoch is missing";
         }
-        else if (response.AssignmentsEpoch < seen && !IsExcused(exchange, cluster))
+        else if (response.AssignmentsEpoch < seen && !IsAllowedAfterRestore(exchange, cluster))
         {
             yield return $"worker {request.WorkerId} got epoch {response.AssignmentsEpoch} after {seen}";
         }
@@ -33,6 +33,6 @@ internal sealed class AssignmentsEpochCheck : IContractCheck
 
     // After a silent restore, the driver's epoch may be lower than an epoch that it sent earlier. That is allowed as
     // long as the assignment lists are empty, because workers ignore an empty list.
-    private static bool IsExcused(Exchange exchange, ObservedCluster cluster) =>
+    private static bool IsAllowedAfterRestore(Exchange exchange, ObservedCluster cluster) =>
         cluster.WasSilentlyRestored && exchange.Assignments is { Items.Length: 0, Problems.Length: 0 };
 }

@@ -8,7 +8,7 @@ internal sealed class HeartbeatAcceptedCheck : IContractCheck
     public string Name => "heartbeat-accepted";
 
     public string Sentence =>
-        "A registered worker's heartbeat gets ok = true. An unknown worker's gets ok = false and a reason.";
+        "A registered worker's heartbeat gets ok = true. An unknown worker's heartbeat gets ok = false and a reason.";
 
     public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
     {

@@ -7,7 +7,7 @@ internal sealed class WorkerHealthCheck : IContractCheck
 {
     public string Name => "worker-health";
 
-    public string Sentence => "A worker that sends heartbeats is healthy. One that has been silent for a minute is not.";
+    public string Sentence => "A worker that sends heartbeats is healthy. A worker that has been silent for a minute is unhealthy.";
 
     public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
     {
