@@ -13,7 +13,7 @@ internal sealed class LeaderCommit(IConsensus node, ClusterClock clock, Func<int
     /// <summary>The cluster's feature level, as far as this node has applied its log.</summary>
     public int FeatureLevel => featureLevel();
 
-    /// <summary>Proposes a batch in this node's current term as leader, never in a later one.</summary>
+    /// <summary>Proposes a batch in this node's current term as leader, never in a newer term.</summary>
     /// <returns>The result, and the outcomes and index when the batch was applied.</returns>
     public Task<(SendResult Result, PendingBatch.Stamp? Applied)> CommitAsync(
         ImmutableArray<Proposal> proposals, CancellationToken cancellationToken) => heartbeats is null
@@ -29,7 +29,7 @@ internal sealed class LeaderCommit(IConsensus node, ClusterClock clock, Func<int
     private async Task<(SendResult Result, PendingBatch.Stamp? Applied)> AppendAsync(
         ImmutableArray<Proposal> proposals, CancellationToken cancellationToken)
     {
-        // G1: use the term in which this node became leader. The log's term may already be a successor's.
+        // Use the term in which this node became leader. The log's term may already be the next leader's term.
         var term = node.LeadershipTerm;
         if (!node.IsLeader)
         {

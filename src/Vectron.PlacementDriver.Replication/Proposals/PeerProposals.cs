@@ -9,8 +9,8 @@ using Vectron.PlacementDriver.Protocol.Peer.V1;
 namespace Vectron.PlacementDriver.Replication.Proposals;
 
 /// <summary>
-/// Handles a follower's batch on the leader: it becomes a log entry here or is refused. It is never forwarded, so that two
-/// nodes that each think the other leads cannot pass it back and forth.
+/// Handles a follower's batch on the leader. The batch is either appended here or refused. It is never forwarded again,
+/// because two nodes that each take the other for the leader would pass it back and forth.
 /// </summary>
 internal sealed class PeerProposals(LeaderCommit commit)
 {

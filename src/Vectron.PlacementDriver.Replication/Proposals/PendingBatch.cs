@@ -20,7 +20,7 @@ internal sealed class PendingBatch(long term, Guid firstId)
     /// <summary>The outcomes and the index, once this entry has been applied locally.</summary>
     public Stamp? Applied => Volatile.Read(ref stamp);
 
-    /// <summary>Records the outcomes if the applied entry is the proposed one.</summary>
+    /// <summary>Records the outcomes if the applied entry is the entry that was proposed.</summary>
     public void Offer(long entryTerm, long index, CommandBatch batch, ImmutableArray<CommandOutcome> outcomes)
     {
         if (entryTerm == term && batch.Proposals[0].Id == firstId)

@@ -4,10 +4,12 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Replication.Proposals;
 
-/// <summary>A proposal whose caller is waiting. Completed once: by its outcome, a failure, or the caller giving up.</summary>
+/// <summary>
+/// A proposal whose caller is waiting. It completes once, with an outcome, a failure or a cancellation.
+/// </summary>
 internal sealed class PendingProposal : IDisposable
 {
-    // Continuations run on the thread pool, because the applier must not run their callers' code.
+    // Continuations run on the thread pool, because the applier must not run the callers' code.
     private readonly TaskCompletionSource<AppliedProposal> completion =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenRegistration registration;
@@ -23,10 +25,12 @@ internal sealed class PendingProposal : IDisposable
 
     public Proposal Proposal { get; }
 
-    /// <summary>Its approximate size in a log entry.</summary>
+    /// <summary>The proposal's approximate size in a log entry.</summary>
     public int Bytes { get; }
 
-    /// <summary>Whether latency matters. It does not for a heartbeat, because the worker keeps serving meanwhile.</summary>
+    /// <summary>
+    /// Whether latency matters. Latency does not matter for a heartbeat, because the worker keeps serving meanwhile.
+    /// </summary>
     public bool IsUrgent => Proposal.Command is not RecordHeartbeat;
 
     /// <summary>A <see cref="TimeProvider"/> timestamp.</summary>

@@ -27,12 +27,12 @@ internal sealed partial class ProposalBatcher(
     /// </summary>
     private const long MaxBytesPerBatch = 4 << 20;
 
-    /// <summary>How long a call waits for a leader before its caller is told that there is none.</summary>
+    /// <summary>How long a call waits for a leader before it fails.</summary>
     public static readonly TimeSpan LeaderWait = TimeSpan.FromSeconds(5);
 
-    // Leaves time for the answer to reach the caller before its deadline; otherwise it would never learn the reason. A
-    // caller with less time than this waits for half of its time.
-    private static readonly TimeSpan WayBack = TimeSpan.FromMilliseconds(250);
+    // Leaves time for the answer to reach the caller before the caller's deadline. Otherwise the caller would never
+    // learn the reason. A caller with a shorter timeout waits for half of its timeout.
+    private static readonly TimeSpan ResponseMargin = TimeSpan.FromMilliseconds(250);
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(20);
 
@@ -47,12 +47,13 @@ internal sealed partial class ProposalBatcher(
     /// <param name="time">The clock.</param>
     public static bool IsOverdue(long began, DateTime deadline, TimeProvider time) =>
         time.GetElapsedTime(began) is var waited && (waited > LeaderWait
-            || (deadline - time.GetUtcNow().UtcDateTime is var left && left < WayBack && left <= waited));
+            || (deadline - time.GetUtcNow().UtcDateTime is var left && left < ResponseMargin && left <= waited));
 
     public void Start() => loop = Task.Run(() => RunAsync(stopping.Token));
 
     /// <summary>
-    /// Finishes the waiting proposals, then stops. Those still waiting when the token is cancelled are refused.
+    /// Finishes the waiting proposals, then stops. Proposals that are still waiting when the token is cancelled are
+    /// refused.
     /// </summary>
     public async Task StopAsync(CancellationToken cancellationToken)
     {
@@ -106,7 +107,8 @@ internal sealed partial class ProposalBatcher(
         }
     }
 
-    // While it waits, refuses proposals that have waited too long for a leader. The token must also cancel the awaited task.
+    // Waits for a task, and meanwhile refuses proposals that have waited too long for a leader. The token must also
+    // cancel the awaited task.
     private async Task WaitForAsync(Task turn, CancellationToken cancellationToken)
     {
         while (!turn.IsCompleted)
@@ -137,7 +139,7 @@ internal sealed partial class ProposalBatcher(
         {
             Refuse(batch, "this node is stopping; try another node");
         }
-#pragma warning disable CA1031 // Nobody awaits this task, so the failure must reach the callers that wait for the batch.
+#pragma warning disable CA1031 // This task is not awaited, so the failure must reach the callers that wait for the batch.
         catch (Exception failure)
 #pragma warning restore CA1031
         {

@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Replication.Proposals;
 /// <summary>Passes a follower's batch to the leader and waits until its outcome is visible here.</summary>
 internal sealed class ProposalForwarder(IConsensus node, LeaderWatch leaders, Func<int> featureLevel)
 {
-    /// <summary>How long the leader may take; a leader that lost its quorum gives up long before.</summary>
+    /// <summary>How long the leader may take; a leader that lost its quorum fails the call much sooner.</summary>
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
 
     /// <summary>Makes one attempt with the leader that this node knows.</summary>
@@ -29,7 +29,7 @@ internal sealed class ProposalForwarder(IConsensus node, LeaderWatch leaders, Fu
         CommandBatchCodec.WriteProposals(proposals, featureLevel(), request);
         try
         {
-            // Stop waiting when the leader changes, because the old one may hang.
+            // Stop waiting when the leader changes, because the old leader may hang.
             using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, leaders.UntilChange);
             var response = await leader.ProposeAsync(
                 new ProposeRequest { Proposals = UnsafeByteOperations.UnsafeWrap(request.WrittenMemory) },

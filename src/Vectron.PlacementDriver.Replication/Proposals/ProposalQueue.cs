@@ -17,7 +17,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
     private readonly int bulkCapacity = Math.Max(1, capacity / 2);
     private long waitingBytes;
     private int urgent;
-    private TaskCompletionSource urgentCame = new();
+    private TaskCompletionSource urgentArrived = new();
 
     /// <summary>The most bytes that may wait, measured as in the log. A single proposal may be larger.</summary>
     public const long ByteCapacity = 256 << 20;
@@ -56,7 +56,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
         {
             if (pending.IsUrgent)
             {
-                _ = Volatile.Read(ref urgentCame).TrySetResult();
+                _ = Volatile.Read(ref urgentArrived).TrySetResult();
             }
 
             return pending;
@@ -79,7 +79,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
 
     private volatile bool closed;
 
-    /// <summary>Accepts no more proposals; those waiting are still handed out.</summary>
+    /// <summary>Accepts no more proposals; proposals that are already queued can still be taken.</summary>
     public void Close()
     {
         closed = true;
@@ -94,7 +94,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
     public Task WaitForUrgentAsync()
     {
         var source = new TaskCompletionSource();
-        Interlocked.Exchange(ref urgentCame, source);
+        Interlocked.Exchange(ref urgentArrived, source);
         if (Volatile.Read(ref urgent) > 0)
         {
             _ = source.TrySetResult();
@@ -130,8 +130,8 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
     }
 
     /// <summary>
-    /// Removes proposals from the head of the queue: drops those whose callers gave up, to free their capacity, and
-    /// returns those that have waited long enough.
+    /// Removes cancelled and overdue proposals from the head of the queue, to free their capacity. Returns the overdue
+    /// proposals.
     /// </summary>
     public List<PendingProposal> TakeHeads(Predicate<PendingProposal> isOverdue)
     {

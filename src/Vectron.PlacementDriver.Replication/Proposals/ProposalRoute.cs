@@ -6,7 +6,8 @@ using Vectron.PlacementDriver.Replication.Raft;
 namespace Vectron.PlacementDriver.Replication.Proposals;
 
 /// <summary>
-/// Sends a batch to this node's log while it leads, otherwise to the leader that it knows. A batch is forwarded only once.
+/// Sends a batch to this node's log if this node is the leader, and otherwise to the known leader. A batch is forwarded
+/// only once.
 /// </summary>
 internal sealed class ProposalRoute(
     IConsensus node, LeaderCommit commit, ProposalForwarder forwarder, Func<string> whyUnavailable)
@@ -17,7 +18,9 @@ internal sealed class ProposalRoute(
     /// <summary>Whether this node leads, so that batches go to its own log.</summary>
     public bool IsLocal => node.IsLeader;
 
-    /// <summary>Whether there is a leader to send to. If so, a waiting proposal only waits for those ahead of it.</summary>
+    /// <summary>
+    /// Whether there is a leader to send to. If so, a waiting proposal only waits for earlier proposals.
+    /// </summary>
     public bool IsLeaderKnown => IsLocal || node.LeaderCalls is not null;
 
     /// <summary>Makes one attempt; completes the proposals when it succeeds.</summary>

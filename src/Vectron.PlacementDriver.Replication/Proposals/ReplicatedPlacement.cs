@@ -9,7 +9,7 @@ using Vectron.PlacementDriver.Replication.Raft;
 namespace Vectron.PlacementDriver.Replication.Proposals;
 
 /// <summary>
-/// The placement state that the log drives. Decodes entries, applies them, and hands the outcomes to the proposer.
+/// The replicated placement state. It decodes and applies log entries, and passes the outcomes to the proposer.
 /// </summary>
 internal sealed class ReplicatedPlacement : IReplicatedState
 {

@@ -39,7 +39,9 @@ internal sealed class LogApplier(ReplicatedStateMachine machine, Func<long, LogE
         }
     }
 
-    /// <summary>Applies the committed entries. If another thread is already applying, it picks up the new ones.</summary>
+    /// <summary>
+    /// Applies the committed entries. If another thread is already applying, that thread applies the new entries too.
+    /// </summary>
     public void Signal()
     {
         _ = Interlocked.Increment(ref signals);

@@ -6,8 +6,8 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 internal sealed class LogContent
 {
     /// <summary>
-    /// Applied payloads stay in memory up to this many bytes, and are read from disk for a follower that lags further behind. A small
-    /// limit lets most of them be collected before they reach the oldest generation.
+    /// The number of bytes of applied payloads to keep in memory. Older payloads are read from disk if a lagging
+    /// follower needs them. With a small limit, most payloads are garbage-collected before they reach generation 2.
     /// </summary>
     public const long MaxBytes = 2 << 20;
 
@@ -15,7 +15,7 @@ internal sealed class LogContent
     private long bytes;
     private int onDiskOnly;
 
-    /// <summary>The index before the first entry: that of the snapshot, or 0.</summary>
+    /// <summary>The index before the first entry. This is the snapshot's index, or 0.</summary>
     public long BaseIndex { get; private set; }
 
     /// <summary>The term of the entry at <see cref="BaseIndex"/>.</summary>
@@ -73,7 +73,9 @@ internal sealed class LogContent
         (BaseIndex, BaseTerm) = (index, term);
     }
 
-    /// <summary>Drops the oldest payloads from memory until they fit the limit, but none beyond an index.</summary>
+    /// <summary>
+    /// Drops the oldest payloads from memory until the rest fits the limit. Payloads after the given index are kept.
+    /// </summary>
     public void Shrink(long upTo, LogSegments segments)
     {
         while (bytes > MaxBytes && BaseIndex + onDiskOnly < upTo)

@@ -6,8 +6,9 @@ using Vectron.PlacementDriver.Replication.Storage;
 namespace Vectron.PlacementDriver.Replication.Wal;
 
 /// <summary>
-/// A small file that records how far the log was certainly written, and the last applied entry. Only its first write is flushed, so it
-/// may be behind after a power failure. A log that ends before the recorded position was truncated.
+/// A small file that records how far the log was certainly written, and the last applied entry. Only the first write is
+/// flushed, so the file may be out of date after a power failure. A log that ends before the recorded position was
+/// truncated.
 /// </summary>
 internal sealed class LogEnd : IDisposable
 {

@@ -49,7 +49,7 @@ internal sealed class LogEntry : IRaftLogEntry
     /// <summary>The local proposer's context; null once the entry is applied.</summary>
     public object? Context { get; set; }
 
-    /// <summary>The entry's number among those written since the log was opened; 0 for older entries.</summary>
+    /// <summary>The entry's sequence number, counted since the log was opened; 0 for older entries.</summary>
     public long Sequence { get; set; }
 
     bool ILogEntry.IsSnapshot => false;

@@ -29,7 +29,7 @@ internal static class LogFrame
         BinaryPrimitives.WriteUInt64LittleEndian(frame[sizeof(int)..], XxHash3.HashToUInt64(records, position));
     }
 
-    /// <summary>Returns the size of the frame at the beginning of some bytes; 0 when there is no valid one.</summary>
+    /// <summary>Returns the size of the frame at the beginning of some bytes; 0 if there is no valid frame.</summary>
     public static int SizeOf(ReadOnlySpan<byte> bytes, long position)
     {
         if (bytes.Length <= HeaderSize)

@@ -66,7 +66,8 @@ internal static class LogRecords
     /// <param name="records">The records.</param>
     /// <param name="position">Their position in the log.</param>
     /// <param name="log">Receives their content.</param>
-    /// <exception cref="DataDirectoryException">They were written by a newer version, or conflict with earlier records.</exception>
+    /// <exception cref="DataDirectoryException">The records were written by a newer version, or conflict with earlier
+    /// records.</exception>
     public static void Read(ReadOnlyMemory<byte> records, long position, LogContent log)
     {
         for (var at = 0; at < records.Length;)
@@ -119,7 +120,7 @@ internal static class LogRecords
 
         if (index <= log.BaseIndex)
         {
-            // This entry overwrote one in an earlier segment. A snapshot has since replaced both.
+            // This entry overwrote an entry in an earlier segment. A snapshot has since replaced both entries.
             log.Reset(index, term);
             return EntryHeaderSize + length;
         }

@@ -13,10 +13,10 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 /// write. A write is on disk when it returns.
 /// </summary>
 /// <remarks>
-/// Only the last frame can be incomplete after a power failure, because each write waits for the previous one. That frame was never
-/// acknowledged, so it is removed. Any other invalid frame is damage. The last frame may also look valid although its write failed,
-/// because the kernel keeps it in the page cache until the next boot. Rewriting it in place may not help, so its file is replaced
-/// with a copy.
+/// Only the last frame can be incomplete after a power failure, because each write waits for the previous write. That
+/// frame was never acknowledged, so it is removed. Any other invalid frame is damage. The last frame may also look
+/// valid although its write failed, because the kernel keeps it in the page cache until the next boot. Rewriting that
+/// frame in place may not help, so its file is replaced with a copy.
 /// </remarks>
 internal sealed class LogSegments : IDisposable
 {
@@ -174,7 +174,7 @@ internal sealed class LogSegments : IDisposable
     private static SafeFileHandle OpenForAppending(string path, FileMode mode) =>
         File.OpenHandle(path, mode, FileAccess.Write, FileShare.Read, FileOptions.WriteThrough);
 
-    // Entries are read one by one and mostly in order, so the file stays open for the next one.
+    // Entries are read one by one and mostly in order, so the file stays open for the next entry.
     private SafeFileHandle OpenForReading(long position)
     {
         if (lastRead?.Position != position)

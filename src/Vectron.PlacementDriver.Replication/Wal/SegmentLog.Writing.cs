@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Vectron.PlacementDriver.Replication.Wal;
 
-/// <summary>Writes records to disk, commits entries, and removes those that a snapshot replaces.</summary>
+/// <summary>Writes records to disk, commits entries, and removes the entries that a snapshot replaces.</summary>
 internal sealed partial class SegmentLog
 {
     private const int LargestBuffer = 4 << 20;

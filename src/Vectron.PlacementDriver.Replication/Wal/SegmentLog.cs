@@ -10,16 +10,18 @@ using Vectron.PlacementDriver.Replication.Storage;
 namespace Vectron.PlacementDriver.Replication.Wal;
 
 /// <summary>
-/// The write-ahead log: entries, terms and votes in one stream. All pending records share one write. A leader's entry is
-/// sent to the followers while it is written here; a follower's is on disk before it is acknowledged.
+/// The write-ahead log: entries, terms and votes in one stream. All pending records share one write. A leader sends an
+/// entry to the followers while it is still writing the entry. A follower acknowledges an entry only after writing it
+/// to disk.
 /// </summary>
 /// <remarks>
-/// DotNext accepts only logs that derive from its own. The base class therefore gets an empty log in a separate folder, which is
-/// never used.
+/// DotNext accepts only logs that derive from its own log class. The base class therefore gets an empty log in a
+/// separate folder, which is never used.
 /// </remarks>
 internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
 {
-    // An entry up to this size is applied on the committing thread. A larger one would block that thread for too long.
+    // An entry up to this size is applied on the committing thread. A larger entry would block that thread for too
+    // long.
     private const int MaxInlineBytes = 64 * 1024;
 
     private readonly Lock sync = new();
@@ -204,7 +206,7 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
             PutAll(copies, startIndex, skipCommitted);
         }
 
-        // Write even without new entries: those of an earlier, abandoned call may not be on disk yet.
+        // Write even without new entries, because the entries of an earlier, abandoned call may not be on disk yet.
         var began = Stopwatch.GetTimestamp();
         if (beforeFlush is not null)
         {
