@@ -24,7 +24,7 @@ public sealed class RouteCheckTests
         var owner = (uint)routes.ShardOf("v").Id;
 
         RouteCheck.Problem(routes, "v", new GetWorkerResponse { ShardId = 3 - owner, GrpcAddress = "g2:1" })
-            .Should().Contain($"owner is {owner}");
+            .Should().Contain($"belongs to shard {owner}");
     }
 
     [Fact]
