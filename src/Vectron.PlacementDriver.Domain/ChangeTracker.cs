@@ -23,14 +23,14 @@ internal sealed class ChangeTracker
     /// <summary>Finds the differences between the states before and after the entry.</summary>
     public StateChanges Compare(PlacementSnapshot before, PlacementSnapshot after) => new(before.Revision, after.Revision)
     {
-        Workers = Differing(workers, before.Workers, after.Workers, (one, other) => one.IsSameButForBeat(other)),
-        Shards = Differing(shards, before.Shards, after.Shards, (one, other) => one == other),
-        Peers = Differing(peers, before.Peers, after.Peers, (one, other) => one == other),
-        Collections = Differing(collections, before.Collections, after.Collections, (one, other) => one == other),
+        Workers = FindChanges(workers, before.Workers, after.Workers, (one, other) => one.DiffersOnlyInHeartbeatData(other)),
+        Shards = FindChanges(shards, before.Shards, after.Shards, (one, other) => one == other),
+        Peers = FindChanges(peers, before.Peers, after.Peers, (one, other) => one == other),
+        Collections = FindChanges(collections, before.Collections, after.Collections, (one, other) => one == other),
         Settings = before.Settings == after.Settings ? null : new(before.Settings, after.Settings),
     };
 
-    private static ImmutableArray<EntityChange<T>> Differing<TKey, T>(
+    private static ImmutableArray<EntityChange<T>> FindChanges<TKey, T>(
         SortedSet<TKey> touched,
         IReadOnlyDictionary<TKey, T> before,
         IReadOnlyDictionary<TKey, T> after,

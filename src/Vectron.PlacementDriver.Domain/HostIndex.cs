@@ -33,9 +33,9 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot start)
             return;
         }
 
-        MovingShards = Mark(MovingShards, shardId, after is { IsMoving: true });
-        MisreplicatedShards = Mark(MisreplicatedShards, shardId, IsMisreplicated(after));
-        UnledShards = Mark(UnledShards, shardId, IsUnled(after));
+        MovingShards = SetMembership(MovingShards, shardId, after is { IsMoving: true });
+        MisreplicatedShards = SetMembership(MisreplicatedShards, shardId, IsMisreplicated(after));
+        UnledShards = SetMembership(UnledShards, shardId, IsUnled(after));
         foreach (var host in before?.Hosts ?? [])
         {
             if (after is null || !after.IsHost(host))
@@ -68,15 +68,15 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot start)
 
         var updated = worker with
         {
-            Shards = Mark(worker.Shards, shardId, isHost),
+            Shards = SetMembership(worker.Shards, shardId, isHost),
             LastShard = isHost ? null : worker.LastShard,
             HungShards = isHost ? worker.HungShards : worker.HungShards?.Remove(shardId) is { IsEmpty: false } rest ? rest : null,
-            RetiringShards = Mark(worker.RetiringShards, shardId, isHost && shard is { Retiring: true }),
-            MovingShards = Mark(worker.MovingShards, shardId, isHost && shard is { IsMoving: true }),
+            RetiringShards = SetMembership(worker.RetiringShards, shardId, isHost && shard is { Retiring: true }),
+            MovingShards = SetMembership(worker.MovingShards, shardId, isHost && shard is { IsMoving: true }),
         };
         draft.Put(updated);
     }
 
-    private static ImmutableSortedSet<ulong> Mark(ImmutableSortedSet<ulong> set, ulong id, bool isMember) =>
+    private static ImmutableSortedSet<ulong> SetMembership(ImmutableSortedSet<ulong> set, ulong id, bool isMember) =>
         isMember ? set.Add(id) : set.Remove(id);
 }

@@ -148,12 +148,12 @@ public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
     /// <summary>Changes a map in place; <see cref="ToImmutable"/> returns the result. Not thread-safe.</summary>
     public sealed class Builder : IEnumerable<KeyValuePair<ulong, T>>
     {
-        private IdDictionary<T> known;
+        private IdDictionary<T> lastImmutable;
         private Node? root;
         private int shift;
         private object owner = new();
 
-        internal Builder(IdDictionary<T> map) => (known, root, shift, Count) = (map, map.root, map.shift, map.Count);
+        internal Builder(IdDictionary<T> map) => (lastImmutable, root, shift, Count) = (map, map.root, map.shift, map.Count);
 
         /// <summary>The number of values.</summary>
         public int Count { get; private set; }
@@ -177,12 +177,12 @@ public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
                     Grow();
                 }
 
-                var node = root = Own(root);
+                var node = root = EnsureOwned(root);
                 for (var left = shift; left > 0; left -= Bits)
                 {
                     ref var slot = ref node.Slots[SlotOf(id, left)];
                     node.Used += slot is null ? 1 : 0;
-                    var below = Own((Node?)slot);
+                    var below = EnsureOwned((Node?)slot);
                     slot = below;
                     node = below;
                 }
@@ -228,14 +228,14 @@ public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
         /// <summary>Returns the current map; the builder can still be used afterwards.</summary>
         public IdDictionary<T> ToImmutable()
         {
-            if (!ReferenceEquals(known.root, root))
+            if (!ReferenceEquals(lastImmutable.root, root))
             {
-                known = root is null ? new IdDictionary<T>() : new IdDictionary<T>(root, shift, Count);
-                (root, shift) = (known.root, known.shift);
+                lastImmutable = root is null ? new IdDictionary<T>() : new IdDictionary<T>(root, shift, Count);
+                (root, shift) = (lastImmutable.root, lastImmutable.shift);
                 owner = new object();
             }
 
-            return known;
+            return lastImmutable;
         }
 
         /// <inheritdoc/>
@@ -256,7 +256,7 @@ public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
         }
 
         // Copies the node unless this builder already owns it. Owned nodes may be changed in place.
-        private Node Own(Node? node) => node is null ? new Node(owner)
+        private Node EnsureOwned(Node? node) => node is null ? new Node(owner)
             : ReferenceEquals(node.Owner, owner) ? node
             : new Node(owner) { Slots = node.Slots, Used = node.Used };
 
@@ -269,7 +269,7 @@ public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
                 return null;
             }
 
-            var own = Own(node);
+            var own = EnsureOwned(node);
             own.Slots[slot] = below;
             own.Used -= below is null ? 1 : 0;
             return own;

@@ -53,13 +53,13 @@ internal sealed partial class PlacementDraft
     /// <param name="nextWorkerId">The next worker's id.</param>
     /// <param name="nextShardId">The next shard's id; the skipped ids are remembered.</param>
     /// <param name="assignmentsEpochMargin">By how much to raise the assignments epoch.</param>
-    /// <param name="givesUp">
+    /// <param name="discardsLostShards">
     /// Whether to discard the shards that only the lost state knew. If so, the skipped ids are not remembered.
     /// </param>
-    public void LeaveFreeze(ulong nextWorkerId, ulong nextShardId, ulong assignmentsEpochMargin, bool givesUp)
+    public void LeaveFreeze(ulong nextWorkerId, ulong nextShardId, ulong assignmentsEpochMargin, bool discardsLostShards)
     {
         Freeze = null;
-        SkippedShardIds = givesUp ? [] : IdRange.Add(SkippedShardIds, NextShardId, nextShardId);
+        SkippedShardIds = discardsLostShards ? [] : IdRange.Add(SkippedShardIds, NextShardId, nextShardId);
         NextWorkerId = nextWorkerId;
         NextShardId = nextShardId;
         AssignmentsEpoch += assignmentsEpochMargin;
@@ -67,7 +67,7 @@ internal sealed partial class PlacementDraft
         AllListsChanged();
     }
 
-    private ulong FindCopied(Shard shard) => CopyProof.FindCopied(this, shard);
+    private ulong FindCopySource(Shard shard) => CopyProof.FindCopySource(this, shard);
 
     private void AllListsChanged()
     {
@@ -101,7 +101,7 @@ internal sealed partial class PlacementDraft
     /// Whether the current command changed nothing except the clock and routine heartbeat data. Compares the whole
     /// state, so that no change is overlooked.
     /// </summary>
-    public bool IsSameButForBeats()
+    public bool ChangedOnlyHeartbeatData()
     {
         if (changedLists.Count > 0 || anyListChanged || instructionsChanged)
         {

@@ -45,7 +45,7 @@ internal sealed partial class PlacementDraft
             (workers.Count == 0 ? 0 : workers.Keys.Max()) + 1 + margin,
             NextShardId + margin,
             assignmentsEpochMargin,
-            givesUp: false);
+            discardsLostShards: false);
         NextRerankerId = (rerankers.Count == 0 ? 0 : rerankers.Keys.Max()) + 1 + margin;
     }
 }

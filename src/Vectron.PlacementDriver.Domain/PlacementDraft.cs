@@ -19,7 +19,7 @@ namespace Vectron.PlacementDriver.Domain;
 /// </summary>
 internal sealed partial class PlacementDraft : IPlacementState
 {
-    private const int MaxStrangers = 1_000;
+    private const int MaxReservedIds = 1_000;
 
     private readonly PlacementSnapshot start;
     private readonly ImmutableSortedDictionary<ulong, Peer>.Builder peers;
@@ -207,10 +207,10 @@ internal sealed partial class PlacementDraft : IPlacementState
     /// Reserves an id that an unregistered worker is using, so that it is never assigned. The number of such ids is
     /// limited.
     /// </summary>
-    public void NoteStranger(ulong id)
+    public void ReserveUnregisteredId(ulong id)
     {
         var known = StrangerIds ?? [];
-        if (id >= NextWorkerId && known.Length < MaxStrangers && !known.Contains(id))
+        if (id >= NextWorkerId && known.Length < MaxReservedIds && !known.Contains(id))
         {
             StrangerIds = [.. known.Append(id).Order()];
             changed = true;
@@ -266,7 +266,7 @@ internal sealed partial class PlacementDraft : IPlacementState
         shards[shard.Id] = shard;
         tracker.TouchShard(shard.Id);
         changed = true;
-        anyListChanged |= before is not null && before.LeaderId == shard.LeaderId && FindCopied(before) != FindCopied(shard);
+        anyListChanged |= before is not null && before.LeaderId == shard.LeaderId && FindCopySource(before) != FindCopySource(shard);
         hosts.Replace(shard.Id, before, shard);
     }
 

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Domain;
 
 /// <summary>
 /// The changes made by one log entry. Each entity appears once, in order of id or name. Routine heartbeat data, such as
-/// a worker's load and heartbeat time, does not count as a change: see <see cref="Worker.IsSameButForBeat"/>.
+/// a worker's load and heartbeat time, does not count as a change: see <see cref="Worker.DiffersOnlyInHeartbeatData"/>.
 /// </summary>
 /// <param name="FromRevision">The revision of the state before the entry.</param>
 /// <param name="Revision">The revision of the state after it.</param>

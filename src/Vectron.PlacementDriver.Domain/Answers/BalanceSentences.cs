@@ -21,8 +21,8 @@ public static class BalanceSentences
             return $"balancing needs two eligible workers, and there {(pool.Count == 1 ? "is one" : "are none")}{DescribeIneligible(planning)}";
         }
 
-        var taker = pool.LeastLoaded;
-        if (pool.All.Where(candidate => candidate.IsRelievedBy(taker)).Max(LoadOrder.Instance) is not { } donor)
+        var target = pool.LeastLoaded;
+        if (pool.All.Where(candidate => candidate.IsRelievedBy(target)).Max(LoadOrder.Instance) is not { } donor)
         {
             var (fewest, most) = (pool.All.Min(candidate => candidate.Load), pool.All.Max(candidate => candidate.Load));
             return Sentence.Of($"the replicas are balanced{(pool.IsUniform ? "" : " by capacity")}: {pool.Count} eligible workers hold ")
@@ -30,10 +30,10 @@ public static class BalanceSentences
                 + DescribeIneligible(planning);
         }
 
-        return Sentence.Of($"worker {donor.Id} holds {donor.Load} replicas and worker {taker.Id} holds {taker.Load}, but none can move: ")
+        return Sentence.Of($"worker {donor.Id} holds {donor.Load} replicas and worker {target.Id} holds {target.Load}, but none can move: ")
             + (planning.IsFullForBalance
                 ? Sentence.Of($"{planning.Context.InFlight.Total} moves are in progress, and balancing leaves half of max_moves to repairs and drains")
-                : FindObstacle(planning, donor, taker));
+                : FindObstacle(planning, donor, target));
     }
 
     private static string DescribeIneligible(MovePlanning planning)
@@ -50,16 +50,16 @@ public static class BalanceSentences
     }
 
     // Look first at shards that the target does not hold. The other shards obviously cannot move there.
-    private static string FindObstacle(MovePlanning planning, Candidate donor, Candidate taker) =>
+    private static string FindObstacle(MovePlanning planning, Candidate donor, Candidate target) =>
         WorkerCopies.ShardsOf(planning.Snapshot, donor.Worker)
-            .OrderBy(shard => shard.IsHost(taker.Id))
-            .Select(shard => FindObstacle(planning, shard, donor, taker))
+            .OrderBy(shard => shard.IsHost(target.Id))
+            .Select(shard => FindObstacle(planning, shard, donor, target))
             .FirstOrDefault(obstacle => obstacle is not null)
         ?? "the best target is busy with other moves, or a move would bring the replicas of a shard closer together";
 
-    private static string? FindObstacle(MovePlanning planning, Shard shard, Candidate donor, Candidate taker)
+    private static string? FindObstacle(MovePlanning planning, Shard shard, Candidate donor, Candidate target)
     {
-        var question = new PlacementQuestion(planning.Context, taker.Worker, shard, MoveKind.Rebalance, donor.Id);
+        var question = new PlacementQuestion(planning.Context, target.Worker, shard, MoveKind.Rebalance, donor.Id);
         return MoveStartRule.FindObstacle(planning.Snapshot, shard)
             ?? MoveStartRule.FindDamage(planning.Snapshot, shard)
             ?? DeciderChain.FindRefusal(question)?.Explain(question);

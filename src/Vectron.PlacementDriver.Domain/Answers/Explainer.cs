@@ -38,7 +38,7 @@ public static class Explainer
         ImmutableArray<Decision> decisions = [];
         if (there is not null)
         {
-            (var answer, decisions) = ExplainThere(snapshot, shard, there);
+            (var answer, decisions) = ExplainWorker(snapshot, shard, there);
             sentences.Add(answer);
         }
 
@@ -87,12 +87,12 @@ public static class Explainer
     // A worker that gets no list keeps its current shards, and does not learn of any changes.
     private static string? FindReasonForNoList(PlacementSnapshot snapshot, Worker worker) => snapshot.Freeze is not null
         ? null
-        : worker.ShowsLaterState == true ? "because it knows of a later state than this one"
+        : worker.ShowsLaterState == true ? "because it reports a state newer than the driver's"
         : worker.StrangeShardId != 0 ? Sentence.Of($"because it runs shard {worker.StrangeShardId}, which was never given to it")
         : ListSize.IsUndeliverable(snapshot, worker) ? "because its list is longer than the 4 MiB that its client accepts"
         : null;
 
-    private static (string Answer, ImmutableArray<Decision> Decisions) ExplainThere(
+    private static (string Answer, ImmutableArray<Decision> Decisions) ExplainWorker(
         PlacementSnapshot snapshot, Shard shard, Worker there)
     {
         if (shard.IsHost(there.Id))
@@ -105,8 +105,8 @@ public static class Explainer
         }
 
         var context = new PlacementContext(snapshot);
-        var question = new PlacementQuestion(context, there, shard, MoveKind.Rebalance, Heaviest(context, shard));
-        if (Urgent(snapshot, shard) is { } urgent)
+        var question = new PlacementQuestion(context, there, shard, MoveKind.Rebalance, FindMostLoadedReplica(context, shard));
+        if (FindMostUrgentMove(snapshot, shard) is { } urgent)
         {
             question = question with { Kind = urgent.Kind, SourceId = urgent.SourceId };
         }
@@ -118,7 +118,7 @@ public static class Explainer
     }
 
     // The most urgent reason to place a replica on another worker.
-    private static (MoveKind Kind, ulong SourceId)? Urgent(PlacementSnapshot snapshot, Shard shard)
+    private static (MoveKind Kind, ulong SourceId)? FindMostUrgentMove(PlacementSnapshot snapshot, Shard shard)
     {
         var down = shard.Replicas.FirstOrDefault(id => snapshot.IsDead(shard, id));
         var draining = shard.Replicas.FirstOrDefault(id => snapshot.Workers[id].IsDraining);
@@ -128,7 +128,7 @@ public static class Explainer
             : null;
     }
 
-    private static ulong Heaviest(PlacementContext context, Shard shard) => shard.Replicas
+    private static ulong FindMostLoadedReplica(PlacementContext context, Shard shard) => shard.Replicas
         .OrderByDescending(id => context.State.FindWorker(id) is { } worker ? context.InFlight.ReplicasOf(worker) : 0)
         .ThenBy(id => id)
         .FirstOrDefault();

@@ -21,7 +21,7 @@ public static class StopCheck
         var context = new PlacementContext(snapshot, isLimited: false);
         ImmutableArray<Worker> others = [.. context.Eligible.Where(worker => !workerIds.Contains(worker.Id))];
         var affected = new SortedSet<ulong>(workerIds.SelectMany(id => snapshot.Workers[id].Shards));
-        var (loses, weakened, without, stuck, kept) = (Ids(), Ids(), Ids(), Ids(), Ids());
+        var (loses, weakened, without, stuck, kept) = (NewIdList(), NewIdList(), NewIdList(), NewIdList(), NewIdList());
         var (shards, losesWithMaintenance) = (0, 0);
         foreach (var id in affected)
         {
@@ -69,7 +69,7 @@ public static class StopCheck
         .DistinctBy(shard => shard.Id)
         .Count(shard => workerIds.Any(ShardRouter.RouteOf(snapshot, shard).RoutesTo));
 
-    private static ImmutableArray<ulong>.Builder Ids() => ImmutableArray.CreateBuilder<ulong>();
+    private static ImmutableArray<ulong>.Builder NewIdList() => ImmutableArray.CreateBuilder<ulong>();
 
     private static int CountServing(PlacementSnapshot snapshot, Shard shard, Func<ulong, bool> counts)
     {

@@ -71,7 +71,7 @@ internal static class StopSentences
         if (!forecast.CanStop)
         {
             return forecast.WorkerIds.Length == 1
-                ? "Do not stop it: wait until the shards have their replicas again, or drain it first."
+                ? "Do not stop this worker: wait until the shards have their replicas again, or drain the worker first."
                 : "Do not stop them together: stop one after the other, or drain them first.";
         }
 

@@ -91,7 +91,7 @@ public static class AssignmentList
     private static void WriteCopy(Utf8JsonWriter json, PlacementSnapshot snapshot, Shard shard)
     {
         json.WriteStartObject();
-        WriteInfo(json, shard, CopyProof.FindCopied(snapshot, shard));
+        WriteInfo(json, shard, CopyProof.FindCopySource(snapshot, shard));
         json.WriteStartObject("initial_members"u8);
         json.WriteEndObject();
         json.WriteBoolean("bootstrap"u8, false);

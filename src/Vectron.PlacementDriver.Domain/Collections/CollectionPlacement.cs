@@ -37,7 +37,7 @@ public sealed record CollectionPlacement(
     /// </summary>
     /// <param name="capabilities">The capabilities that the worker announces.</param>
     /// <param name="zone">The zone of the worker.</param>
-    internal CodedMessage? FindLack(ImmutableArray<string> capabilities, string zone)
+    internal CodedMessage? FindUnmetRequirement(ImmutableArray<string> capabilities, string zone)
     {
         foreach (var required in RequiredCapabilities)
         {
@@ -54,7 +54,7 @@ public sealed record CollectionPlacement(
 
     /// <summary>The workers that satisfy the rules.</summary>
     internal ImmutableArray<Worker> Filter(ImmutableArray<Worker> workers) =>
-        AllowsAll ? workers : workers.RemoveAll(worker => FindLack(worker.Capabilities, worker.Location.Zone) is not null);
+        AllowsAll ? workers : workers.RemoveAll(worker => FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is not null);
 
     /// <summary>Returns the same rules with every list sorted and deduplicated.</summary>
     internal CollectionPlacement Normalize() => new(InOrder(RequiredCapabilities), InOrder(UseZones), InOrder(AvoidZones));

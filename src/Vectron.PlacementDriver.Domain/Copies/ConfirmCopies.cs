@@ -105,7 +105,7 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
             MessageCode? change = !epochs.TryGetValue(shard.Id, out var epoch) ? MessageCode.ConfirmedShardUnchecked
                 : epoch != shard.Epoch || shard.Move is { Phase: MovePhase.Adding or MovePhase.CatchingUp or MovePhase.Removing }
                     ? MessageCode.ConfirmedShardChanged
-                : worker.StoppedSince(shard.Id) != 0 || worker.HangsOn(shard.Id) ? MessageCode.ConfirmedShardStopped
+                : worker.StoppedSince(shard.Id) != 0 || worker.IsHungOn(shard.Id) ? MessageCode.ConfirmedShardStopped
                 : null;
             if (change is { } code)
             {

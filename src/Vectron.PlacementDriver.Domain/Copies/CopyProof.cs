@@ -41,7 +41,7 @@ public static class CopyProof
     /// another replica is. The result must depend only on the shard and the feature level, because assignment lists are
     /// cached.
     /// </summary>
-    internal static ulong FindCopied(IPlacementState state, Shard shard)
+    internal static ulong FindCopySource(IPlacementState state, Shard shard)
     {
         if (shard.LeaderId == 0 || state.FeatureLevel < FeatureLevels.CompleteCopies || IsSource(shard.LeaderId))
         {
@@ -90,7 +90,7 @@ public static class CopyProof
     /// <summary>
     /// Whether a replica at the given applied index is so far behind that it may get a snapshot instead of log entries.
     /// </summary>
-    internal static bool MissesTooMuch(IPlacementState state, Shard shard, ulong workerId, ulong applied) =>
+    internal static bool MayNeedSnapshot(IPlacementState state, Shard shard, ulong workerId, ulong applied) =>
         HighestIndex(state, shard, exceptId: workerId) is >= CompactedFrom and var highest && highest > applied + MaxMissed;
 
     /// <summary>
@@ -148,18 +148,18 @@ public static class CopyProof
         var applied = ReplicaIndexes.Find(worker.Indexes, shard.Id);
         return IsUnwritten(state, shard)
             || (worker.HasFullSnapshots && shard.Move is { SentVectors: true, TargetId: var target } && target == workerId)
-            || ((applied == 0 || !MissesTooMuch(state, shard, workerId, applied))
-                && (applied is > 0 and < CompactedFrom || HoldsAsManyAsOthers(state, shard, worker)));
+            || ((applied == 0 || !MayNeedSnapshot(state, shard, workerId, applied))
+                && (applied is > 0 and < CompactedFrom || HasHighestVectorCount(state, shard, worker)));
     }
 
     // The vector count of an offline or hung replica is stale. A replica that started empty could reach that count
     // through new writes alone.
-    private static bool IsFollowing(IPlacementState state, Shard shard, ulong workerId) =>
-        state.IsLive(shard, workerId) && !state.FindWorker(workerId)!.HangsOn(shard.Id);
+    private static bool IsLiveAndResponsive(IPlacementState state, Shard shard, ulong workerId) =>
+        state.IsLive(shard, workerId) && !state.FindWorker(workerId)!.IsHungOn(shard.Id);
 
     // Compares the worker's vector count with the counts of the complete replicas. If no replica is complete, every
     // replica must report a count, and the worker's count must be the highest.
-    private static bool HoldsAsManyAsOthers(IPlacementState state, Shard shard, Worker worker)
+    private static bool HasHighestVectorCount(IPlacementState state, Shard shard, Worker worker)
     {
         if (worker.CountVectors(shard.Id) is not { } held)
         {
@@ -179,7 +179,7 @@ public static class CopyProof
                 }
 
                 others++;
-                counted += count is not null && IsFollowing(state, shard, id) ? 1 : 0;
+                counted += count is not null && IsLiveAndResponsive(state, shard, id) ? 1 : 0;
             }
         }
 

@@ -35,7 +35,7 @@ internal static class FreezeEvidence
         var needsConfirmation = draft.FeatureLevel >= FeatureLevels.ConfirmedFreezes;
         if (needsConfirmation && !IsKnown(draft, heartbeat.WorkerId))
         {
-            draft.NoteStranger(heartbeat.WorkerId);
+            draft.ReserveUnregisteredId(heartbeat.WorkerId);
             if (draft.Incoming is null)
             {
                 return false;
@@ -44,39 +44,39 @@ internal static class FreezeEvidence
             // The sender may be one of the workers in the backup.
         }
 
-        var workerId = IfUnassigned(heartbeat.WorkerId, draft.NextWorkerId);
+        var workerId = UnassignedIdOrZero(heartbeat.WorkerId, draft.NextWorkerId);
         ulong shardId = 0;
         ulong epoch = 0;
         foreach (var id in heartbeat.RunningShards)
         {
-            shardId = Math.Max(shardId, IfUnknownShard(draft, id));
+            shardId = Math.Max(shardId, UnknownShardIdOrZero(draft, id));
         }
 
         foreach (var report in heartbeat.Leaders)
         {
-            shardId = Math.Max(shardId, IfUnknownShard(draft, report.ShardId));
+            shardId = Math.Max(shardId, UnknownShardIdOrZero(draft, report.ShardId));
         }
 
         foreach (var report in heartbeat.Memberships)
         {
-            shardId = Math.Max(shardId, IfUnknownShard(draft, report.ShardId));
+            shardId = Math.Max(shardId, UnknownShardIdOrZero(draft, report.ShardId));
             foreach (var member in report.Members)
             {
-                workerId = Math.Max(workerId, IfUnassigned(member, draft.NextWorkerId));
+                workerId = Math.Max(workerId, UnassignedIdOrZero(member, draft.NextWorkerId));
             }
         }
 
         foreach (var report in heartbeat.Progress)
         {
-            shardId = Math.Max(shardId, IfUnknownShard(draft, report.ShardId));
+            shardId = Math.Max(shardId, UnknownShardIdOrZero(draft, report.ShardId));
             if (report.ShardEpoch <= HighestEpoch && draft.FindShard(report.ShardId) is { } shard && report.ShardEpoch > shard.Epoch)
             {
                 epoch = Math.Max(epoch, report.ShardEpoch);
             }
         }
 
-        var showsLaterState = (workerId | shardId | epoch) != 0;
-        if (showsLaterState && (!needsConfirmation || IsConfirmed(draft, heartbeat.WorkerId)))
+        var showsNewerState = (workerId | shardId | epoch) != 0;
+        if (showsNewerState && (!needsConfirmation || IsConfirmed(draft, heartbeat.WorkerId)))
         {
             Freeze(draft, heartbeat.WorkerId, workerId, shardId, epoch);
         }
@@ -86,7 +86,7 @@ internal static class FreezeEvidence
             ReportedMembers.Take(draft, heartbeat);
         }
 
-        return needsConfirmation && showsLaterState;
+        return needsConfirmation && showsNewerState;
     }
 
     private static bool IsKnown(PlacementDraft draft, ulong workerId) =>
@@ -124,14 +124,14 @@ internal static class FreezeEvidence
             ? MessageCode.LaterStateSeenAt.With(seen, sender, worker.RaftAddress)
             : seen;
 
-    private static ulong IfUnassigned(ulong id, ulong next) => id >= next && id <= HighestId ? id : 0;
+    private static ulong UnassignedIdOrZero(ulong id, ulong next) => id >= next && id <= HighestId ? id : 0;
 
     // Shard ids that a restore skipped count as evidence only during a freeze. Afterwards, a worker that runs such a
     // shard gets an empty list, and the other workers are unaffected.
-    private static ulong IfUnknownShard(PlacementDraft draft, ulong id) =>
+    private static ulong UnknownShardIdOrZero(PlacementDraft draft, ulong id) =>
         draft.Freeze is not null && draft.FindShard(id) is null && IdRange.Contains(draft.SkippedShardIds, id)
             ? id
-            : IfUnassigned(id, draft.NextShardId);
+            : UnassignedIdOrZero(id, draft.NextShardId);
 
     private static void Freeze(PlacementDraft draft, ulong sender, ulong workerId, ulong shardId, ulong epoch)
     {

@@ -65,7 +65,7 @@ public sealed record FreezeReview
 
             if (shard.Reported is not { } group)
             {
-                if (((shard.Bootstrapped && !HasFixedMembers(state, shard)) || !IsSettled(state, shard, freeze)) && !LostEnd.IsSpare(state, shard))
+                if (((shard.Bootstrapped && !HasFixedMembers(state, shard)) || !AllReplicasHadTimeToReport(state, shard, freeze)) && !LostEnd.IsSpare(state, shard))
                 {
                     unheard.Add(shard.Id);
                 }
@@ -98,7 +98,7 @@ public sealed record FreezeReview
 
     // Every replica has had time to report. If the shard had elected its first leader, a replica would have reported
     // that leader.
-    private static bool IsSettled(IPlacementState state, Shard shard, ClusterFreeze freeze)
+    private static bool AllReplicasHadTimeToReport(IPlacementState state, Shard shard, ClusterFreeze freeze)
     {
         foreach (var replica in shard.Replicas)
         {

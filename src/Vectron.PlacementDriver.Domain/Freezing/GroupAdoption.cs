@@ -35,7 +35,7 @@ internal static class GroupAdoption
     {
         foreach (var member in group.Members)
         {
-            if (!CanHold(state, shard, member))
+            if (!CanBeMember(state, shard, member))
             {
                 return (state.FindWorker(member) is null ? MessageCode.MemberNotKnown : MessageCode.MemberCannotBeOne)
                     .With(group.Members, member);
@@ -61,8 +61,8 @@ internal static class GroupAdoption
 
         ImmutableArray<ulong> members =
         [
-            .. shard.Replicas.Where(replica => group.Members.Contains(replica) && CanHold(draft, shard, replica)),
-            .. group.Members.Where(member => !shard.Replicas.Contains(member) && CanHold(draft, shard, member)),
+            .. shard.Replicas.Where(replica => group.Members.Contains(replica) && CanBeMember(draft, shard, replica)),
+            .. group.Members.Where(member => !shard.Replicas.Contains(member) && CanBeMember(draft, shard, member)),
         ];
         if (members.IsEmpty)
         {
@@ -91,7 +91,7 @@ internal static class GroupAdoption
     }
 
     // A removed member cannot rejoin, so a report that lists a removed member is outdated or wrong.
-    private static bool CanHold(IPlacementState state, Shard shard, ulong workerId)
+    private static bool CanBeMember(IPlacementState state, Shard shard, ulong workerId)
     {
         foreach (var former in shard.FormerHosts)
         {

@@ -27,7 +27,7 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
     public bool HasRules => hasRules ??= snapshot.Collections.Values.Any(collection => !collection.Placement.AllowsAll);
 
     /// <summary>The number of workers that send heartbeats and are not search-only.</summary>
-    public int HealthyHolders => healthyHolders ??= snapshot.Workers.Values.Count(worker => worker is { Healthy: true, IsSearchOnly: false });
+    public int HealthyStorageWorkers => healthyHolders ??= snapshot.Workers.Values.Count(worker => worker is { Healthy: true, IsSearchOnly: false });
 
     /// <summary>Whether a shard serves keys, so that its health matters.</summary>
     public static bool IsChecked(Shard shard) => shard is { Retiring: false, IsForming: false };

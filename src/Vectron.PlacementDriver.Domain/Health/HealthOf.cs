@@ -54,13 +54,13 @@ public static class HealthOf
         null or { IsDown: true } => ReplicaHealth.Dead,
         { IsServing: false } => ReplicaHealth.Silent,
         _ when worker.StoppedSince(shard.Id) == 0 => RunningReplica(shard, worker),
-        _ => HasStoppedForGood(state, shard, worker) ? ReplicaHealth.Dead : ReplicaHealth.Stopped,
+        _ => HasStoppedTooLong(state, shard, worker) ? ReplicaHealth.Dead : ReplicaHealth.Stopped,
     };
 
     /// <summary>The health of a replica that is known to run.</summary>
     internal static ReplicaHealth RunningReplica(Shard shard, Worker worker) =>
         shard.Move is { Phase: MovePhase.Adding or MovePhase.CatchingUp } move && move.TargetId == worker.Id ? ReplicaHealth.CatchingUp
-        : worker.HangsOn(shard.Id) ? ReplicaHealth.Hung
+        : worker.IsHungOn(shard.Id) ? ReplicaHealth.Hung
         : ReplicaHealth.Live;
 
     internal static CopyHealth Copy(IPlacementState state, Shard shard, Worker? worker) =>
@@ -77,7 +77,7 @@ public static class HealthOf
         worker.MaintenanceUntilUnixMs,
         worker.IsServing ? StoppedDeadline(state, shard, worker) : worker.LastHeartbeatUnixMs + state.Settings.SilenceUntilDownMs);
 
-    private static bool HasStoppedForGood(IPlacementState state, Shard shard, Worker worker) =>
+    private static bool HasStoppedTooLong(IPlacementState state, Shard shard, Worker worker) =>
         !(worker.IsInMaintenance && state.FeatureLevel >= FeatureLevels.KeptInMaintenance)
         && worker.LastHeartbeatUnixMs >= StoppedDeadline(state, shard, worker);
 

@@ -61,12 +61,12 @@ public sealed record CancelMove(ulong ShardId) : Command
         { IsRollBack: true } => MessageCode.MoveAlreadyRolledBack.With(shard.Id),
         { SourceId: not 0 } move when !shard.Replicas.Contains(move.SourceId) =>
             MessageCode.RemovalAlreadyServed.With(MoveName.Of(shard.Id, move), move.SourceId),
-        { SourceId: not 0 } move when shard.Replicas.Contains(move.TargetId) && IsTargetBetter(draft, shard, move) =>
+        { SourceId: not 0 } move when shard.Replicas.Contains(move.TargetId) && WouldLoseBetterCopy(draft, shard, move) =>
             MessageCode.CancelWouldLoseCopy.With(MoveName.Of(shard.Id, move), move.SourceId),
         _ => null,
     };
 
-    private static bool IsTargetBetter(PlacementDraft draft, Shard shard, ShardMove move) =>
+    private static bool WouldLoseBetterCopy(PlacementDraft draft, Shard shard, ShardMove move) =>
         HealthOf.Copy(draft, shard, move.TargetId).Allows(Permission.Redundancy)
         && !(draft.IsLive(shard, move.SourceId) && HealthOf.Copy(draft, shard, move.SourceId).Allows(Permission.Redundancy));
 }

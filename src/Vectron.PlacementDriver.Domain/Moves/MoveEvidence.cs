@@ -52,7 +52,7 @@ internal static class MoveEvidence
     private static void Take(PlacementDraft draft, Shard shard, Worker worker, ShardReport report)
     {
         var leads = shard.LeaderId == worker.Id && shard.LeaderViewOf(worker.Id) == worker.Id;
-        if (leads && report.Membership is { } membership && IsProof(shard, worker.Id, membership))
+        if (leads && report.Membership is { } membership && ConfirmsCurrentMembers(shard, worker.Id, membership))
         {
             TakeMembership(draft, shard with { ConfigChangeId = membership.ConfigChangeId }, worker.Id, membership);
         }
@@ -67,7 +67,7 @@ internal static class MoveEvidence
     }
 
     // The leader must have seen the current epoch, and its report must list every replica of that epoch.
-    private static bool IsProof(Shard shard, ulong leaderId, ShardMembershipReport membership)
+    private static bool ConfirmsCurrentMembers(Shard shard, ulong leaderId, ShardMembershipReport membership)
     {
         if (membership.ConfigChangeId < shard.ConfigChangeId
             || shard.Move!.EvidenceOf(leaderId).ShownEpoch < shard.Epoch)
@@ -96,7 +96,7 @@ internal static class MoveEvidence
                 MoveSteps.Enter(draft, shard with { Move = move with { Earlier = [] } }, MovePhase.CatchingUp);
                 break;
             case MovePhase.Removing when leaderId != move.SourceId && !membership.Members.Contains(move.SourceId):
-                MoveSteps.LetGo(draft, shard);
+                MoveSteps.ReleaseSource(draft, shard);
                 break;
             default:
                 draft.Put(shard);
@@ -126,7 +126,7 @@ internal static class MoveEvidence
 
     // Publish the newest epoch at once, because the response to this heartbeat delivers the epoch to the leader. If the
     // next heartbeat shows that the response was lost, fall back to the epoch that the leader knows.
-    private static Shard Publish(Shard shard, ulong leaderId, ulong shownEpoch)
+    private static Shard Publish(Shard shard, ulong leaderId, ulong reportedEpoch)
     {
         var move = shard.Move!;
         if (move.ServedLeaderId != leaderId)
@@ -134,9 +134,9 @@ internal static class MoveEvidence
             return shard with { Published = null, Move = move with { ServedLeaderId = leaderId } };
         }
 
-        return shownEpoch == 0
+        return reportedEpoch == 0
             ? shard
-            : shard with { Published = shownEpoch >= shard.Epoch ? null : FindMembership(move, shownEpoch) };
+            : shard with { Published = reportedEpoch >= shard.Epoch ? null : FindMembership(move, reportedEpoch) };
     }
 
     private static Membership? FindMembership(ShardMove move, ulong epoch)
@@ -162,14 +162,14 @@ internal static class MoveEvidence
             : target.AppliedIndex > 0
                 ? move.HasReachedGoal(move.TargetId)
                 : quietMs >= draft.Settings.CatchUpIdleMs;
-        var judged = shard with { Move = move with { CatchUpGoal = highest, QuietSinceUnixMs = quietSince } };
+        var updated = shard with { Move = move with { CatchUpGoal = highest, QuietSinceUnixMs = quietSince } };
         if (hasCaughtUp)
         {
-            MoveSteps.CaughtUp(draft, judged);
+            MoveSteps.CaughtUp(draft, updated);
         }
         else
         {
-            draft.Put(judged);
+            draft.Put(updated);
         }
     }
 

@@ -15,17 +15,17 @@ public static class MoveLimits
     /// <summary>
     /// Cooldown in milliseconds: a worker that failed to start a shard gets no replica of that shard for this long.
     /// </summary>
-    public const long SparedAfterFailureMs = 600_000;
+    public const long FailureCooldownMs = 600_000;
 
     /// <summary>
     /// Cooldown in milliseconds: a worker that failed to start a shard is not a target of balancing for this long.
     /// </summary>
-    public const long NotBalancedAfterFailureMs = 3_600_000;
+    public const long BalancingCooldownMs = 3_600_000;
 
     /// <summary>The time limit doubles at most this many times.</summary>
     private const int MaxDoublings = 6;
 
     /// <summary>The time limit of a phase after the given number of attempts, in milliseconds.</summary>
-    public static long PatienceMs(IPlacementState state, int attempts) =>
+    public static long TimeoutMs(IPlacementState state, int attempts) =>
         state.Settings.MovePatienceMs << Math.Min(attempts, MaxDoublings);
 }

@@ -19,10 +19,10 @@ public static class MoveObstacle
     public static CodedMessage? Find(IPlacementState state, Shard shard) => shard.Move switch
     {
         null => MessageCode.NoMoveUnderWay.With(),
-        { Phase: MovePhase.Starting } move => FindForAdd(state, shard, move),
+        { Phase: MovePhase.Starting } move => FindAddObstacle(state, shard, move),
         { Phase: MovePhase.Adding } move => MessageCode.WaitsForMember.With(shard.LeaderId, move.TargetId, shard.Epoch),
-        { Phase: MovePhase.CatchingUp } move => SayCatchUp(move),
-        { Phase: MovePhase.RemovalDue } move => FindForRemoval(state, shard, move),
+        { Phase: MovePhase.CatchingUp } move => DescribeCatchUp(move),
+        { Phase: MovePhase.RemovalDue } move => FindRemovalObstacle(state, shard, move),
         { } move => MessageCode.WaitsForRemoval.With(move.SourceId, shard.Epoch),
     };
 
@@ -69,7 +69,7 @@ public static class MoveObstacle
         return 0;
     }
 
-    private static CodedMessage? FindForAdd(IPlacementState state, Shard shard, ShardMove move)
+    private static CodedMessage? FindAddObstacle(IPlacementState state, Shard shard, ShardMove move)
     {
         if (state.FindWorker(move.TargetId) is not { IsServing: true })
         {
@@ -83,16 +83,16 @@ public static class MoveObstacle
 
         foreach (var replica in shard.Replicas)
         {
-            if (!IsHeard(state, shard, replica) || move.EvidenceOf(replica).RunningSinceUnixMs == 0)
+            if (!HasRecentHeartbeat(state, shard, replica) || move.EvidenceOf(replica).RunningSinceUnixMs == 0)
             {
                 return MessageCode.ReplicaSilent.With(replica);
             }
         }
 
-        return FindAtLeader(state, shard);
+        return FindLeaderObstacle(state, shard);
     }
 
-    private static CodedMessage? FindForRemoval(IPlacementState state, Shard shard, ShardMove move)
+    private static CodedMessage? FindRemovalObstacle(IPlacementState state, Shard shard, ShardMove move)
     {
         var replicas = shard.Replicas;
         if (!replicas.Contains(move.SourceId) || replicas.Length == 1)
@@ -116,7 +116,7 @@ public static class MoveObstacle
         var rest = 0;
         foreach (var id in replicas)
         {
-            rest += id != move.SourceId && IsHeard(state, shard, id) ? 1 : 0;
+            rest += id != move.SourceId && HasRecentHeartbeat(state, shard, id) ? 1 : 0;
         }
 
         var live = rest + (sourceIsLive ? 1 : 0);
@@ -132,24 +132,24 @@ public static class MoveObstacle
 
         if (!sourceIsLive)
         {
-            return FindAtLeader(state, shard);
+            return FindLeaderObstacle(state, shard);
         }
 
         var needed = Math.Min(move.LiveAtStart, shard.ReplicationFactor);
         return rest < needed
             ? MessageCode.TooFewWithoutSource.With(move.SourceId, rest, needed)
-            : FindNewcomer(state, shard, move) ?? FindAtLeader(state, shard);
+            : FindRecentRestart(state, shard, move) ?? FindLeaderObstacle(state, shard);
     }
 
     // Membership changes need a recent heartbeat. A silent worker can still be marked healthy, if the driver's leader
     // was elected too recently to have noticed the silence.
-    private static bool IsHeard(IPlacementState state, Shard shard, ulong workerId) =>
+    private static bool HasRecentHeartbeat(IPlacementState state, Shard shard, ulong workerId) =>
         state.IsLive(shard, workerId)
         && state.ClockUnixMs - state.FindWorker(workerId)!.LastHeartbeatUnixMs <= state.Settings.UnhealthyAfterMs;
 
     // A restarted worker may have come back with an empty disk, and the driver cannot tell. So no good replica is
     // removed until that worker has caught up or enough time has passed.
-    private static CodedMessage? FindNewcomer(IPlacementState state, Shard shard, ShardMove move)
+    private static CodedMessage? FindRecentRestart(IPlacementState state, Shard shard, ShardMove move)
     {
         var neededMs = move.HighestIndexOfMembers() == 0 ? state.Settings.CatchUpWaitMs : state.Settings.CatchUpIdleMs;
         foreach (var id in shard.Replicas)
@@ -169,7 +169,7 @@ public static class MoveObstacle
         return null;
     }
 
-    private static CodedMessage? FindAtLeader(IPlacementState state, Shard shard)
+    private static CodedMessage? FindLeaderObstacle(IPlacementState state, Shard shard)
     {
         if (state.FindWorker(shard.LeaderId) is not { IsServing: true } leader)
         {
@@ -191,19 +191,19 @@ public static class MoveObstacle
             return MessageCode.WorkerShowsLaterState.With(leader.Id);
         }
 
-        var underWay = 0;
+        var changesInProgress = 0;
         foreach (var id in leader.MovingShards)
         {
-            underWay += state.FindShard(id) is { Move.Phase: MovePhase.Adding or MovePhase.Removing } other
+            changesInProgress += state.FindShard(id) is { Move.Phase: MovePhase.Adding or MovePhase.Removing } other
                 && other.LeaderId == leader.Id ? 1 : 0;
         }
 
-        return underWay < state.Settings.MaxMovesPerLeader
+        return changesInProgress < state.Settings.MaxMovesPerLeader
             ? null
-            : MessageCode.LeaderBusy.With(leader.Id, underWay);
+            : MessageCode.LeaderBusy.With(leader.Id, changesInProgress);
     }
 
-    private static CodedMessage SayCatchUp(ShardMove move)
+    private static CodedMessage DescribeCatchUp(ShardMove move)
     {
         var target = move.EvidenceOf(move.TargetId);
         return target.RunningSinceUnixMs == 0

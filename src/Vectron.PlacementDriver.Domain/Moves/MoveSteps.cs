@@ -30,7 +30,7 @@ internal static class MoveSteps
                 LiveAtStart = draft.CountLive(shard),
                 StartedUnixMs = draft.ClockUnixMs,
                 PhaseSinceUnixMs = draft.ClockUnixMs,
-                DeadlineUnixMs = draft.ClockUnixMs + MoveLimits.PatienceMs(draft, 0),
+                DeadlineUnixMs = draft.ClockUnixMs + MoveLimits.TimeoutMs(draft, 0),
             },
         });
         if (phase == MovePhase.Starting)
@@ -91,10 +91,10 @@ internal static class MoveSteps
     }
 
     /// <summary>Removes the shard from the source's list, after the source has left the group.</summary>
-    public static void LetGo(PlacementDraft draft, Shard shard)
+    public static void ReleaseSource(PlacementDraft draft, Shard shard)
     {
         var move = shard.Move!;
-        var left = Forget(draft, shard, move.SourceId, wasMember: true) with
+        var left = RecordFormerHost(draft, shard, move.SourceId, wasMember: true) with
         {
             LeaderViews = shard.LeaderViews.IsEmpty ? [] : shard.LeaderViews.RemoveAt(shard.Replicas.Length),
             Move = move with { Earlier = [] },
@@ -122,9 +122,9 @@ internal static class MoveSteps
     public static void End(PlacementDraft draft, Shard shard, bool completed, CodedMessage ending)
     {
         var move = shard.Move!;
-        var rest = shard.JoiningId == 0 ? shard : Forget(draft, shard, move.TargetId, wasMember: false);
+        var rest = shard.JoiningId == 0 ? shard : RecordFormerHost(draft, shard, move.TargetId, wasMember: false);
         draft.Put(rest with { Move = null, Published = null });
-        NoteStart(draft, move, completed);
+        RecordStartResult(draft, move, completed);
         var seconds = (draft.ClockUnixMs - move.StartedUnixMs) / 1000;
         var what = completed ? MessageCode.MoveCompleted : MessageCode.MoveGivenUp;
         Note(draft, shard, what.With(MoveName.Of(shard.Id, move), seconds, ending));
@@ -175,14 +175,14 @@ internal static class MoveSteps
             Move = shard.Move with
             {
                 Attempts = attempts,
-                DeadlineUnixMs = draft.ClockUnixMs + MoveLimits.PatienceMs(draft, attempts),
+                DeadlineUnixMs = draft.ClockUnixMs + MoveLimits.TimeoutMs(draft, attempts),
             },
         });
     }
 
     private static Shard InPhase(PlacementDraft draft, Shard shard, MovePhase phase) => shard with
     {
-        Move = shard.Move!.Enter(phase, draft.ClockUnixMs, MoveLimits.PatienceMs(draft, 0)),
+        Move = shard.Move!.Enter(phase, draft.ClockUnixMs, MoveLimits.TimeoutMs(draft, 0)),
     };
 
     private static void Change(PlacementDraft draft, Shard shard, ImmutableArray<ulong> replicas, MovePhase phase)
@@ -204,7 +204,7 @@ internal static class MoveSteps
         draft.ListsChanged(changed, instructions: true);
     }
 
-    private static void NoteStart(PlacementDraft draft, ShardMove move, bool completed)
+    private static void RecordStartResult(PlacementDraft draft, ShardMove move, bool completed)
     {
         var failed = move.Phase == MovePhase.Starting && move.EvidenceOf(move.TargetId).RunningSinceUnixMs == 0;
         if (draft.FindWorker(move.TargetId) is { } target && (failed || completed))
@@ -216,7 +216,7 @@ internal static class MoveSteps
     private static void Note(PlacementDraft draft, Shard shard, CodedMessage text) =>
         draft.Note(HistorySubject.Move, text, shardId: shard.Id, collection: shard.Collection);
 
-    private static Shard Forget(PlacementDraft draft, Shard shard, ulong workerId, bool wasMember)
+    private static Shard RecordFormerHost(PlacementDraft draft, Shard shard, ulong workerId, bool wasMember)
     {
         draft.ListChanged(workerId);
         var address = draft.FindWorker(workerId)?.RaftAddress ?? "";

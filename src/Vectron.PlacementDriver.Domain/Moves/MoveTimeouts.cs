@@ -84,7 +84,7 @@ public static class MoveTimeouts
 
         return move.Phase == MovePhase.Adding
             ? new MoveVerdict(MoveAction.RollBack, MessageCode.MemberNotReported.With(move.TargetId, move.Attempts))
-            : state.FindWorker(move.TargetId)!.HangsOn(shard.Id) && CanAnotherJoin(state, shard)
+            : state.FindWorker(move.TargetId)!.IsHungOn(shard.Id) && CanAnotherJoin(state, shard)
                 ? new MoveVerdict(MoveAction.RollBack, MessageCode.TargetHangs.With(move.TargetId))
                 : RetryWhenDue(move, nowUnixMs);
     }

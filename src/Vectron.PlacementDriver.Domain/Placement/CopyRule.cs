@@ -15,7 +15,7 @@ internal static class CopyRule
 {
     // Lower than the compaction threshold, because the log keeps growing between the removal of a silent replica and
     // the addition of its replacement.
-    private const ulong ReplacedBelow = 50;
+    private const ulong SafeReplacementIndex = 50;
 
     /// <summary>Whether a new replica might not count as complete.</summary>
     /// <param name="state">The state.</param>
@@ -49,7 +49,7 @@ internal static class CopyRule
     /// Whether a replica would be kept if its worker went silent, because its replacement might be empty.
     /// </summary>
     public static bool IsKeptInSilence(IPlacementState state, Shard shard, ulong workerId) =>
-        !CopyMarks.MayLeave(state, shard, workerId) || (!IsExpendable(state, shard, workerId) && MayGetEmptySnapshot(state, shard, target: null, ReplacedBelow));
+        !CopyMarks.MayLeave(state, shard, workerId) || (!IsExpendable(state, shard, workerId) && MayGetEmptySnapshot(state, shard, target: null, SafeReplacementIndex));
 
     /// <summary>Finds the reason why the source of a move must not leave its group yet; null when it may.</summary>
     public static CodedMessage? FindObstacleToLeaving(IPlacementState state, Shard shard, ShardMove move)
@@ -59,7 +59,7 @@ internal static class CopyRule
             return marked;
         }
 
-        if (IsLast(state, shard, move.SourceId))
+        if (IsOnlyCompleteCopy(state, shard, move.SourceId))
         {
             return move.TargetId != 0 ? MessageCode.NewCopyIncomplete.With(move.TargetId, shard.Id) : MessageCode.CopyUnproven.With(shard.Id);
         }
@@ -72,7 +72,7 @@ internal static class CopyRule
 
         return state.IsLive(shard, move.SourceId) && move.TargetId != 0
             ? MessageCode.NewCopyIncomplete.With(move.TargetId, shard.Id)
-            : MayGetEmptySnapshot(state, shard, state.FindWorker(move.TargetId), ReplacedBelow) ? MessageCode.CopyUnproven.With(shard.Id) : null;
+            : MayGetEmptySnapshot(state, shard, state.FindWorker(move.TargetId), SafeReplacementIndex) ? MessageCode.CopyUnproven.With(shard.Id) : null;
     }
 
     /// <summary>During a rollback: whether the move's target had caught up but could not be proven complete.</summary>
@@ -81,8 +81,8 @@ internal static class CopyRule
 
     private static bool IsReplaceable(IPlacementState state, Shard shard, MoveKind kind, ulong sourceId, Worker? target) =>
         (kind is MoveKind.Repair or MoveKind.Trim && IsExpendable(state, shard, sourceId))
-        || (!(kind == MoveKind.Trim && IsLast(state, shard, sourceId))
-            && !(state.IsLive(shard, sourceId) ? NewReplicaMayBeEmpty(state, shard, target) : MayGetEmptySnapshot(state, shard, target, ReplacedBelow)));
+        || (!(kind == MoveKind.Trim && IsOnlyCompleteCopy(state, shard, sourceId))
+            && !(state.IsLive(shard, sourceId) ? NewReplicaMayBeEmpty(state, shard, target) : MayGetEmptySnapshot(state, shard, target, SafeReplacementIndex)));
 
     // A replica can be removed if its disk is lost, if it is incomplete and another replica is complete, or if enough
     // complete replicas remain. An incomplete initial member that is offline is kept: even if it started late, it may
@@ -96,18 +96,18 @@ internal static class CopyRule
         }
 
         return state.FindWorker(workerId) is not { IsRetired: false }
-            || (others > 0 && !CopyProof.WasProven(state, shard, workerId) && !IsFirstMemberAway(state, shard, workerId))
+            || (others > 0 && !CopyProof.WasProven(state, shard, workerId) && !IsOfflineInitialMember(state, shard, workerId))
             || others >= shard.ReplicationFactor;
     }
 
     // Whether this is the only replica that may hold all vectors. Such a replica is never removed, because any new
     // replica must copy from it.
-    private static bool IsLast(IPlacementState state, Shard shard, ulong workerId) => CopyProof.IsRequired(state)
+    private static bool IsOnlyCompleteCopy(IPlacementState state, Shard shard, ulong workerId) => CopyProof.IsRequired(state)
         && CopyProof.WasProven(state, shard, workerId)
         && !shard.Replicas.Any(id => id != workerId && CopyProof.WasProven(state, shard, id))
         && !(CopyProof.HighestIndex(state, shard) is > 0 and < CopyProof.CompactedFrom)
         && !CopyProof.IsUnwritten(state, shard);
 
-    private static bool IsFirstMemberAway(IPlacementState state, Shard shard, ulong workerId) =>
+    private static bool IsOfflineInitialMember(IPlacementState state, Shard shard, ulong workerId) =>
         shard.BootstrapMembers.Contains(workerId) && !state.IsLive(shard, workerId);
 }

@@ -23,7 +23,7 @@ internal static class DrainCheck
         Shard? first = null;
         foreach (var id in worker.Shards)
         {
-            if (draft.FindShard(id) is { Retiring: false } shard && !HasPlaces(context, shard, worker, others))
+            if (draft.FindShard(id) is { Retiring: false } shard && !HasEnoughTargets(context, shard, worker, others))
             {
                 stuck++;
                 first ??= shard;
@@ -48,7 +48,7 @@ internal static class DrainCheck
     }
 
     // Counts all replicas that leave the shard, not just this one: two concurrent drains must not rely on the same worker.
-    private static bool HasPlaces(PlacementContext context, Shard shard, Worker drained, EligibleWorkers others)
+    private static bool HasEnoughTargets(PlacementContext context, Shard shard, Worker drained, EligibleWorkers others)
     {
         var needed = shard.ReplicationFactor - CountStaying(context, shard, drained);
         foreach (var other in others.Workers)

@@ -45,12 +45,12 @@ internal sealed class EligibleWorkers
     /// <summary>Explains why the other workers are not eligible.</summary>
     public MessageArgument ExplainOthers() => Workers.IsEmpty && refusals.Count == 0
         ? MessageCode.NoWorkerRegistered.With()
-        : ImmutableArray.CreateRange(DeciderChain.AboutWorkers.RemoveAll(IsUnheardOf), decider =>
+        : ImmutableArray.CreateRange(DeciderChain.AboutWorkers.RemoveAll(IsUnusedNewerReason), decider =>
             (MessageArgument)MessageCode.ListItemWithCount.With(refusals.GetValueOrDefault(CodeOf(decider)), decider.Short));
 
     // At the first feature level, this message is stored in the state and must not change. So a reason that was added
     // later is listed only if it applies.
-    private bool IsUnheardOf(IDecider decider) => decider is ServingDecider && !refusals.ContainsKey(CodeOf(decider));
+    private bool IsUnusedNewerReason(IDecider decider) => decider is ServingDecider && !refusals.ContainsKey(CodeOf(decider));
 
     private static MessageCode CodeOf(IDecider decider) => decider.Short.Code!.Value;
 }

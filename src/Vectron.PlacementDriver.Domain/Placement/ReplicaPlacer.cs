@@ -61,7 +61,7 @@ public sealed class ReplicaPlacer
         var marked = new List<Candidate>();
         while (chosen.Count < replicationFactor && Choose(chosen) is { } next)
         {
-            RecallSets(next);
+            LoadExistingSets(next);
             chosen.Add(next);
             MarkPartners(next, marked);
         }
@@ -114,7 +114,7 @@ public sealed class ReplicaPlacer
         }
     }
 
-    private void RecallSets(Candidate candidate)
+    private void LoadExistingSets(Candidate candidate)
     {
         if (candidate.KnowsSets)
         {

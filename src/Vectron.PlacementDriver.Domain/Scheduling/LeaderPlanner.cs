@@ -30,32 +30,32 @@ public static class LeaderPlanner
     public static ImmutableArray<LeaderPreference> Plan(PlacementSnapshot snapshot, LoadMap? loads = null)
     {
         if (!snapshot.MaySchedule(SchedulingKind.LeaderBalance)
-            || !snapshot.Workers.Values.Any(CanHandOver))
+            || !snapshot.Workers.Values.Any(CanTransferLeadership))
         {
             return [];
         }
 
         var weights = loads ?? LoadMap.Of(snapshot);
-        var led = Weigh(snapshot, weights);
-        var margin = weights.IsKnown && led.Count > 0
-            ? led.Values.Sum() / led.Count * snapshot.Settings.LoadTolerancePercent / 200
+        var leaderLoads = SumLeaderLoads(snapshot, weights);
+        var margin = weights.IsKnown && leaderLoads.Count > 0
+            ? leaderLoads.Values.Sum() / leaderLoads.Count * snapshot.Settings.LoadTolerancePercent / 200
             : 0;
-        var wishes = ImmutableArray.CreateBuilder<LeaderPreference>();
-        foreach (var worker in snapshot.Workers.Values.Where(CanHandOver))
+        var preferences = ImmutableArray.CreateBuilder<LeaderPreference>();
+        foreach (var worker in snapshot.Workers.Values.Where(CanTransferLeadership))
         {
-            Plan(snapshot, worker, weights, led, margin, wishes);
+            Plan(snapshot, worker, weights, leaderLoads, margin, preferences);
         }
 
-        return wishes.ToImmutable();
+        return preferences.ToImmutable();
     }
 
     private static void Plan(
         PlacementSnapshot snapshot,
         Worker leader,
         LoadMap weights,
-        SortedDictionary<ulong, long> led,
+        SortedDictionary<ulong, long> leaderLoads,
         long margin,
-        ImmutableArray<LeaderPreference>.Builder wishes)
+        ImmutableArray<LeaderPreference>.Builder preferences)
     {
         Shard[] shards = [.. leader.Shards.Select(id => snapshot.Shards[id])
             .Where(shard => shard.LeaderId == leader.Id && !shard.Retiring && shard.Move is null)];
@@ -63,42 +63,42 @@ public static class LeaderPlanner
         foreach (var shard in shards.OrderByDescending(shard => weights.MilliQueriesOf(shard.Id)).ThenBy(shard => shard.Id))
         {
             var weight = WeightOf(shard, weights);
-            if (shard.PreferredLeaderId is not 0 and var wished)
+            if (shard.PreferredLeaderId is not 0 and var preferredId)
             {
-                if (!CanLead(snapshot, shard, wished))
+                if (!CanLead(snapshot, shard, preferredId))
                 {
-                    wishes.Add(new LeaderPreference(shard.Id, shard.Epoch, 0));
+                    preferences.Add(new LeaderPreference(shard.Id, shard.Epoch, 0));
                 }
             }
             else if (pending < snapshot.Settings.MaxMovesPerLeader
-                && FindHeir(snapshot, shard, led, weight + margin) is var heir and not 0)
+                && FindNextLeader(snapshot, shard, leaderLoads, weight + margin) is var nextLeader and not 0)
             {
-                wishes.Add(new LeaderPreference(shard.Id, shard.Epoch, heir));
-                led[leader.Id] -= weight;
-                led[heir] = led.GetValueOrDefault(heir) + weight;
+                preferences.Add(new LeaderPreference(shard.Id, shard.Epoch, nextLeader));
+                leaderLoads[leader.Id] -= weight;
+                leaderLoads[nextLeader] = leaderLoads.GetValueOrDefault(nextLeader) + weight;
                 pending++;
             }
         }
     }
 
-    private static ulong FindHeir(
-        PlacementSnapshot snapshot, Shard shard, SortedDictionary<ulong, long> led, long needed)
+    private static ulong FindNextLeader(
+        PlacementSnapshot snapshot, Shard shard, SortedDictionary<ulong, long> leaderLoads, long needed)
     {
-        ulong heir = 0;
-        var hasToGo = !HasCopyToLead(snapshot, shard, shard.LeaderId);
+        ulong nextLeader = 0;
+        var mustStepDown = !HasCopyToLead(snapshot, shard, shard.LeaderId);
         foreach (var replica in shard.Replicas)
         {
             if (replica != shard.LeaderId
                 && CanLead(snapshot, shard, replica)
                 && snapshot.Workers[replica] is { IsDraining: false, IsInMaintenance: false, EarlierIndexes: null }
-                && (hasToGo || led.GetValueOrDefault(replica) + needed < led.GetValueOrDefault(shard.LeaderId))
-                && (heir == 0 || led.GetValueOrDefault(replica) < led.GetValueOrDefault(heir)))
+                && (mustStepDown || leaderLoads.GetValueOrDefault(replica) + needed < leaderLoads.GetValueOrDefault(shard.LeaderId))
+                && (nextLeader == 0 || leaderLoads.GetValueOrDefault(replica) < leaderLoads.GetValueOrDefault(nextLeader)))
             {
-                heir = replica;
+                nextLeader = replica;
             }
         }
 
-        return heir;
+        return nextLeader;
     }
 
     private static bool CanLead(PlacementSnapshot snapshot, Shard shard, ulong workerId) =>
@@ -111,25 +111,25 @@ public static class LeaderPlanner
         || !shard.Replicas.Any(id => HealthOf.Copy(snapshot, shard, id).Allows(Permission.Lead));
 
     // Counts as if every preference had already taken effect.
-    private static SortedDictionary<ulong, long> Weigh(PlacementSnapshot snapshot, LoadMap weights)
+    private static SortedDictionary<ulong, long> SumLeaderLoads(PlacementSnapshot snapshot, LoadMap weights)
     {
-        var led = new SortedDictionary<ulong, long>();
+        var leaderLoads = new SortedDictionary<ulong, long>();
         foreach (var shard in snapshot.Shards.Values)
         {
             if (!shard.Retiring && shard.LeaderId != 0)
             {
                 var leader = shard.PreferredLeaderId == 0 ? shard.LeaderId : shard.PreferredLeaderId;
-                led[leader] = led.GetValueOrDefault(leader) + WeightOf(shard, weights);
+                leaderLoads[leader] = leaderLoads.GetValueOrDefault(leader) + WeightOf(shard, weights);
             }
         }
 
-        return led;
+        return leaderLoads;
     }
 
     private static long WeightOf(Shard shard, LoadMap weights) => weights.MeanMilliQueriesPerSecond == 0
         ? Unit
         : Unit + (Unit * weights.MilliQueriesOf(shard.Id) / weights.MeanMilliQueriesPerSecond);
 
-    private static bool CanHandOver(Worker worker) =>
+    private static bool CanTransferLeadership(Worker worker) =>
         worker.IsServing && worker.Capabilities.Contains(WorkerCapability.LeaderTransfer);
 }

@@ -54,7 +54,7 @@ internal sealed class LoadLevels
     public long ShareOf(int position) => (long)(total * capacities[position] / capacity);
 
     /// <summary>Whether a candidate exceeds its share by more than the tolerance.</summary>
-    public bool IsTooMuch(int position) => IsAbove(position, loads[position], 100, tolerance);
+    public bool IsOverloaded(int position) => IsAbove(position, loads[position], 100, tolerance);
 
     /// <summary>
     /// Whether a candidate can take more load and still exceed its share by at most half the tolerance.
@@ -65,7 +65,7 @@ internal sealed class LoadLevels
     /// Whether load may move between two candidates. Either the load fits on the target, or the target still ends up
     /// clearly less loaded than the source was.
     /// </summary>
-    public bool Relieves(int from, int to, long load) => Fits(to, load)
+    public bool ImprovesBalance(int from, int to, long load) => Fits(to, load)
         || (UInt128)Math.Max(loads[to] + load + (ShareOf(to) * tolerance / 200), 0) * capacities[from]
             <= (UInt128)loads[from] * capacities[to];
 

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// <summary>Moves query load off workers that cannot transfer leadership.</summary>
 internal sealed partial class LoadPlanner
 {
-    private bool RelieveOfQueries(int donor)
+    private bool MoveQueriesAway(int donor)
     {
         var worker = planning.Pool.All[donor].Worker;
         if (worker.Capabilities.Contains(WorkerCapability.LeaderTransfer))
@@ -16,35 +16,35 @@ internal sealed partial class LoadPlanner
             return false;
         }
 
-        var worth = Math.Max(queries.ShareOf(donor) / WorthMoving, 1);
-        var offers = MovableOf(donor, shard => shard.LeaderId == worker.Id)
+        var minWeight = Math.Max(queries.ShareOf(donor) / MinMoveDivisor, 1);
+        var offers = FindMovableShards(donor, shard => shard.LeaderId == worker.Id)
             .Select(shard => (Shard: shard, Weight: map.MilliQueriesOf(shard.Id)))
-            .Where(offer => offer.Weight >= worth && queries.CanSpare(donor, offer.Weight))
+            .Where(offer => offer.Weight >= minWeight && queries.CanSpare(donor, offer.Weight))
             .OrderByDescending(offer => offer.Weight).ThenBy(offer => offer.Shard.Id)
             .Take(MaxShards).ToArray();
         foreach (var target in queries.Ascending.Take(MaxTargets))
         {
             foreach (var (shard, weight) in offers)
             {
-                if (target == donor || !AllHeirsFit(shard, donor, target, weight) || !IsAllowed(shard, donor, target))
+                if (target == donor || !AllPossibleLeadersFit(shard, donor, target, weight) || !IsAllowed(shard, donor, target))
                 {
                     continue;
                 }
 
-                if (GivesOneMore(donor, target) && KeepsBytesEven(donor, target, map.BytesOf(shard.Id)))
+                if (HasOneMoreReplica(donor, target) && KeepsBytesEven(donor, target, map.BytesOf(shard.Id)))
                 {
-                    Move(shard, null, donor, target, SayQueries(donor, shard));
+                    Move(shard, null, donor, target, ExplainQueries(donor, shard));
                     return true;
                 }
 
-                var light = MovableOf(target, back => back.LeaderId != IdOf(target)).FirstOrDefault(back =>
+                var light = FindMovableShards(target, back => back.LeaderId != IdOf(target)).FirstOrDefault(back =>
                     back.Id != shard.Id
                     && KeepsBytesEven(donor, target, map.BytesOf(shard.Id) - map.BytesOf(back.Id))
                     && IsAllowed(back, target, donor)
                     && HasRoomForBoth(shard, back, donor, target));
                 if (light is not null)
                 {
-                    Move(shard, light, donor, target, SayQueries(donor, shard));
+                    Move(shard, light, donor, target, ExplainQueries(donor, shard));
                     return true;
                 }
             }
@@ -54,13 +54,13 @@ internal sealed partial class LoadPlanner
     }
 
     // Any member may be the next leader.
-    private bool AllHeirsFit(Shard shard, int donor, int target, long weight) => queries.Relieves(donor, target, weight)
-        && shard.Replicas.All(id => index.IndexOf(id) is var heir && (heir == donor || heir < 0 || queries.Relieves(donor, heir, weight)));
+    private bool AllPossibleLeadersFit(Shard shard, int donor, int target, long weight) => queries.ImprovesBalance(donor, target, weight)
+        && shard.Replicas.All(id => index.IndexOf(id) is var nextLeader && (nextLeader == donor || nextLeader < 0 || queries.ImprovesBalance(donor, nextLeader, weight)));
 
     private bool KeepsBytesEven(int donor, int target, long weight) =>
         (weight <= 0 || bytes.Fits(target, weight)) && (weight >= 0 || bytes.Fits(donor, -weight));
 
-    private CodedMessage SayQueries(int donor, Shard shard) =>
+    private CodedMessage ExplainQueries(int donor, Shard shard) =>
         (map.IsHot(shard.Id) ? MessageCode.PlanHotShard : MessageCode.PlanQueries).With(
             IdOf(donor), Wording.Rate(queries[donor]), Wording.Rate(queries.ShareOf(donor)), Wording.Rate(map.MilliQueriesOf(shard.Id)), shard.Id);
 }

@@ -30,11 +30,11 @@ internal sealed partial class LoadPlanner
     private const int MaxShards = 64;
 
     // A move must shift at least a twentieth of the worker's share.
-    private const int WorthMoving = 20;
+    private const int MinMoveDivisor = 20;
 
     // No load is moved off a worker that is nearly idle or nearly empty, regardless of the other workers' loads.
     private const long IdleMilliQueriesPerSecond = 100_000;
-    private const long FewBytes = 64 << 20;
+    private const long MinBytes = 64 << 20;
 
     private readonly MovePlanning planning;
     private readonly LoadMap map;
@@ -47,7 +47,7 @@ internal sealed partial class LoadPlanner
         this.planning = planning;
         this.map = map;
         index = new WorkerIndex([.. planning.Pool.All.Select(candidate => candidate.Worker)]);
-        var (held, led) = Carried();
+        var (held, led) = SumLoads();
         var tolerance = planning.Snapshot.Settings.LoadTolerancePercent;
         bytes = new LoadLevels(planning.Pool.All, held, tolerance);
         queries = new LoadLevels(planning.Pool.All, led, tolerance);
@@ -58,19 +58,19 @@ internal sealed partial class LoadPlanner
         if (map.IsKnown && planning.Pool.Count >= 2)
         {
             var planner = new LoadPlanner(planning, map);
-            planner.Even(planner.bytes, FewBytes, planner.RelieveOfBytes);
-            planner.Even(planner.queries, IdleMilliQueriesPerSecond, planner.RelieveOfQueries);
+            planner.Balance(planner.bytes, MinBytes, planner.MoveBytesAway);
+            planner.Balance(planner.queries, IdleMilliQueriesPerSecond, planner.MoveQueriesAway);
         }
     }
 
     // Relieves the most loaded candidate first, as long as it has too much load and something can be moved.
-    private void Even(LoadLevels levels, long little, Func<int, bool> relieve)
+    private void Balance(LoadLevels levels, long minLoad, Func<int, bool> relieve)
     {
         var stuck = new SortedSet<int>();
         while (!planning.IsFullForBalance
             && levels.Descending.FirstOrDefault(one => !stuck.Contains(one), -1) is >= 0 and var donor
-            && levels.IsTooMuch(donor)
-            && levels[donor] > little)
+            && levels.IsOverloaded(donor)
+            && levels[donor] > minLoad)
         {
             if (!relieve(donor))
             {
@@ -79,41 +79,41 @@ internal sealed partial class LoadPlanner
         }
     }
 
-    private bool RelieveOfBytes(int donor)
+    private bool MoveBytesAway(int donor)
     {
-        var worth = Math.Max(bytes.ShareOf(donor) / WorthMoving, 1);
-        var offers = MovableOf(donor, shard => shard.LeaderId != IdOf(donor) || !map.IsHot(shard.Id))
+        var minWeight = Math.Max(bytes.ShareOf(donor) / MinMoveDivisor, 1);
+        var offers = FindMovableShards(donor, shard => shard.LeaderId != IdOf(donor) || !map.IsHot(shard.Id))
             .Select(shard => (Shard: shard, Weight: map.BytesOf(shard.Id)))
-            .Where(offer => offer.Weight >= worth)
+            .Where(offer => offer.Weight >= minWeight)
             .OrderByDescending(offer => offer.Weight).ThenBy(offer => offer.Shard.LeaderId == IdOf(donor)).ThenBy(offer => offer.Shard.Id)
             .Take(MaxShards).ToArray();
         foreach (var target in bytes.Ascending.Take(MaxTargets))
         {
-            if (target == donor || !bytes.Relieves(donor, target, worth))
+            if (target == donor || !bytes.ImprovesBalance(donor, target, minWeight))
             {
                 break;
             }
 
-            (Shard Shard, long Weight)[]? returns = null;
+            (Shard Shard, long Weight)[]? swapCandidates = null;
             foreach (var (shard, weight) in offers)
             {
-                if (GivesOneMore(donor, target))
+                if (HasOneMoreReplica(donor, target))
                 {
-                    if (bytes.Relieves(donor, target, weight) && bytes.CanSpare(donor, weight) && IsAllowed(shard, donor, target))
+                    if (bytes.ImprovesBalance(donor, target, weight) && bytes.CanSpare(donor, weight) && IsAllowed(shard, donor, target))
                     {
-                        Move(shard, null, donor, target, SayBytes(donor));
+                        Move(shard, null, donor, target, ExplainBytes(donor));
                         return true;
                     }
 
                     continue;
                 }
 
-                returns ??= [.. MovableOf(target, back => back.LeaderId != IdOf(target))
+                swapCandidates ??= [.. FindMovableShards(target, back => back.LeaderId != IdOf(target))
                     .Select(back => (Shard: back, Weight: map.BytesOf(back.Id)))
                     .OrderBy(back => back.Weight).ThenBy(back => back.Shard.Id).Take(MaxShards)];
-                if (FindReturn(returns, shard, weight, worth, donor, target) is { } light)
+                if (FindSwapPartner(swapCandidates, shard, weight, minWeight, donor, target) is { } light)
                 {
-                    Move(shard, light, donor, target, SayBytes(donor));
+                    Move(shard, light, donor, target, ExplainBytes(donor));
                     return true;
                 }
             }
@@ -122,18 +122,18 @@ internal sealed partial class LoadPlanner
         return false;
     }
 
-    private Shard? FindReturn(
-        (Shard Shard, long Weight)[] returns, Shard heavy, long weight, long worth, int donor, int target)
+    private Shard? FindSwapPartner(
+        (Shard Shard, long Weight)[] swapCandidates, Shard heavy, long weight, long minWeight, int donor, int target)
     {
-        foreach (var (light, back) in returns)
+        foreach (var (light, back) in swapCandidates)
         {
-            if (weight - back < worth)
+            if (weight - back < minWeight)
             {
                 return null;
             }
 
             if (light.Id != heavy.Id
-                && bytes.Relieves(donor, target, weight - back)
+                && bytes.ImprovesBalance(donor, target, weight - back)
                 && bytes.CanSpare(donor, weight - back)
                 && IsAllowed(heavy, donor, target)
                 && IsAllowed(light, target, donor)
@@ -150,13 +150,13 @@ internal sealed partial class LoadPlanner
         planning.HasRoomForBoth(heavy, light, planning.Pool.All[donor].Worker, planning.Pool.All[target].Worker);
 
     // The donor has exactly one replica more, so a single move only swaps their replica counts.
-    private bool GivesOneMore(int donor, int target)
+    private bool HasOneMoreReplica(int donor, int target)
     {
         var (one, other) = (planning.Pool.All[donor], planning.Pool.All[target]);
         return one.Capacity == other.Capacity && one.Load == other.Load + 1;
     }
 
-    private IEnumerable<Shard> MovableOf(int holder, Func<Shard, bool> isWanted)
+    private IEnumerable<Shard> FindMovableShards(int holder, Func<Shard, bool> isWanted)
     {
         var worker = planning.Pool.All[holder].Worker;
         foreach (var id in worker.Shards)
@@ -208,18 +208,18 @@ internal sealed partial class LoadPlanner
         bytes.Shift(from, to, map.BytesOf(shard.Id));
         if (shard.LeaderId == IdOf(from))
         {
-            var heirs = shard.Replicas.Select(index.IndexOf).Where(heir => heir >= 0 && heir != from).Append(to);
-            queries.Shift(from, heirs.MaxBy(heir => (queries[heir], heir)), map.MilliQueriesOf(shard.Id));
+            var possibleLeaders = shard.Replicas.Select(index.IndexOf).Where(nextLeader => nextLeader >= 0 && nextLeader != from).Append(to);
+            queries.Shift(from, possibleLeaders.MaxBy(nextLeader => (queries[nextLeader], nextLeader)), map.MilliQueriesOf(shard.Id));
         }
     }
 
-    private CodedMessage SayBytes(int donor) =>
+    private CodedMessage ExplainBytes(int donor) =>
         MessageCode.PlanBytes.With(IdOf(donor), Wording.Bytes(bytes[donor]), Wording.Bytes(bytes.ShareOf(donor)));
 
     private ulong IdOf(int position) => planning.Pool.All[position].Id;
 
     // Counts as if all moves in progress and in this plan were done.
-    private (long[] Held, long[] Led) Carried()
+    private (long[] Held, long[] Led) SumLoads()
     {
         var held = new long[planning.Pool.Count];
         var led = new long[planning.Pool.Count];

@@ -58,8 +58,8 @@ public sealed record ReplaceUnledShards(ImmutableArray<ulong> ShardIds) : Comman
 
         // Avoid workers that failed to start the old shard. They hold few shards and would be chosen first, but might
         // fail again.
-        var starters = suitable.RemoveAll(worker => ShardFounding.IsIdle(draft, lost.Id, worker));
-        var workers = starters.Length >= lost.ReplicationFactor ? starters : suitable;
+        var workersWithoutFailure = suitable.RemoveAll(worker => ShardFounding.IsIdle(draft, lost.Id, worker));
+        var workers = workersWithoutFailure.Length >= lost.ReplicationFactor ? workersWithoutFailure : suitable;
         workers = SteadyDecider.Prefer(draft, workers, lost.ReplicationFactor);
         var set = ReplicaPlacer.Place(
             workers, 1, lost.ReplicationFactor, draft.FindShard, MovesInFlight.Of(draft).ReplicasOf, draft.FeatureLevel)[0];

@@ -53,7 +53,7 @@ public static class RouteChanges
 
         foreach (var (old, now) in changes.Workers)
         {
-            if (!IsAskedAlike(old, now))
+            if (!HasSameRoutingFields(old, now))
             {
                 affected.UnionWith((now ?? old)!.Shards);
                 affected.UnionWith(old?.Copies ?? []);
@@ -75,7 +75,7 @@ public static class RouteChanges
     }
 
     // Compares everything about a worker that ShardRouter looks at.
-    private static bool IsAskedAlike(Worker? old, Worker? now) =>
+    private static bool HasSameRoutingFields(Worker? old, Worker? now) =>
         old is not null
         && now is not null
         && old.IsServing == now.IsServing

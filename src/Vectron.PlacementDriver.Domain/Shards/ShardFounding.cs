@@ -16,7 +16,7 @@ public static class ShardFounding
 {
     // A worker gets this multiple of the down timeout to start a shard. Starting thousands of shards can take many
     // minutes, and a worker reports no running shards until it has started all of them.
-    private const int IdlePeriods = 6;
+    private const int StartTimeoutFactor = 6;
 
     /// <summary>
     /// Finds the shards that hold no data and can never elect a leader, in order of id. Scans only shards without a
@@ -68,7 +68,7 @@ public static class ShardFounding
     internal static bool IsIdle(IPlacementState state, ulong shardId, Worker worker) =>
         state.FeatureLevel >= FeatureLevels.IdleFirstMembers
         && worker.StoppedSince(shardId) is var since and not 0
-        && worker.LastHeartbeatUnixMs - since >= IdlePeriods * state.Settings.DownAfterMs;
+        && worker.LastHeartbeatUnixMs - since >= StartTimeoutFactor * state.Settings.DownAfterMs;
 
     /// <summary>Records which leaderless shards a worker is running.</summary>
     internal static void TakeHeartbeat(PlacementDraft draft, Worker worker, RecordHeartbeat heartbeat)

@@ -25,8 +25,8 @@ internal static class ShardLeadership
     /// <param name="draft">The state, which is updated if the view changes the shard.</param>
     /// <param name="shard">The shard as it is in the draft.</param>
     /// <param name="reporter">The worker that reports; ignored when it is not a member.</param>
-    /// <param name="named">The reported leader; 0 for none.</param>
-    public static void TakeView(PlacementDraft draft, Shard shard, ulong reporter, ulong named)
+    /// <param name="reportedLeaderId">The reported leader; 0 for none.</param>
+    public static void TakeView(PlacementDraft draft, Shard shard, ulong reporter, ulong reportedLeaderId)
     {
         var position = shard.IndexOfMember(reporter);
         if (position < 0)
@@ -34,7 +34,7 @@ internal static class ShardLeadership
             return;
         }
 
-        var view = shard.IndexOfMember(named) >= 0 ? named : 0;
+        var view = shard.IndexOfMember(reportedLeaderId) >= 0 ? reportedLeaderId : 0;
         var views = shard.LeaderViews;
         var known = views.IsEmpty ? 0 : views[position];
         if (view == known && (view == 0 || view == shard.LeaderId))
@@ -49,7 +49,7 @@ internal static class ShardLeadership
             draft.Put(shard);
         }
 
-        if (view != 0 && view != shard.LeaderId && IsBelieved(draft, shard, view))
+        if (view != 0 && view != shard.LeaderId && ShouldAccept(draft, shard, view))
         {
             draft.Put(shard with
             {
@@ -65,10 +65,10 @@ internal static class ShardLeadership
         }
     }
 
-    private static bool IsBelieved(PlacementDraft draft, Shard shard, ulong candidate) =>
+    private static bool ShouldAccept(PlacementDraft draft, Shard shard, ulong candidate) =>
         shard.LeaderId == 0
         || HasMajority(shard.LeaderViews, candidate)
-        || (NamesItself(shard, candidate) && !IsContestedByLeader(draft, shard));
+        || (ReportsItselfAsLeader(shard, candidate) && !IsContestedByLeader(draft, shard));
 
     private static bool HasMajority(ImmutableArray<ulong> views, ulong candidate)
     {
@@ -82,7 +82,7 @@ internal static class ShardLeadership
     }
 
     private static bool IsContestedByLeader(PlacementDraft draft, Shard shard) =>
-        NamesItself(shard, shard.LeaderId) && draft.FindWorker(shard.LeaderId) is { Healthy: true };
+        ReportsItselfAsLeader(shard, shard.LeaderId) && draft.FindWorker(shard.LeaderId) is { Healthy: true };
 
-    private static bool NamesItself(Shard shard, ulong worker) => shard.LeaderViewOf(worker) == worker;
+    private static bool ReportsItselfAsLeader(Shard shard, ulong worker) => shard.LeaderViewOf(worker) == worker;
 }

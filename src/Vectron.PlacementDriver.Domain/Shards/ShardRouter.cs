@@ -48,13 +48,13 @@ public static class ShardRouter
     {
         var replicas = FindBestReplicas(snapshot, shard);
         var leader = shard.LeaderId == 0 ? null : replicas.FirstOrDefault(worker => worker.Id == shard.LeaderId) ?? replicas.FirstOrDefault();
-        var routed = leader is null || leader.Id == shard.LeaderId ? shard : shard with { LeaderId = leader.Id, Published = FindKnown(shard, leader) };
+        var routed = leader is null || leader.Id == shard.LeaderId ? shard : shard with { LeaderId = leader.Id, Published = FindOlderMembership(shard, leader) };
         var searchOnly = WorkerCopies.FindSearchOnly(snapshot, shard.Id)
             .Where(worker => worker is { IsServing: true, MayBeStopped: false } && !shard.IsMarkedOn(worker.Id));
 
         // A route has a single epoch, and a worker rejects any epoch but its own. So all targets must know the same
         // epoch.
-        var targets = replicas.Concat(searchOnly).Where(worker => leader is null || FindKnown(shard, worker) == FindKnown(shard, leader));
+        var targets = replicas.Concat(searchOnly).Where(worker => leader is null || FindOlderMembership(shard, worker) == FindOlderMembership(shard, leader));
         return new ShardStatus(routed, leader, [.. targets], snapshot.FindWorker(shard.LeaderId) is { IsServing: true });
     }
 
@@ -126,7 +126,7 @@ public static class ShardRouter
 
     // Returns the previous membership if the worker has not learned of the latest change yet. The worker learns of the
     // change with its next heartbeat.
-    private static Membership? FindKnown(Shard shard, Worker worker) =>
+    private static Membership? FindOlderMembership(Shard shard, Worker worker) =>
         shard.Move is { Phase: MovePhase.Adding or MovePhase.Removing, Earlier: [.., var before] } move
         && worker.LastHeartbeatUnixMs < move.PhaseSinceUnixMs
             ? before

@@ -18,7 +18,7 @@ internal static class LostEnd
 {
     /// <summary>Finds the splits and merges that the workers have already completed, in order of id.</summary>
     public static ImmutableArray<ShardReshape> Find(IPlacementState state, ClusterFreeze freeze) =>
-        state.FeatureLevel >= FeatureLevels.LostEnds ? [.. state.Reshapes.Values.Where(reshape => HadEnded(state, freeze, reshape))] : [];
+        state.FeatureLevel >= FeatureLevels.LostEnds ? [.. state.Reshapes.Values.Where(reshape => WasCompleted(state, freeze, reshape))] : [];
 
     /// <summary>
     /// Whether a shard is an unfinished successor whose origins are still serving. If such a shard is gone, the split
@@ -28,7 +28,7 @@ internal static class LostEnd
         && shard.IsForming
         && shard.Origins.All(id => state.FindShard(id) is { Reported: not null });
 
-    private static bool HadEnded(IPlacementState state, ClusterFreeze freeze, ShardReshape reshape) =>
+    private static bool WasCompleted(IPlacementState state, ClusterFreeze freeze, ShardReshape reshape) =>
         reshape.Successors.All(id => state.FindShard(id) is { Reported: not null })
         && reshape.Origins.All(id => state.FindShard(id) is { Reported: null } origin
             && origin.Replicas.All(replica => state.FindWorker(replica) is { } worker && HasDropped(worker, origin, freeze)));

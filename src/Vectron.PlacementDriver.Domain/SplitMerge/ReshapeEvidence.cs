@@ -51,7 +51,7 @@ internal static class ReshapeEvidence
                 && draft.FindShard(id) is { } successor
                 && successor.LeaderId == worker.Id
                 && successor.LeaderViewOf(worker.Id) == worker.Id
-                && reshape.Origins.All(origin => Proves(draft, reshape, reports, id, origin)))
+                && reshape.Origins.All(origin => IsPhaseComplete(draft, reshape, reports, id, origin)))
             {
                 ready = ready.Add(id);
             }
@@ -64,8 +64,8 @@ internal static class ReshapeEvidence
             return;
         }
 
-        var taken = reshape with { Ready = ready };
-        draft.Put(taken);
+        var updated = reshape with { Ready = ready };
+        draft.Put(updated);
         if (ready.Length < reshape.Successors.Length)
         {
             return;
@@ -73,15 +73,15 @@ internal static class ReshapeEvidence
 
         if (reshape.Phase == ReshapePhase.Copying)
         {
-            ReshapeSteps.Seal(draft, taken);
+            ReshapeSteps.Seal(draft, updated);
         }
         else
         {
-            ReshapeSteps.Complete(draft, taken);
+            ReshapeSteps.Complete(draft, updated);
         }
     }
 
-    private static bool Proves(
+    private static bool IsPhaseComplete(
         PlacementDraft draft, ShardReshape reshape, ImmutableArray<OriginReport> reports, ulong successorId, ulong originId)
     {
         foreach (var report in reports)

@@ -12,10 +12,10 @@ namespace Vectron.PlacementDriver.Domain.SplitMerge;
 public static class ReshapeRule
 {
     /// <summary>The maximum number of shards into which a collection is split.</summary>
-    public const int MaxShardsOfACollection = 4_096;
+    public const int MaxShardsPerCollection = 4_096;
 
     /// <summary>How long to wait before a failed split or merge of a shard is tried again, in milliseconds.</summary>
-    public const long SparedAfterFailureMs = 600_000;
+    public const long FailureCooldownMs = 600_000;
 
     /// <summary>Finds what prevents a split or merge from starting.</summary>
     /// <param name="context">The state.</param>
@@ -47,7 +47,7 @@ public static class ReshapeRule
             }
         }
 
-        return FindObstacleOfRanges(state, start) ?? FindObstacleOfHosts(context, start);
+        return FindRangeObstacle(state, start) ?? FindHostObstacle(context, start);
     }
 
     private static CodedMessage? FindObstacle(PlacementContext context, Shard origin)
@@ -58,7 +58,7 @@ public static class ReshapeRule
             return obstacle;
         }
 
-        if (origin.ReshapeFailedUnixMs != 0 && state.ClockUnixMs - origin.ReshapeFailedUnixMs < SparedAfterFailureMs)
+        if (origin.ReshapeFailedUnixMs != 0 && state.ClockUnixMs - origin.ReshapeFailedUnixMs < FailureCooldownMs)
         {
             return MessageCode.ReshapeFailedLately.With(origin.Id, (state.ClockUnixMs - origin.ReshapeFailedUnixMs) / 1_000);
         }
@@ -93,7 +93,7 @@ public static class ReshapeRule
             : MessageCode.ReplicasWantedFirst.With(origin.Id, origin.Replicas.Length, origin.ReplicationFactor);
     }
 
-    private static CodedMessage? FindObstacleOfRanges(IPlacementState state, ReshapeStart start)
+    private static CodedMessage? FindRangeObstacle(IPlacementState state, ReshapeStart start)
     {
         var first = state.FindShard(start.Origins[0])!;
         if (state.FindCollection(first.Collection) is not { } collection || !collection.Routes.ShardIds.Contains(first.Id))
@@ -110,12 +110,12 @@ public static class ReshapeRule
         }
 
         return first.Range.Start == first.Range.End ? MessageCode.ShardHasOneKey.With(first.Id)
-            : collection.Routes.ShardIds.Length >= MaxShardsOfACollection
+            : collection.Routes.ShardIds.Length >= MaxShardsPerCollection
                 ? MessageCode.CollectionHasMostShards.With(collection.Name, collection.Routes.ShardIds.Length)
             : null;
     }
 
-    private static CodedMessage? FindObstacleOfHosts(PlacementContext context, ReshapeStart start)
+    private static CodedMessage? FindHostObstacle(PlacementContext context, ReshapeStart start)
     {
         if (!start.Origins.Contains(start.HostsOfId))
         {

@@ -47,7 +47,7 @@ internal static class ReshapeSteps
         {
             Phase = ReshapePhase.Sealing,
             PhaseSinceUnixMs = draft.ClockUnixMs,
-            DeadlineUnixMs = draft.ClockUnixMs + MoveLimits.PatienceMs(draft, 0),
+            DeadlineUnixMs = draft.ClockUnixMs + MoveLimits.TimeoutMs(draft, 0),
             Ready = [],
         });
         foreach (var id in reshape.Origins)

@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.Domain.Workers;
 internal static class CopyEvidence
 {
     // Long enough for every other member to report after the restart: heartbeats come every 5 s.
-    private const long JudgedAfterMs = 10_000;
+    private const long RestartCheckDelayMs = 10_000;
 
     /// <summary>The indexes that a worker's replicas had applied before it restarted; null when none is known.</summary>
     public static ImmutableArray<ReplicaIndex>? IndexesBeforeRestart(PlacementDraft draft, Worker worker)
@@ -48,14 +48,14 @@ internal static class CopyEvidence
             return;
         }
 
-        if (worker.EarlierIndexes is { } earlier && draft.ClockUnixMs - worker.RegisteredUnixMs >= JudgedAfterMs)
+        if (worker.EarlierIndexes is { } earlier && draft.ClockUnixMs - worker.RegisteredUnixMs >= RestartCheckDelayMs)
         {
             foreach (var (shardId, applied) in earlier)
             {
                 JudgeMissed(draft, workerId, shardId, applied);
             }
 
-            draft.Put(draft.FindWorker(workerId)! with { EarlierIndexes = null, Indexes = Continue(draft, worker, earlier) });
+            draft.Put(draft.FindWorker(workerId)! with { EarlierIndexes = null, Indexes = MergeIndexes(draft, worker, earlier) });
         }
 
         // A worker with many shards takes a while to start them all, and the other replicas keep writing in the
@@ -129,7 +129,7 @@ internal static class CopyEvidence
         && worker.Healthy
         && shard.IsCompleteOn(worker.Id)
         && FindApplied(state, worker, shard) is not null
-        && !GetsVectors(state, shard, worker.Id);
+        && !ReceivesFullSnapshots(state, shard, worker.Id);
 
     // A hung replica may fall behind only later, when the other replicas accept writes. So check the hung replica for
     // as long as it makes no progress.
@@ -137,7 +137,7 @@ internal static class CopyEvidence
     {
         if (before.HungShards is { } hung)
         {
-            TakeStandstill(draft, worker, hung.Where(StandsStill));
+            TakeStandstill(draft, worker, hung.Where(IsStalled));
         }
 
         // A worker that only lost contact with the driver has kept up with its Raft groups. A worker that was offline,
@@ -153,13 +153,13 @@ internal static class CopyEvidence
             {
                 JudgeMissed(draft, worker.Id, id, applied);
             }
-            else if (MayBeCutOff(draft, shard, worker) && StandsStill(id))
+            else if (MayBeCutOff(draft, shard, worker) && IsStalled(id))
             {
                 JudgeUnlessLast(draft, worker, shard);
             }
         }
 
-        bool StandsStill(ulong id) => ReplicaIndexes.Find(before.Indexes, id) == ReplicaIndexes.Find(worker.Indexes, id);
+        bool IsStalled(ulong id) => ReplicaIndexes.Find(before.Indexes, id) == ReplicaIndexes.Find(worker.Indexes, id);
     }
 
     // Keep the last complete replica marked as complete: it has the most data, and a failed request is better than an
@@ -177,17 +177,17 @@ internal static class CopyEvidence
     // created, a missing index means 0; otherwise the index is unknown. A basic worker never reports an index.
     private static ulong? FindApplied(IPlacementState state, Worker worker, Shard shard) =>
         ReplicaIndexes.Find(worker.Indexes, shard.Id) is var applied and > 0 ? applied
-        : !worker.IsBasic && shard.BootstrapMembers.Contains(worker.Id) && IsOlderThan(state, worker, shard) ? 0
+        : !worker.IsBasic && shard.BootstrapMembers.Contains(worker.Id) && RegisteredBeforeShard(state, worker, shard) ? 0
         : null;
 
     // A restarted worker reports no index for a shard until the next write. Until then, keep the index from before the
     // restart.
-    private static ImmutableArray<ReplicaIndex> Continue(PlacementDraft draft, Worker worker, ImmutableArray<ReplicaIndex> earlier) =>
+    private static ImmutableArray<ReplicaIndex> MergeIndexes(PlacementDraft draft, Worker worker, ImmutableArray<ReplicaIndex> earlier) =>
     [
         .. earlier.Where(index => index.Applied > 0
             && ReplicaIndexes.Find(worker.Indexes, index.ShardId) == 0
             && draft.FindShard(index.ShardId) is { } shard
-            && !CopyProof.MissesTooMuch(draft, shard, worker.Id, index.Applied))
+            && !CopyProof.MayNeedSnapshot(draft, shard, worker.Id, index.Applied))
             .Concat(worker.Indexes ?? []).OrderBy(index => index.ShardId),
     ];
 
@@ -214,8 +214,8 @@ internal static class CopyEvidence
             && shard.IsCompleteOn(worker.Id)
             && shard.LeaderViewOf(worker.Id) == 0
             && ReplicaIndexes.Find(worker.Indexes, shardId) == 0
-            && IsOlderThan(draft, worker, shard)
-            && !GetsVectors(draft, shard, worker.Id))
+            && RegisteredBeforeShard(draft, worker, shard)
+            && !ReceivesFullSnapshots(draft, shard, worker.Id))
         {
             draft.Put(shard.WithCopy(worker.Id, isComplete: false));
         }
@@ -223,13 +223,13 @@ internal static class CopyEvidence
 
     // A snapshot is only as complete as its sender. If this worker is the leader now, any other replica may have been
     // the sender.
-    private static bool GetsVectors(IPlacementState state, Shard shard, ulong workerId) =>
+    private static bool ReceivesFullSnapshots(IPlacementState state, Shard shard, ulong workerId) =>
         shard.Replicas.All(id => state.FindWorker(id) is { HasFullSnapshots: true }
             && (id == workerId || (id != shard.LeaderId && workerId != shard.LeaderId) || (shard.IsCompleteOn(id) && !shard.IsMarkedOn(id))));
 
     // Whether the worker has been running since before the shard existed. After a restore or import, which raise the
     // epochs, this is unknown.
-    private static bool IsOlderThan(IPlacementState state, Worker worker, Shard shard) =>
+    private static bool RegisteredBeforeShard(IPlacementState state, Worker worker, Shard shard) =>
         shard.Epoch < RaisedState.Step
         && state.FindCollection(shard.Collection) is { } collection
         && worker.RegisteredUnixMs < collection.CreatedUnixMs;
@@ -239,8 +239,8 @@ internal static class CopyEvidence
     {
         if (draft.FindShard(shardId) is { Retiring: false } shard
             && shard.IsCompleteOn(workerId)
-            && CopyProof.MissesTooMuch(draft, shard, workerId, applied)
-            && !GetsVectors(draft, shard, workerId))
+            && CopyProof.MayNeedSnapshot(draft, shard, workerId, applied)
+            && !ReceivesFullSnapshots(draft, shard, workerId))
         {
             var isSender = shard.LeaderId == workerId && shard.Move is { SentVectors: true };
             draft.Put(shard.WithCopy(workerId, isComplete: false) with

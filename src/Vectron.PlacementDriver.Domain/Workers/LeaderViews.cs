@@ -13,16 +13,16 @@ internal static class LeaderViews
         var views = new List<ShardLeaderReport>(heartbeat.Leaders.Length + heartbeat.Memberships.Length);
         views.AddRange(heartbeat.Leaders.AsSpan());
         views.Sort(Compare);
-        var named = views.Count;
+        var explicitCount = views.Count;
         foreach (var membership in heartbeat.Memberships)
         {
-            if (!Names(views, named, membership.ShardId))
+            if (!ContainsShard(views, explicitCount, membership.ShardId))
             {
                 views.Add(new ShardLeaderReport(membership.ShardId, heartbeat.WorkerId));
             }
         }
 
-        if (views.Count > named)
+        if (views.Count > explicitCount)
         {
             views.Sort(Compare);
         }
@@ -38,7 +38,7 @@ internal static class LeaderViews
     }
 
     // Whether the sorted part of the views contains the shard.
-    private static bool Names(List<ShardLeaderReport> views, int sorted, ulong shardId)
+    private static bool ContainsShard(List<ShardLeaderReport> views, int sorted, ulong shardId)
     {
         var from = 0;
         while (from < sorted)

@@ -57,7 +57,7 @@ public static class LivenessCheck
         && (worker.IsRetired || unixMs - worker.LastHeartbeatUnixMs >= settings.SilenceUntilForgottenMs);
 
     private static ImmutableArray<SilentWorker> Find(
-        PlacementSnapshot snapshot, long nowUnixMs, long listeningSinceUnixMs, long limitMs, Func<Worker, bool> matters)
+        PlacementSnapshot snapshot, long nowUnixMs, long listeningSinceUnixMs, long limitMs, Func<Worker, bool> isCandidate)
     {
         var latestSilent = nowUnixMs - limitMs;
         if (listeningSinceUnixMs > latestSilent)
@@ -68,7 +68,7 @@ public static class LivenessCheck
         ImmutableArray<SilentWorker>.Builder? silent = null;
         foreach (var (id, worker) in snapshot.Workers)
         {
-            if ((worker.LastHeartbeatUnixMs <= latestSilent || worker.IsRetired) && matters(worker))
+            if ((worker.LastHeartbeatUnixMs <= latestSilent || worker.IsRetired) && isCandidate(worker))
             {
                 silent ??= ImmutableArray.CreateBuilder<SilentWorker>();
                 silent.Add(new SilentWorker(id, worker.LastHeartbeatUnixMs));

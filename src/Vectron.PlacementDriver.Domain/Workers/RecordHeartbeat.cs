@@ -58,7 +58,7 @@ public sealed record RecordHeartbeat(
     /// <summary>The cost depends on what the worker reports and hosts, not on the size of the cluster.</summary>
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
-        var showsLaterState = FreezeEvidence.Take(draft, this);
+        var showsNewerState = FreezeEvidence.Take(draft, this);
         if (FindSender(draft) is not { } worker)
         {
             return CommandOutcome.Rejected(RejectionReason.NotFound, WorkerIdentity.Refuse(draft, WorkerId));
@@ -66,19 +66,19 @@ public sealed record RecordHeartbeat(
 
         var protocol = BasicWorkers.Detect(draft, worker, this);
         var heartbeat = protocol == WorkerProtocol.Basic ? this with { RunningShards = BasicWorkers.FindRunning(this) } : this;
-        heartbeat.Record(draft, worker, protocol, showsLaterState);
+        heartbeat.Record(draft, worker, protocol, showsNewerState);
         return CommandOutcome.Accepted(WorkerId);
     }
 
-    private void Record(PlacementDraft draft, Worker worker, WorkerProtocol? protocol, bool showsLaterState)
+    private void Record(PlacementDraft draft, Worker worker, WorkerProtocol? protocol, bool showsNewerState)
     {
-        var strange = FindStrangeShard(draft, worker);
-        if ((strange != 0 || showsLaterState) != worker.IsHeldBack)
+        var unassignedShardId = FindUnassignedShard(draft, worker);
+        if ((unassignedShardId != 0 || showsNewerState) != worker.IsHeldBack)
         {
             draft.ListChanged(worker.Id);
         }
 
-        NoteReturn(draft, worker);
+        RecordRecovery(draft, worker);
         var before = worker;
         worker = worker with
         {
@@ -92,8 +92,8 @@ public sealed record RecordHeartbeat(
             DiskWasFull = DiskSpaceDecider.WasFull(draft, worker, Load.DiskMilliPercent) ? true : null,
             ShardLoads = ReplicaLoads.Take(worker, ShardLoads),
             Indexes = draft.FeatureLevel >= FeatureLevels.CompleteCopies ? ReplicaIndexes.Take(worker, Progress) : null,
-            StrangeShardId = strange,
-            ShowsLaterState = showsLaterState ? true : null,
+            StrangeShardId = unassignedShardId,
+            ShowsLaterState = showsNewerState ? true : null,
             DownSinceUnixMs = 0,
             MaintenanceUntilUnixMs = draft.ClockUnixMs < worker.MaintenanceUntilUnixMs ? worker.MaintenanceUntilUnixMs : 0,
             StoppedShards = RunningReplicas.FindStopped(RunningReplicas.ResetAfterSilence(draft, worker), RunningShards, draft.ClockUnixMs),
@@ -131,7 +131,7 @@ public sealed record RecordHeartbeat(
         return forgotten;
     }
 
-    private static void NoteReturn(PlacementDraft draft, Worker before)
+    private static void RecordRecovery(PlacementDraft draft, Worker before)
     {
         if (!before.Healthy && before.State == WorkerState.Ready)
         {
@@ -152,21 +152,21 @@ public sealed record RecordHeartbeat(
     // Finds a running shard that was never assigned to this worker. Deleted shards and shards that moved away are
     // expected, because the worker has yet to drop them. A shard whose id a restore skipped is unexpected, because it
     // may hold data from after the backup. A search-only worker may run any existing shard.
-    private ulong FindStrangeShard(PlacementDraft draft, Worker worker)
+    private ulong FindUnassignedShard(PlacementDraft draft, Worker worker)
     {
-        ulong strange = 0;
+        ulong unassignedShardId = 0;
         foreach (var id in RunningShards)
         {
             var known = worker.Shards.Contains(id)
                 || (id > 0 && id < draft.NextShardId
                     && (worker.IsSearchOnly || IsGone(draft, id) || draft.FindShard(id)?.IsFormerHost(worker.Id) == true));
-            if (!known && (strange == 0 || id < strange))
+            if (!known && (unassignedShardId == 0 || id < unassignedShardId))
             {
-                strange = Math.Max(id, 1);
+                unassignedShardId = Math.Max(id, 1);
             }
         }
 
-        return strange;
+        return unassignedShardId;
     }
 
     private static bool IsGone(PlacementDraft draft, ulong shardId) =>
@@ -191,8 +191,8 @@ public sealed record RecordHeartbeat(
                 next++;
             }
 
-            var isSilentAboutIt = next == views.Count || views[next].ShardId != id;
-            if (isSilentAboutIt && draft.FindShard(id) is { } shard)
+            var isUnreported = next == views.Count || views[next].ShardId != id;
+            if (isUnreported && draft.FindShard(id) is { } shard)
             {
                 ShardLeadership.TakeView(draft, shard, worker.Id, 0);
             }

@@ -47,7 +47,7 @@ public sealed record RecordSteadyBeats(
             if (draft.FindWorker(id) is { IsServing: true } worker && heardUnixMs >= worker.LastHeartbeatUnixMs)
             {
                 var heard = worker with { LastHeartbeatUnixMs = heardUnixMs };
-                draft.Put(next < Loads.Length && Loads[next].WorkerId == id ? Loads[next].PutInto(heard) : heard);
+                draft.Put(next < Loads.Length && Loads[next].WorkerId == id ? Loads[next].ApplyTo(heard) : heard);
             }
         }
 

@@ -30,7 +30,7 @@ public sealed record RemoveWorker(ulong WorkerId) : Command
 
         if (!worker.Shards.IsEmpty)
         {
-            return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, ExplainHeld(draft, worker));
+            return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, ExplainRemainingReplicas(draft, worker));
         }
 
         draft.PutAbsent(new AbsentWorker(worker, draft.ClockUnixMs, Removed: true));
@@ -41,7 +41,7 @@ public sealed record RemoveWorker(ulong WorkerId) : Command
         return CommandOutcome.Accepted(WorkerId);
     }
 
-    private static CodedMessage ExplainHeld(PlacementDraft draft, Worker worker)
+    private static CodedMessage ExplainRemainingReplicas(PlacementDraft draft, Worker worker)
     {
         var refusal = worker switch
         {

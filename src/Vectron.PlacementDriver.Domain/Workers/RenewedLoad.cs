@@ -8,12 +8,12 @@ namespace Vectron.PlacementDriver.Domain.Workers;
 public sealed record RenewedLoad(ulong WorkerId)
 {
     // A rate or size counts as changed when it differs by at least a tenth, and by at least the minimum below.
-    private const int Share = 10;
-    private const long FewVectors = 100;
-    private const long FewMilliQueries = 1_000;
-    private const long FewBytes = 64L << 20;
-    private const int FewMilliPercent = 1_000;
-    private const int FewMilliPercentOfCpu = 10_000;
+    private const int RelativeChangeDivisor = 10;
+    private const long MinVectorChange = 100;
+    private const long MinMilliQueryChange = 1_000;
+    private const long MinByteChange = 64L << 20;
+    private const int MinMilliPercentChange = 1_000;
+    private const int MinCpuMilliPercentChange = 10_000;
 
     /// <summary>The worker's load; null when unchanged.</summary>
     public WorkerLoad? Load { get; init; }
@@ -33,11 +33,11 @@ public sealed record RenewedLoad(ulong WorkerId)
     /// <returns>Null when nothing has to be written.</returns>
     public static RenewedLoad? Find(Worker written, Worker heard, bool all)
     {
-        var load = written.Load != heard.Load && (all || IsNoticeable(written.Load, heard.Load));
+        var load = written.Load != heard.Load && (all || IsSignificant(written.Load, heard.Load));
         var shards = !written.ShardLoads.AsSpan().SequenceEqual(heard.ShardLoads.AsSpan())
-            && (all || IsNoticeable(written.ShardLoads, heard.ShardLoads));
+            && (all || IsSignificant(written.ShardLoads, heard.ShardLoads));
         var (before, now) = (written.Indexes ?? [], heard.Indexes ?? []);
-        var indexes = !before.AsSpan().SequenceEqual(now.AsSpan()) && (all || IsNoticeable(before, now));
+        var indexes = !before.AsSpan().SequenceEqual(now.AsSpan()) && (all || IsSignificant(before, now));
         return load || shards || indexes
             ? new RenewedLoad(heard.Id)
             {
@@ -52,28 +52,28 @@ public sealed record RenewedLoad(ulong WorkerId)
     public int EstimateBytes()
     {
         // A load with its names, and a 64-bit number with its name.
-        const int Own = 256;
+        const int FixedBytes = 256;
         const int Number = 36;
-        return Own + (Number * ((3 * (ShardLoads?.Length ?? 0)) + (2 * (Indexes?.Length ?? 0))));
+        return FixedBytes + (Number * ((3 * (ShardLoads?.Length ?? 0)) + (2 * (Indexes?.Length ?? 0))));
     }
 
     /// <summary>Returns the worker with these loads, without the shards that it no longer hosts.</summary>
-    internal Worker PutInto(Worker worker) => worker with
+    internal Worker ApplyTo(Worker worker) => worker with
     {
         Load = Load ?? worker.Load,
         ShardLoads = ShardLoads is { } loads ? loads.RemoveAll(load => !worker.Shards.Contains(load.ShardId)) : worker.ShardLoads,
         Indexes = Indexes is { } indexes ? indexes.RemoveAll(index => !worker.Shards.Contains(index.ShardId)) : worker.Indexes,
     };
 
-    private static bool IsNoticeable(WorkerLoad before, WorkerLoad now) =>
-        Differ(before.VectorCount, now.VectorCount, FewVectors)
-        || Differ(before.MilliQueriesPerSecond, now.MilliQueriesPerSecond, FewMilliQueries)
-        || Differ(before.MemoryBytes, now.MemoryBytes, FewBytes)
-        || Math.Abs(before.CpuMilliPercent - now.CpuMilliPercent) >= FewMilliPercentOfCpu
-        || Math.Abs(before.MemoryMilliPercent - now.MemoryMilliPercent) >= FewMilliPercent
-        || Math.Abs(before.DiskMilliPercent - now.DiskMilliPercent) >= FewMilliPercent;
+    private static bool IsSignificant(WorkerLoad before, WorkerLoad now) =>
+        Differ(before.VectorCount, now.VectorCount, MinVectorChange)
+        || Differ(before.MilliQueriesPerSecond, now.MilliQueriesPerSecond, MinMilliQueryChange)
+        || Differ(before.MemoryBytes, now.MemoryBytes, MinByteChange)
+        || Math.Abs(before.CpuMilliPercent - now.CpuMilliPercent) >= MinCpuMilliPercentChange
+        || Math.Abs(before.MemoryMilliPercent - now.MemoryMilliPercent) >= MinMilliPercentChange
+        || Math.Abs(before.DiskMilliPercent - now.DiskMilliPercent) >= MinMilliPercentChange;
 
-    private static bool IsNoticeable(ImmutableArray<ShardLoad> before, ImmutableArray<ShardLoad> now)
+    private static bool IsSignificant(ImmutableArray<ShardLoad> before, ImmutableArray<ShardLoad> now)
     {
         if (before.Length != now.Length)
         {
@@ -83,8 +83,8 @@ public sealed record RenewedLoad(ulong WorkerId)
         for (var i = 0; i < now.Length; i++)
         {
             if (before[i].ShardId != now[i].ShardId
-                || Differ(before[i].Vectors, now[i].Vectors, FewVectors)
-                || Differ(before[i].MilliQueriesPerSecond, now[i].MilliQueriesPerSecond, FewMilliQueries))
+                || Differ(before[i].Vectors, now[i].Vectors, MinVectorChange)
+                || Differ(before[i].MilliQueriesPerSecond, now[i].MilliQueriesPerSecond, MinMilliQueryChange))
             {
                 return true;
             }
@@ -95,7 +95,7 @@ public sealed record RenewedLoad(ulong WorkerId)
 
     // Indexes must be written often enough, because the last written index is used to estimate what a restarted worker
     // missed.
-    private static bool IsNoticeable(ImmutableArray<ReplicaIndex> before, ImmutableArray<ReplicaIndex> now)
+    private static bool IsSignificant(ImmutableArray<ReplicaIndex> before, ImmutableArray<ReplicaIndex> now)
     {
         if (before.Length != now.Length)
         {
@@ -116,5 +116,5 @@ public sealed record RenewedLoad(ulong WorkerId)
         return false;
     }
 
-    private static bool Differ(long before, long now, long few) => Math.Abs(now - before) >= Math.Max(few, before / Share);
+    private static bool Differ(long before, long now, long minChange) => Math.Abs(now - before) >= Math.Max(minChange, before / RelativeChangeDivisor);
 }

@@ -15,8 +15,8 @@ internal static class ReplicaIndexes
     public static ImmutableArray<ReplicaIndex>? Take(Worker worker, ImmutableArray<ShardProgressReport> reported)
     {
         var known = worker.Indexes ?? [];
-        var reports = InOrder(reported);
-        var taken = ImmutableArray.CreateBuilder<ReplicaIndex>(worker.Shards.Count);
+        var reports = SortByShard(reported);
+        var merged = ImmutableArray.CreateBuilder<ReplicaIndex>(worker.Shards.Count);
         var (before, next) = (0, 0);
         foreach (var id in worker.Shards)
         {
@@ -34,20 +34,20 @@ internal static class ReplicaIndexes
             applied = next < reports.Length && reports[next] is { AppliedIndex: > 0 } report && report.ShardId == id ? report.AppliedIndex : applied;
             if (applied > 0)
             {
-                taken.Add(new ReplicaIndex(id, applied));
+                merged.Add(new ReplicaIndex(id, applied));
             }
         }
 
-        return worker.Indexes is not null && taken.Count == known.Length && known.AsSpan().SequenceEqual(taken.ToArray())
+        return worker.Indexes is not null && merged.Count == known.Length && known.AsSpan().SequenceEqual(merged.ToArray())
             ? worker.Indexes
-            : taken.ToImmutable();
+            : merged.ToImmutable();
     }
 
     /// <summary>The index of one shard; 0 when unknown.</summary>
     public static ulong Find(ImmutableArray<ReplicaIndex>? indexes, ulong shardId) =>
         IOfShard.Find(indexes.GetValueOrDefault().AsSpan(), shardId)?.Applied ?? 0;
 
-    private static ImmutableArray<ShardProgressReport> InOrder(ImmutableArray<ShardProgressReport> reported)
+    private static ImmutableArray<ShardProgressReport> SortByShard(ImmutableArray<ShardProgressReport> reported)
     {
         for (var i = 1; i < reported.Length; i++)
         {

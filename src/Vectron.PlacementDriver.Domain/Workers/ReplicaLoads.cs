@@ -23,18 +23,18 @@ internal static class ReplicaLoads
         }
 
         var known = worker.ShardLoads.AsSpan();
-        var taken = ImmutableArray.CreateBuilder<ShardLoad>(Math.Min(reported.Length, worker.Shards.Count));
+        var merged = ImmutableArray.CreateBuilder<ShardLoad>(Math.Min(reported.Length, worker.Shards.Count));
         var next = 0;
-        foreach (var report in InOrder(reported))
+        foreach (var report in SortByShard(reported))
         {
             if (!worker.Shards.Contains(report.ShardId))
             {
                 continue;
             }
 
-            if (taken.Count > 0 && taken[^1].ShardId == report.ShardId)
+            if (merged.Count > 0 && merged[^1].ShardId == report.ShardId)
             {
-                taken.RemoveAt(taken.Count - 1);
+                merged.RemoveAt(merged.Count - 1);
             }
 
             while (next < known.Length && known[next].ShardId < report.ShardId)
@@ -43,10 +43,10 @@ internal static class ReplicaLoads
             }
 
             var isKnown = next < known.Length && known[next].ShardId == report.ShardId;
-            taken.Add(isKnown ? Smooth(known[next], report.Clamped()) : report.Clamped());
+            merged.Add(isKnown ? Smooth(known[next], report.Clamped()) : report.Clamped());
         }
 
-        return taken.Count == known.Length && known.SequenceEqual(taken.ToArray()) ? worker.ShardLoads : taken.ToImmutable();
+        return merged.Count == known.Length && known.SequenceEqual(merged.ToArray()) ? worker.ShardLoads : merged.ToImmutable();
     }
 
     private static ShardLoad Smooth(ShardLoad before, ShardLoad now) => now with
@@ -54,7 +54,7 @@ internal static class ReplicaLoads
         MilliQueriesPerSecond = before.MilliQueriesPerSecond + ((now.MilliQueriesPerSecond - before.MilliQueriesPerSecond) / Smoothing),
     };
 
-    private static IEnumerable<ShardLoad> InOrder(ImmutableArray<ShardLoad> reported)
+    private static IEnumerable<ShardLoad> SortByShard(ImmutableArray<ShardLoad> reported)
     {
         for (var i = 1; i < reported.Length; i++)
         {

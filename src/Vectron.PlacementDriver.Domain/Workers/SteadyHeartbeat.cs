@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
 /// Decides whether a heartbeat is steady, which means that it changes only routine data (see
-/// <see cref="Worker.IsSameButForBeat"/>) and needs no log entry. The leader answers steady heartbeats like reads, and
+/// <see cref="Worker.DiffersOnlyInHeartbeatData"/>) and needs no log entry. The leader answers steady heartbeats like reads, and
 /// records many heartbeats in one entry (<see cref="RecordSteadyBeats"/>).
 /// </summary>
 /// <remarks>
@@ -35,8 +35,8 @@ public static class SteadyHeartbeat
         }
 
         var draft = new PlacementDraft(state, unixMs);
-        draft.Put(worker.WithBeatOf(heard));
-        return heartbeat.Apply(draft).IsAccepted && draft.IsSameButForBeats() ? draft.FindWorker(worker.Id) : null;
+        draft.Put(worker.WithHeartbeatDataOf(heard));
+        return heartbeat.Apply(draft).IsAccepted && draft.ChangedOnlyHeartbeatData() ? draft.FindWorker(worker.Id) : null;
     }
 
     private static bool IsSettled(PlacementSnapshot state, Worker worker)

@@ -227,7 +227,7 @@ public sealed record Worker
     public long? CountVectors(ulong shardId) => IOfShard.Find(ShardLoads.AsSpan(), shardId)?.Vectors;
 
     /// <summary>Whether the worker does not serve a shard although it sends heartbeats.</summary>
-    internal bool HangsOn(ulong shardId) => HungShards?.Contains(shardId) == true;
+    internal bool IsHungOn(ulong shardId) => HungShards?.Contains(shardId) == true;
 
     /// <summary>
     /// The time of the first heartbeat that did not report an assigned shard as running; 0 if the last heartbeat
@@ -239,18 +239,18 @@ public sealed record Worker
     /// Whether another version of this worker differs only in routine heartbeat data: the heartbeat time, the worker's
     /// load, and the loads and applied indexes of its replicas.
     /// </summary>
-    public bool IsSameButForBeat(Worker other) => RenewedBy(other) == other;
+    public bool DiffersOnlyInHeartbeatData(Worker other) => CopyHeartbeatData(other) == other;
 
     /// <summary>
     /// Copies the routine heartbeat data from another version of this worker, unless that version is older or from an
     /// earlier registration.
     /// </summary>
-    public Worker WithBeatOf(Worker? heard) =>
+    public Worker WithHeartbeatDataOf(Worker? heard) =>
         heard is not null && heard.RegisteredUnixMs == RegisteredUnixMs && heard.LastHeartbeatUnixMs >= LastHeartbeatUnixMs
-            ? RenewedBy(heard)
+            ? CopyHeartbeatData(heard)
             : this;
 
-    private Worker RenewedBy(Worker other) => this with
+    private Worker CopyHeartbeatData(Worker other) => this with
     {
         LastHeartbeatUnixMs = other.LastHeartbeatUnixMs,
         Load = other.Load,

@@ -115,7 +115,7 @@ public sealed class BeatLedger
                 && state.WorkerIdsByRaftAddress.TryGetValue(register.RaftAddress, out var id)
                 && heard.TryGetValue(id, out var worker)
                 && state.FindWorker(id) is { } written
-                && written.WithBeatOf(worker) != written)
+                && written.WithHeartbeatDataOf(worker) != written)
             {
                 (needed ??= [])[id] = (written, worker);
             }

@@ -27,7 +27,7 @@ internal sealed partial class BackupFolder(string path, ulong nodeId)
     /// <summary>Writes a backup to a temporary file, verifies it, and then renames it.</summary>
     /// <returns>The path of the backup.</returns>
     /// <exception cref="IOException">
-    /// The backup cannot be written, or the file does not hold what was written.
+    /// The backup cannot be written, or the file failed verification: its content differs from the state that was written.
     /// </exception>
     public string Save(PlacementSnapshot state, DateTimeOffset now)
     {
@@ -84,7 +84,7 @@ internal sealed partial class BackupFolder(string path, ulong nodeId)
         using var input = File.OpenRead(file);
         if (Convert.ToHexStringLower(SHA256.HashData(input)) != SnapshotCodec.Hash(state))
         {
-            throw new IOException($"{file} does not hold what was written");
+            throw new IOException($"{file} failed verification: its content differs from the state that was written");
         }
     }
 

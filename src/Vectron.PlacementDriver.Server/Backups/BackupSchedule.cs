@@ -33,7 +33,7 @@ internal sealed partial class BackupSchedule : BackgroundService
     {
         (this.options, this.replica, this.time, this.notices, this.logger) = (options, replica, time, notices, logger);
         folder = options.BackupDirectory is { } path ? new BackupFolder(path, options.NodeId) : null;
-        CountAgeFrom(time.GetUtcNow());
+        SetAgeOrigin(time.GetUtcNow());
         var meter = meters.Create(ServerMetrics.MeterName + ".Backups");
         _ = meter.CreateObservableGauge(
             "vectron_pd_backup_age_seconds",
@@ -60,7 +60,7 @@ internal sealed partial class BackupSchedule : BackgroundService
         // the folder.
         if (RestoreRule.FindObstacle(replica.Current) is null)
         {
-            CountAgeFrom(time.GetUtcNow());
+            SetAgeOrigin(time.GetUtcNow());
             return;
         }
 
@@ -105,7 +105,7 @@ internal sealed partial class BackupSchedule : BackgroundService
             return true;
         }
 
-        CountAgeFrom(last);
+        SetAgeOrigin(last);
         var now = time.GetUtcNow();
         return now - last >= options.BackupInterval || now < last;
     }
@@ -115,12 +115,12 @@ internal sealed partial class BackupSchedule : BackgroundService
         var now = time.GetUtcNow();
         var file = backups.Save(state, now);
         newest = now;
-        CountAgeFrom(now);
+        SetAgeOrigin(now);
         Log.Saved(logger, file, state.Revision);
         backups.Trim(state, file, options.BackupKeep);
     }
 
-    private void CountAgeFrom(DateTimeOffset moment) => Volatile.Write(ref ageFromUnixMs, moment.ToUnixTimeMilliseconds());
+    private void SetAgeOrigin(DateTimeOffset moment) => Volatile.Write(ref ageFromUnixMs, moment.ToUnixTimeMilliseconds());
 
     private static partial class Log
     {

@@ -8,9 +8,9 @@ namespace Vectron.PlacementDriver.Server.Diagnostics;
 /// </summary>
 internal sealed class OperatorNotices(TimeProvider time)
 {
-    private const int Most = 20;
+    private const int MaxNotices = 20;
 
-    private static readonly TimeSpan Life = TimeSpan.FromHours(1);
+    private static readonly TimeSpan Lifetime = TimeSpan.FromHours(1);
 
     private readonly Lock sync = new();
     private ImmutableArray<(string Text, long At)> notices = [];
@@ -20,7 +20,7 @@ internal sealed class OperatorNotices(TimeProvider time)
     {
         lock (sync)
         {
-            notices = notices.RemoveAll(notice => time.GetElapsedTime(notice.At) > Life);
+            notices = notices.RemoveAll(notice => time.GetElapsedTime(notice.At) > Lifetime);
             return [.. notices.Select(notice => notice.Text)];
         }
     }
@@ -31,10 +31,10 @@ internal sealed class OperatorNotices(TimeProvider time)
     {
         lock (sync)
         {
-            var others = notices.RemoveAll(notice => notice.Text == text || time.GetElapsedTime(notice.At) > Life);
-            var isNews = notices.All(notice => notice.Text != text);
-            notices = [.. others.TakeLast(Most - 1), (text, time.GetTimestamp())];
-            return isNews;
+            var others = notices.RemoveAll(notice => notice.Text == text || time.GetElapsedTime(notice.At) > Lifetime);
+            var isNew = notices.All(notice => notice.Text != text);
+            notices = [.. others.TakeLast(MaxNotices - 1), (text, time.GetTimestamp())];
+            return isNew;
         }
     }
 }

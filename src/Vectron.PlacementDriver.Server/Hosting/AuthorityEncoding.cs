@@ -16,7 +16,7 @@ internal sealed class AuthorityEncoding : Encoding
 
     private const string Header = ":authority";
 
-    private static readonly SearchValues<byte> OfHosts =
+    private static readonly SearchValues<byte> HostCharacters =
         SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~[]:"u8);
 
     /// <summary>The encoding for a header; null for the server's default.</summary>
@@ -31,7 +31,7 @@ internal sealed class AuthorityEncoding : Encoding
         for (var i = 0; i < byteCount; i++)
         {
             var letter = bytes[byteIndex + i];
-            chars[charIndex + i] = OfHosts.Contains(letter) ? (char)letter : '_';
+            chars[charIndex + i] = HostCharacters.Contains(letter) ? (char)letter : '_';
         }
 
         return byteCount;

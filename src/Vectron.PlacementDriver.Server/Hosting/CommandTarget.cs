@@ -37,7 +37,7 @@ internal sealed record CommandTarget(string Address, ulong ClusterId, string? Au
         };
         if (target is { Authorities: null } and not { CertificateFile: null, TokenFile: null })
         {
-            errors.Add(values[NodeSettings.TlsCa], "must be given with -tls-cert or -token-file: they are of use with TLS only");
+            errors.Add(values[NodeSettings.TlsCa], "must be given with -tls-cert or -token-file: these flags only work with TLS");
         }
         else if (target.CertificateFile is null != target.KeyFile is null)
         {

@@ -23,7 +23,7 @@ internal sealed class ConnectionGuard(RefusalLog refusals, TimeProvider time)
     private const double FloodStrikes = 20;
     private const int MaxRecords = 10_000;
 
-    private static readonly TimeSpan Early = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MinUsefulLifetime = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan WaitPerStrike = TimeSpan.FromMilliseconds(50);
 
     // No well-behaved client exceeds its budget by this much.
@@ -39,7 +39,7 @@ internal sealed class ConnectionGuard(RefusalLog refusals, TimeProvider time)
     public async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
     {
         var from = AddressOf(connection.RemoteEndPoint);
-        if (!await MayBeginAsync(connection, from))
+        if (!await AdmitAfterDelayAsync(connection, from))
         {
             return;
         }
@@ -56,7 +56,7 @@ internal sealed class ConnectionGuard(RefusalLog refusals, TimeProvider time)
         }
         finally
         {
-            if (budget.Answers == 0 && time.GetElapsedTime(began) < Early)
+            if (budget.Answers == 0 && time.GetElapsedTime(began) < MinUsefulLifetime)
             {
                 RecordOf(from).Strike(1, time);
             }
@@ -68,9 +68,9 @@ internal sealed class ConnectionGuard(RefusalLog refusals, TimeProvider time)
     /// service, because the interceptor already runs code at the end of those calls.
     /// </summary>
     public static Task CreditAsync(HttpContext context, RequestDelegate next) =>
-        context.Request.Path.StartsWithSegments(PlacementPath, StringComparison.Ordinal) ? next(context) : AwaitAsync(context, next);
+        context.Request.Path.StartsWithSegments(PlacementPath, StringComparison.Ordinal) ? next(context) : CallAndCreditAsync(context, next);
 
-    private static async Task AwaitAsync(HttpContext context, RequestDelegate next)
+    private static async Task CallAndCreditAsync(HttpContext context, RequestDelegate next)
     {
         await next(context);
         context.Features.Get<FrameBudget>()?.Earn();
@@ -89,7 +89,7 @@ internal sealed class ConnectionGuard(RefusalLog refusals, TimeProvider time)
         await Task.Delay(wait, time, connection.ConnectionClosed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private async ValueTask<bool> MayBeginAsync(ConnectionContext connection, IPAddress from)
+    private async ValueTask<bool> AdmitAfterDelayAsync(ConnectionContext connection, IPAddress from)
     {
         if (!records.TryGetValue(from, out var record))
         {
@@ -118,13 +118,13 @@ internal sealed class ConnectionGuard(RefusalLog refusals, TimeProvider time)
     {
         if (records.Count >= MaxRecords)
         {
-            Forget();
+            RemoveExpiredRecords();
         }
 
         return records.GetOrAdd(from, static _ => new AddressRecord());
     }
 
-    private void Forget()
+    private void RemoveExpiredRecords()
     {
         foreach (var (address, record) in records)
         {
@@ -160,7 +160,7 @@ internal sealed class ConnectionGuard(RefusalLog refusals, TimeProvider time)
 
     private sealed class AddressRecord
     {
-        private const double ForgottenPerSecond = 1;
+        private const double StrikeDecayPerSecond = 1;
 
         // Limits memory use: the data that delayed connections send stays buffered.
         private const int MaxWaiting = 16;
@@ -174,7 +174,7 @@ internal sealed class ConnectionGuard(RefusalLog refusals, TimeProvider time)
         {
             lock (sync)
             {
-                return Math.Max(0, strikes - (time.GetElapsedTime(at).TotalSeconds * ForgottenPerSecond));
+                return Math.Max(0, strikes - (time.GetElapsedTime(at).TotalSeconds * StrikeDecayPerSecond));
             }
         }
 

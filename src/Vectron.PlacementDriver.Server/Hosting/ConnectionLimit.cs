@@ -11,9 +11,9 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 internal sealed class ConnectionLimit(RefusalLog refusals)
 {
     // An idle node has about 200 files open. The log, snapshots and calls to other nodes need more.
-    private const int FilesOfTheNode = 256;
+    private const int ReservedFiles = 256;
     private const int MinConnections = 16;
-    private const int MaxKept = 64;
+    private const int MaxReservedConnections = 64;
 
     private int open;
 
@@ -21,22 +21,22 @@ internal sealed class ConnectionLimit(RefusalLog refusals)
     /// <param name="wanted">The limit that the operator set.</param>
     /// <param name="files">How many files the process may have open; null for no limit.</param>
     public static int MaxOf(int wanted, long? files) => files is { } limit
-        ? (int)Math.Min(wanted, Math.Max(MinConnections, limit - Math.Max(FilesOfTheNode, limit / 10)))
+        ? (int)Math.Min(wanted, Math.Max(MinConnections, limit - Math.Max(ReservedFiles, limit / 10)))
         : wanted;
 
     /// <summary>Serves a connection, or closes it.</summary>
     /// <param name="connection">A connection that was just accepted.</param>
     /// <param name="kind">The listener that accepted the connection.</param>
-    /// <param name="most">The limit for all listeners together.</param>
+    /// <param name="totalLimit">The limit for all listeners together.</param>
     /// <param name="next">The rest of the connection pipeline.</param>
-    public async Task ServeAsync(ConnectionContext connection, ListenerKind kind, int most, ConnectionDelegate next)
+    public async Task ServeAsync(ConnectionContext connection, ListenerKind kind, int totalLimit, ConnectionDelegate next)
     {
-        var kept = Math.Min(MaxKept, most / 10);
+        var reserved = Math.Min(MaxReservedConnections, totalLimit / 10);
         var limit = kind switch
         {
-            ListenerKind.Clients => most - (2 * kept),
-            ListenerKind.Http => most - kept,
-            _ => most,
+            ListenerKind.Clients => totalLimit - (2 * reserved),
+            ListenerKind.Http => totalLimit - reserved,
+            _ => totalLimit,
         };
         try
         {

@@ -35,10 +35,10 @@ internal sealed class FrameBudget(TimeProvider time)
     private static readonly TimeSpan ShortDeadline = TimeSpan.FromMilliseconds(20);
 
     private long earned = Burst;
-    private long excuses;
-    private long excused;
+    private long newFreeResets;
+    private long freeResets;
     private long sent;
-    private double left;
+    private double balance;
     private long answers;
     private long refilled = time.GetTimestamp();
     private int marked;
@@ -52,7 +52,7 @@ internal sealed class FrameBudget(TimeProvider time)
     public void Earn()
     {
         Interlocked.Increment(ref answers);
-        Interlocked.Increment(ref excuses);
+        Interlocked.Increment(ref newFreeResets);
         Interlocked.Add(ref earned, PerAnswer);
     }
 
@@ -85,16 +85,16 @@ internal sealed class FrameBudget(TimeProvider time)
             return TimeSpan.Zero;
         }
 
-        excused = Math.Min(MaxExcused, excused + Interlocked.Exchange(ref excuses, 0));
-        var free = Math.Min(resets, excused);
-        excused -= free;
+        freeResets = Math.Min(MaxExcused, freeResets + Interlocked.Exchange(ref newFreeResets, 0));
+        var free = Math.Min(resets, freeResets);
+        freeResets -= free;
 
         var now = time.GetTimestamp();
         var refill = time.GetElapsedTime(refilled, now).TotalSeconds * PerSecond;
         refilled = now;
         var forBytes = Interlocked.Read(ref sent) / BytesPerFrame;
         Interlocked.Add(ref sent, -forBytes * BytesPerFrame);
-        left = Math.Min(Burst, left + refill + forBytes + Interlocked.Exchange(ref earned, 0)) - frames - ((resets - free) * PerReset);
-        return left >= 0 ? TimeSpan.Zero : TimeSpan.FromSeconds(-left / PerSecond);
+        balance = Math.Min(Burst, balance + refill + forBytes + Interlocked.Exchange(ref earned, 0)) - frames - ((resets - free) * PerReset);
+        return balance >= 0 ? TimeSpan.Zero : TimeSpan.FromSeconds(-balance / PerSecond);
     }
 }

@@ -40,7 +40,7 @@ internal static class Listeners
         ConnectionLimit limit,
         ConnectionGuard guard)
     {
-        var most = ConnectionLimit.MaxOf(options.MaxConnections, FileLimit.Read());
+        var totalLimit = ConnectionLimit.MaxOf(options.MaxConnections, FileLimit.Read());
         kestrel.AddServerHeader = false;
         kestrel.AllowResponseHeaderCompression = true;
 
@@ -62,7 +62,7 @@ internal static class Listeners
 
         void Prepare(ListenerKind kind, ListenOptions listener)
         {
-            listener.Use(next => connection => limit.ServeAsync(connection, kind, most, next));
+            listener.Use(next => connection => limit.ServeAsync(connection, kind, totalLimit, next));
             if (secure is null)
             {
                 listener.Use(next => connection =>

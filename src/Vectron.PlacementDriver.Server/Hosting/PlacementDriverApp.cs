@@ -55,13 +55,13 @@ internal static class PlacementDriverApp
             .AddHostedService<CallDrain>();
 
         var app = builder.Build();
-        Behind(
+        MapListener(
             ListenerKind.Clients,
             endpoints => endpoints.MapPlacementRpc(),
             app.Services.GetRequiredService<LoadShedding>().InvokeAsync,
             ConnectionGuard.CreditAsync);
-        Behind(ListenerKind.Peers, mapPeers, Listeners.LiftBodyLimit);
-        Behind(
+        MapListener(ListenerKind.Peers, mapPeers, Listeners.LiftBodyLimit);
+        MapListener(
             ListenerKind.Http,
             endpoints => endpoints.MapNodeHealth().MapNodeMetrics().MapDebugState().MapPage(),
             options is { Tls: null, HttpListen.IsLoopback: true } ? [LoopbackHosts.InvokeAsync] : []);
@@ -69,7 +69,7 @@ internal static class PlacementDriverApp
 
         // Each listener has its own routes: an endpoint that is mapped for one listener cannot be reached through
         // another listener.
-        void Behind(ListenerKind kind, Action<IEndpointRouteBuilder> map, params Func<HttpContext, RequestDelegate, Task>[] first) =>
+        void MapListener(ListenerKind kind, Action<IEndpointRouteBuilder> map, params Func<HttpContext, RequestDelegate, Task>[] first) =>
             app.MapWhen(context => context.Features.Get<ListenerFeature>()?.ListenerKind == kind, branch =>
             {
                 foreach (var step in first)

@@ -13,7 +13,7 @@ internal sealed class PlainTextPipe(IDuplexPipe inner, Action handshake) : PipeR
     // The record type of a TLS handshake: RFC 8446, section 5.1. No HTTP request begins with a control character.
     private const byte Handshake = 22;
 
-    private bool isKnown;
+    private bool hasChecked;
 
     /// <inheritdoc/>
     public PipeReader Input => this;
@@ -23,7 +23,7 @@ internal sealed class PlainTextPipe(IDuplexPipe inner, Action handshake) : PipeR
 
     /// <inheritdoc/>
     public override async ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default) =>
-        Look(await inner.Input.ReadAsync(cancellationToken));
+        DetectHandshake(await inner.Input.ReadAsync(cancellationToken));
 
     /// <inheritdoc/>
     public override bool TryRead(out ReadResult result)
@@ -31,7 +31,7 @@ internal sealed class PlainTextPipe(IDuplexPipe inner, Action handshake) : PipeR
         var isRead = inner.Input.TryRead(out result);
         if (isRead)
         {
-            Look(result);
+            DetectHandshake(result);
         }
 
         return isRead;
@@ -49,11 +49,11 @@ internal sealed class PlainTextPipe(IDuplexPipe inner, Action handshake) : PipeR
     /// <inheritdoc/>
     public override void Complete(Exception? exception = null) => inner.Input.Complete(exception);
 
-    private ReadResult Look(ReadResult result)
+    private ReadResult DetectHandshake(ReadResult result)
     {
-        if (!isKnown && !result.Buffer.IsEmpty)
+        if (!hasChecked && !result.Buffer.IsEmpty)
         {
-            isKnown = true;
+            hasChecked = true;
             if (result.Buffer.FirstSpan[0] == Handshake)
             {
                 handshake();

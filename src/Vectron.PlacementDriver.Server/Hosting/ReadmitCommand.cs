@@ -53,7 +53,7 @@ internal static class ReadmitCommand
         var failure = await AskAsync(target, target.Address, request, time);
         if (failure?.Trailers.GetValue(RpcMetadata.Leader) is { } leader)
         {
-            await output.WriteLineAsync($"{target.Address} does not lead, asking {leader}");
+            await output.WriteLineAsync($"{target.Address} is not the leader, asking {leader}");
             failure = await AskAsync(target, leader, request, time);
         }
 

@@ -14,7 +14,7 @@ internal sealed class MemberWatch(IReplica replica, TimeProvider time)
     private readonly Lock sync = new();
     private Task<ImmutableArray<MemberReport>> newest = Task.FromResult(ImmutableArray<MemberReport>.Empty);
     private ImmutableArray<MemberReport> known = [];
-    private long asked;
+    private long lastSurveyAt;
 
     /// <summary>
     /// Returns the last known reports. Only the first call waits for the members to answer. After that, the reports are
@@ -25,10 +25,10 @@ internal sealed class MemberWatch(IReplica replica, TimeProvider time)
         Task<ImmutableArray<MemberReport>> survey;
         lock (sync)
         {
-            if (newest.IsCompleted && (asked == 0 || time.GetElapsedTime(asked) >= Period))
+            if (newest.IsCompleted && (lastSurveyAt == 0 || time.GetElapsedTime(lastSurveyAt) >= Period))
             {
                 known = newest.IsCompletedSuccessfully ? newest.GetAwaiter().GetResult() : known;
-                asked = time.GetTimestamp();
+                lastSurveyAt = time.GetTimestamp();
                 newest = replica.DescribeMembersAsync(CancellationToken.None);
             }
 

@@ -30,11 +30,11 @@ internal sealed record PageMove(
         move.StartedUnixMs,
         move.PhaseSinceUnixMs,
         move.Attempts,
-        BehindOf(move),
+        LagOf(move),
         MoveProgress.WaitsFor(state, shard),
         move.Reason);
 
-    private static ulong BehindOf(ShardMove move)
+    private static ulong LagOf(ShardMove move)
     {
         var has = move.Phase == MovePhase.CatchingUp ? move.EvidenceOf(move.TargetId).AppliedIndex : 0;
         return has > 0 && has < move.CatchUpGoal ? move.CatchUpGoal - has : 0;

@@ -63,7 +63,7 @@ internal sealed class MemberService(ReplicationHost replica, ReplicaCalls calls)
     }
 
     private static RpcException NoSuccessor() => new(new Status(
-        StatusCode.FailedPrecondition, "no other node answers and is up to date, so leadership stays here"));
+        StatusCode.FailedPrecondition, "no other node is both reachable and up to date, so leadership stays here"));
 
     private async Task<string> ChangeAsync(
         ServerCallContext context, Func<bool, CancellationToken, Task<MemberChangeResult>> change)
@@ -96,7 +96,7 @@ internal sealed class MemberService(ReplicationHost replica, ReplicaCalls calls)
 
     private RpcException RedirectTo(ulong leader) => replica.Current.Peers.TryGetValue(leader, out var peer)
         ? new RpcException(
-            new Status(StatusCode.FailedPrecondition, $"node {leader} leads: ask it at {peer.GrpcAddress}"),
+            new Status(StatusCode.FailedPrecondition, $"node {leader} is the leader: ask it at {peer.GrpcAddress}"),
             new Metadata { { RpcMetadata.Leader, peer.GrpcAddress } })
         : RpcStatus.Unavailable("no leader is known at the moment: try again");
 }

@@ -15,7 +15,7 @@ internal sealed class FeatureLevelDuty(IReplica replica, PlacementDriverOptions 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
 
     private Task<ImmutableArray<MemberReport>>? survey;
-    private long asked;
+    private long lastSurveyAt;
 
     /// <inheritdoc/>
     public Command? Next()
@@ -27,9 +27,9 @@ internal sealed class FeatureLevelDuty(IReplica replica, PlacementDriverOptions 
             return null;
         }
 
-        if (survey is null && (asked == 0 || time.GetElapsedTime(asked) >= Period))
+        if (survey is null && (lastSurveyAt == 0 || time.GetElapsedTime(lastSurveyAt) >= Period))
         {
-            asked = time.GetTimestamp();
+            lastSurveyAt = time.GetTimestamp();
             survey = replica.DescribeMembersAsync(CancellationToken.None);
         }
 

@@ -8,8 +8,8 @@ internal sealed partial class FreezeWatch(IReplica replica, TimeProvider time, I
 {
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
 
-    private bool told;
-    private long lastTold;
+    private bool hasLogged;
+    private long lastLoggedAt;
 
     /// <inheritdoc/>
     public Command? Next()
@@ -22,16 +22,16 @@ internal sealed partial class FreezeWatch(IReplica replica, TimeProvider time, I
 
         if (replica.Current.Freeze is { } freeze)
         {
-            if (!told || time.GetElapsedTime(lastTold) >= Period)
+            if (!hasLogged || time.GetElapsedTime(lastLoggedAt) >= Period)
             {
                 Log.Frozen(logger, freeze.Reason);
-                (told, lastTold) = (true, time.GetTimestamp());
+                (hasLogged, lastLoggedAt) = (true, time.GetTimestamp());
             }
         }
-        else if (told)
+        else if (hasLogged)
         {
             Log.FrozenNoMore(logger);
-            told = false;
+            hasLogged = false;
         }
 
         return null;

@@ -10,23 +10,23 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 /// </summary>
 internal sealed class HeartbeatWriter(IReplica replica, TimeProvider time) : IScheduledDuty
 {
-    private const int LooksPerInterval = 10;
+    private const int ChecksPerInterval = 10;
 
-    private long lastLook;
+    private long lastCheck;
 
     /// <inheritdoc/>
     public Command? Next()
     {
         var state = replica.Current;
         if (replica.Role != ReplicaRole.Leader
-            || time.GetElapsedTime(lastLook).TotalMilliseconds < (double)BeatLedger.IntervalMs(state) / LooksPerInterval)
+            || time.GetElapsedTime(lastCheck).TotalMilliseconds < (double)BeatLedger.IntervalMs(state) / ChecksPerInterval)
         {
             return null;
         }
 
         // With more workers than fit into one entry, look again at once.
         var due = replica.Beats.FindDue(state, replica.NowUnixMs);
-        lastLook = due is not null && BeatLedger.IsFull(due) ? 0 : time.GetTimestamp();
+        lastCheck = due is not null && BeatLedger.IsFull(due) ? 0 : time.GetTimestamp();
         return due;
     }
 }

@@ -44,7 +44,7 @@ internal sealed class HungReplicaWatch : IScheduledDuty
     /// <inheritdoc/>
     public Command? Next()
     {
-        if (!observed.Look(Period))
+        if (!observed.TryCheck(Period))
         {
             return null;
         }
@@ -118,10 +118,10 @@ internal sealed class HungReplicaWatch : IScheduledDuty
         }
 
         // A replica that an earlier leader marked as hung stays marked until it makes progress.
-        return StandsStill((worker.Id, shardId), mark, stallMs) || (isKnown && mark is not null);
+        return IsStalled((worker.Id, shardId), mark, stallMs) || (isKnown && mark is not null);
     }
 
-    private bool StandsStill((ulong Worker, ulong Shard) key, long? mark, long stallMs)
+    private bool IsStalled((ulong Worker, ulong Shard) key, long? mark, long stallMs)
     {
         if (mark is not { } last)
         {

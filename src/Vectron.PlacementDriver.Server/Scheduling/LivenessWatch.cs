@@ -11,21 +11,21 @@ internal sealed class LivenessWatch(IReplica replica, TimeProvider time) : ISche
     // Each check scans all workers. A delay of one second does not matter for a timeout of half a minute.
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
-    private const int Findings = 4;
+    private const int CommandKinds = 4;
 
     private readonly ObservationPeriod observed = new(replica, time);
     private int turn;
 
     /// <inheritdoc/>
-    public Command? Next() => observed.Look(Period) ? FindSilent(replica.Current, observed.NowUnixMs, observed.SinceUnixMs) : null;
+    public Command? Next() => observed.TryCheck(Period) ? FindSilent(replica.Current, observed.NowUnixMs, observed.SinceUnixMs) : null;
 
     // Each check yields at most one command. The kinds of command take turns, so that a flapping worker cannot delay
     // the detection of a worker that is down.
     private Command? FindSilent(PlacementSnapshot snapshot, long now, long since)
     {
-        for (var i = 0; i < Findings; i++)
+        for (var i = 0; i < CommandKinds; i++)
         {
-            turn = (turn + 1) % Findings;
+            turn = (turn + 1) % CommandKinds;
             if (Find(turn, snapshot, now, since) is { } command)
             {
                 return command;

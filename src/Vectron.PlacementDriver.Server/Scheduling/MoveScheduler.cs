@@ -21,13 +21,13 @@ internal sealed class MoveScheduler(IReplica replica, TimeProvider time) : ISche
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
     // Loads change slowly, and computing them scans every replica.
-    private static readonly TimeSpan WeighingPeriod = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan LoadPeriod = TimeSpan.FromSeconds(10);
 
     private long term;
-    private long ledSince;
-    private long lastLook;
+    private long leaderSince;
+    private long lastCheck;
     private long plannedRevision = -1;
-    private long lastWeighed;
+    private long loadsComputedAt;
 
     /// <inheritdoc/>
     public Command? Next()
@@ -41,19 +41,19 @@ internal sealed class MoveScheduler(IReplica replica, TimeProvider time) : ISche
 
         if (term != status.Term)
         {
-            (term, ledSince, lastLook) = (status.Term, time.GetTimestamp(), time.GetTimestamp());
+            (term, leaderSince, lastCheck) = (status.Term, time.GetTimestamp(), time.GetTimestamp());
             return null;
         }
 
         var snapshot = replica.Current;
         if (snapshot.Freeze is not null
-            || time.GetElapsedTime(ledSince) < TimeSpan.FromMilliseconds(snapshot.Settings.UnhealthyAfterMs)
-            || time.GetElapsedTime(lastLook) < Period)
+            || time.GetElapsedTime(leaderSince) < TimeSpan.FromMilliseconds(snapshot.Settings.UnhealthyAfterMs)
+            || time.GetElapsedTime(lastCheck) < Period)
         {
             return null;
         }
 
-        lastLook = time.GetTimestamp();
+        lastCheck = time.GetTimestamp();
         var now = replica.NowUnixMs;
         var due = MoveTimeouts.FindDue(snapshot, now);
         if (!due.IsEmpty)
@@ -79,7 +79,7 @@ internal sealed class MoveScheduler(IReplica replica, TimeProvider time) : ISche
         }
 
         plannedRevision = snapshot.Revision;
-        var loads = Weigh(snapshot);
+        var loads = ComputeLoadsIfDue(snapshot);
         var moves = MovePlanner.Plan(snapshot, loads ?? LoadMap.None);
         if (!moves.IsEmpty)
         {
@@ -103,14 +103,14 @@ internal sealed class MoveScheduler(IReplica replica, TimeProvider time) : ISche
 
     // Returns null if the loads are not due yet. Leader balancing is then skipped too, because balancing by count alone
     // would undo the balance by load.
-    private LoadMap? Weigh(PlacementSnapshot snapshot)
+    private LoadMap? ComputeLoadsIfDue(PlacementSnapshot snapshot)
     {
-        if (time.GetElapsedTime(lastWeighed) < WeighingPeriod)
+        if (time.GetElapsedTime(loadsComputedAt) < LoadPeriod)
         {
             return null;
         }
 
-        lastWeighed = time.GetTimestamp();
+        loadsComputedAt = time.GetTimestamp();
         return LoadMap.Of(snapshot);
     }
 }

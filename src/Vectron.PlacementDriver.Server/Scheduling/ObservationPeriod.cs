@@ -13,7 +13,7 @@ internal sealed class ObservationPeriod(IReplica replica, TimeProvider time)
     private static readonly TimeSpan LargestDrift = TimeSpan.FromSeconds(1);
 
     private long term;
-    private long lastLook;
+    private long lastCheck;
 
     /// <summary>The cluster's time at the last check, Unix milliseconds.</summary>
     public long NowUnixMs { get; private set; }
@@ -23,7 +23,7 @@ internal sealed class ObservationPeriod(IReplica replica, TimeProvider time)
 
     /// <summary>Checks for a gap, at most once per period.</summary>
     /// <returns>False when this node does not lead, or has checked within the period.</returns>
-    public bool Look(TimeSpan period)
+    public bool TryCheck(TimeSpan period)
     {
         var status = replica.Status;
         if (status.Role != ReplicaRole.Leader)
@@ -32,7 +32,7 @@ internal sealed class ObservationPeriod(IReplica replica, TimeProvider time)
             return false;
         }
 
-        var elapsed = time.GetElapsedTime(lastLook);
+        var elapsed = time.GetElapsedTime(lastCheck);
         if (term == status.Term && elapsed < period)
         {
             return false;
@@ -44,7 +44,7 @@ internal sealed class ObservationPeriod(IReplica replica, TimeProvider time)
             SinceUnixMs = now;
         }
 
-        (term, lastLook, NowUnixMs) = (status.Term, time.GetTimestamp(), now);
+        (term, lastCheck, NowUnixMs) = (status.Term, time.GetTimestamp(), now);
         return true;
     }
 }

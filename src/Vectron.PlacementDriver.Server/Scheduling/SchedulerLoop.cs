@@ -15,17 +15,17 @@ internal sealed partial class SchedulerLoop(
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(250);
 
     // A longer pause would make ObservationPeriod restart, as if the node had missed heartbeats.
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan ProposalTimeout = TimeSpan.FromSeconds(5);
 
-    private readonly Turn[] turns = [.. duties.Select(duty => new Turn(duty))];
+    private readonly TaskState[] tasks = [.. duties.Select(duty => new TaskState(duty))];
 
     /// <summary>Runs each task once.</summary>
     public async Task RunDutiesAsync(CancellationToken stoppingToken)
     {
-        foreach (var turn in turns)
+        foreach (var task in tasks)
         {
-            await RunAsync(turn, stoppingToken);
+            await RunAsync(task, stoppingToken);
         }
     }
 
@@ -46,36 +46,36 @@ internal sealed partial class SchedulerLoop(
         }
     }
 
-    private async Task RunAsync(Turn turn, CancellationToken stoppingToken)
+    private async Task RunAsync(TaskState task, CancellationToken stoppingToken)
     {
-        if (turn.Pause > TimeSpan.Zero && time.GetElapsedTime(turn.FailedAt) < turn.Pause)
+        if (task.Backoff > TimeSpan.Zero && time.GetElapsedTime(task.FailedAt) < task.Backoff)
         {
             return;
         }
 
         try
         {
-            if (turn.Duty.Next() is { } command)
+            if (task.Duty.Next() is { } command)
             {
                 await ProposeAsync(command, stoppingToken);
             }
 
-            turn.Pause = TimeSpan.Zero;
+            task.Backoff = TimeSpan.Zero;
             return;
         }
         catch (ReplicaException exception)
         {
-            Log.NotPossibleNow(logger, turn.Duty.GetType().Name, exception.Message);
+            Log.NotPossibleNow(logger, task.Duty.GetType().Name, exception.Message);
         }
 #pragma warning disable CA1031 // A duty that fails may succeed later, and must not stop the node's other work.
         catch (Exception exception) when (!stoppingToken.IsCancellationRequested)
 #pragma warning restore CA1031
         {
-            Log.Failed(logger, exception, turn.Duty.GetType().Name);
+            Log.Failed(logger, exception, task.Duty.GetType().Name);
         }
 
-        turn.FailedAt = time.GetTimestamp();
-        turn.Pause = TimeSpan.FromTicks(Math.Clamp(turn.Pause.Ticks * 2, Period.Ticks * 2, LongestPause.Ticks));
+        task.FailedAt = time.GetTimestamp();
+        task.Backoff = TimeSpan.FromTicks(Math.Clamp(task.Backoff.Ticks * 2, Period.Ticks * 2, MaxBackoff.Ticks));
     }
 
     private async Task ProposeAsync(Command command, CancellationToken stoppingToken)
@@ -95,11 +95,11 @@ internal sealed partial class SchedulerLoop(
     }
 
     /// <summary>A task and its backoff after a failure.</summary>
-    private sealed class Turn(IScheduledDuty duty)
+    private sealed class TaskState(IScheduledDuty duty)
     {
         public IScheduledDuty Duty => duty;
 
-        public TimeSpan Pause { get; set; }
+        public TimeSpan Backoff { get; set; }
 
         public long FailedAt { get; set; }
     }

@@ -13,7 +13,7 @@ internal sealed partial class ServingWatch(IReplica replica, TimeProvider time, 
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(10);
 
     private long? since;
-    private long? toldAt;
+    private long? lastLoggedAt;
 
     /// <inheritdoc/>
     public Command? Next()
@@ -21,19 +21,19 @@ internal sealed partial class ServingWatch(IReplica replica, TimeProvider time, 
         var reason = replica.Status.WaitingFor;
         if (reason.Length == 0)
         {
-            if (toldAt is not null)
+            if (lastLoggedAt is not null)
             {
                 Log.Serves(logger, (long)time.GetElapsedTime(since!.Value).TotalSeconds);
             }
 
-            (since, toldAt) = (null, null);
+            (since, lastLoggedAt) = (null, null);
             return null;
         }
 
         since ??= time.GetTimestamp();
-        if (time.GetElapsedTime(since.Value) >= ReportAfter && (toldAt is not { } told || time.GetElapsedTime(told) >= Period))
+        if (time.GetElapsedTime(since.Value) >= ReportAfter && (lastLoggedAt is not { } loggedAt || time.GetElapsedTime(loggedAt) >= Period))
         {
-            toldAt = time.GetTimestamp();
+            lastLoggedAt = time.GetTimestamp();
             Log.CannotServe(logger, (long)time.GetElapsedTime(since.Value).TotalSeconds, reason);
         }
 
@@ -45,7 +45,7 @@ internal sealed partial class ServingWatch(IReplica replica, TimeProvider time, 
         [LoggerMessage(3220, LogLevel.Warning, "This node has not been able to serve for {Seconds} s: {Reason}")]
         public static partial void CannotServe(ILogger logger, long seconds, string reason);
 
-        [LoggerMessage(3221, LogLevel.Information, "This node serves again, after {Seconds} s")]
+        [LoggerMessage(3221, LogLevel.Information, "This node is serving again after {Seconds} s")]
         public static partial void Serves(ILogger logger, long seconds);
     }
 }

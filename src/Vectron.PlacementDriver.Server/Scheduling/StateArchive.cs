@@ -18,17 +18,17 @@ internal sealed class StateArchive(IReplica replica, TimeProvider time) : ISched
     private readonly Lock sync = new();
     private readonly Queue<PlacementSnapshot> states = [];
     private PlacementSnapshot? last;
-    private long lastLook;
+    private long lastCheck;
 
     /// <summary>Archives the current state if placement has changed since the last archived state.</summary>
     public Command? Next()
     {
-        if (last is not null && time.GetElapsedTime(lastLook) < Period)
+        if (last is not null && time.GetElapsedTime(lastCheck) < Period)
         {
             return null;
         }
 
-        lastLook = time.GetTimestamp();
+        lastCheck = time.GetTimestamp();
         Keep(replica.Current);
         return null;
     }
@@ -73,8 +73,8 @@ internal sealed class StateArchive(IReplica replica, TimeProvider time) : ISched
         lock (sync)
         {
             states.Enqueue(state);
-            var most = Math.Clamp(MaxObjects / Math.Max(1, state.Workers.Count + state.Shards.Count), 4, MaxStates);
-            while (states.Count > most)
+            var capacity = Math.Clamp(MaxObjects / Math.Max(1, state.Workers.Count + state.Shards.Count), 4, MaxStates);
+            while (states.Count > capacity)
             {
                 states.Dequeue();
             }

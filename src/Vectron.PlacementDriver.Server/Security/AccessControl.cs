@@ -31,7 +31,7 @@ internal sealed class AccessControl(
         {
             var status = new Status(
                 StatusCode.ResourceExhausted,
-                $"{(object?)result.Identity ?? "an anonymous caller"} calls more often than this node allows: slow down");
+                $"{(object?)result.Identity ?? "an anonymous caller"} calls more often than this node allows: reduce the call rate");
             metrics.Refused(status.StatusCode);
             return RefusalResponse.WriteAsync(context, status);
         }
@@ -84,7 +84,7 @@ internal sealed class AccessControl(
         // Let the framework's placeholder endpoints through: they only answer that the method is not implemented.
         return IsPlaceholder(context, endpoint)
             ? null
-            : new Status(StatusCode.PermissionDenied, $"{context.Request.Path} has no access policy, so nobody may call it");
+            : new Status(StatusCode.PermissionDenied, $"{context.Request.Path} has no access policy, so all calls to it are denied");
     }
 
     // The registered name of the gRPC method, which may be spelled differently from the request path.

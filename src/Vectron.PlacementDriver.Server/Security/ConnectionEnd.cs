@@ -18,11 +18,11 @@ internal sealed class ConnectionEnd(TimeProvider time)
     /// <summary>Watches a connection until it ends.</summary>
     /// <param name="connection">The connection, after its handshake.</param>
     /// <param name="notAfter">When the client's certificate expires.</param>
-    /// <param name="isCutOff">
+    /// <param name="abortsStreams">
     /// Whether to abort open streams too. False between nodes, so that the cluster keeps its majority over existing
     /// connections even after the certificates expire.
     /// </param>
-    public async Task WatchAsync(ConnectionContext connection, DateTimeOffset notAfter, bool isCutOff)
+    public async Task WatchAsync(ConnectionContext connection, DateTimeOffset notAfter, bool abortsStreams)
     {
         try
         {
@@ -31,7 +31,7 @@ internal sealed class ConnectionEnd(TimeProvider time)
             var isEarly = notAfter - time.GetUtcNow() > 2 * Margin;
             await WaitUntilAsync(isEarly ? notAfter - Margin : notAfter, connection.ConnectionClosed);
             connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
-            if (isCutOff)
+            if (abortsStreams)
             {
                 await WaitUntilAsync(notAfter + Margin, connection.ConnectionClosed);
                 connection.Abort(new ConnectionAbortedException("its certificate has expired"));

@@ -17,7 +17,7 @@ internal sealed class Credentials
     private readonly string advertisedHost;
     private readonly bool hasPeers;
     private volatile CredentialSet current;
-    private string seen;
+    private string lastFingerprint;
 
     private Credentials(TlsFiles files, PlacementDriverOptions options)
     {
@@ -27,7 +27,7 @@ internal sealed class Credentials
         nodeId = options.NodeId;
         advertisedHost = options.GrpcAdvertised.Host;
         hasPeers = options.InitialMembers.Length > 1;
-        seen = Fingerprint();
+        lastFingerprint = Fingerprint();
         current = Load(former: null);
     }
 
@@ -51,12 +51,12 @@ internal sealed class Credentials
     public bool Refresh()
     {
         var found = Fingerprint();
-        if (found == seen)
+        if (found == lastFingerprint)
         {
             return false;
         }
 
-        seen = found;
+        lastFingerprint = found;
         var former = current;
         current = Load(former.Tls);
         former.Supersede();
@@ -75,7 +75,7 @@ internal sealed class Credentials
                 : $"{files.Certificate} is for {result.Identity}, must be for {Identity.Scheme}{clusterId}/{expected}");
         }
 
-        if (FindMissingUse(tls, former) is { } fault)
+        if (FindUsageFault(tls, former) is { } fault)
         {
             throw new CredentialException($"{files.Certificate} cannot be used: {fault}");
         }
@@ -85,14 +85,14 @@ internal sealed class Credentials
 
     // A single node calls no other nodes, so a server-only certificate is enough. But a renewed certificate must
     // support every usage of the previous certificate, because nodes may have been added since the start.
-    private string? FindMissingUse(TlsMaterial tls, TlsMaterial? former)
+    private string? FindUsageFault(TlsMaterial tls, TlsMaterial? former)
     {
         if (FindClientFault(tls) is { } fault && (hasPeers || (former is not null && FindClientFault(former) is null)))
         {
             return $"{fault}; a node also calls other nodes, so its certificate needs both serverAuth and clientAuth";
         }
 
-        if (former is not null && NamesHost(former) && !NamesHost(tls))
+        if (former is not null && CoversAdvertisedHost(former) && !CoversAdvertisedHost(tls))
         {
             return $"it does not name the host {advertisedHost}, which is advertised to clients and which the current certificate names";
         }
@@ -105,7 +105,7 @@ internal sealed class Credentials
             ? refused.Reason
             : null;
 
-    private bool NamesHost(TlsMaterial tls) =>
+    private bool CoversAdvertisedHost(TlsMaterial tls) =>
         Uri.CheckHostName(advertisedHost) != UriHostNameType.Unknown && tls.Certificate.MatchesHostname(advertisedHost);
 
     private string ReadTokens()

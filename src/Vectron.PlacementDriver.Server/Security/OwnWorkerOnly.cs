@@ -25,7 +25,7 @@ internal sealed class OwnWorkerOnly(IReplica replica) : Interceptor
             {
                 case RegisterWorkerRequest register:
                     Require(caller, register.RaftAddress, "raft_address");
-                    await RequireFreeAsync(caller, register.GrpcAddress, context);
+                    await RequireUnclaimedAddressAsync(caller, register.GrpcAddress, context);
                     break;
                 case RegisterRerankerRequest register:
                     Require(caller, register.GrpcAddress, "grpc_address");
@@ -55,7 +55,7 @@ internal sealed class OwnWorkerOnly(IReplica replica) : Interceptor
         }
     }
 
-    private async ValueTask RequireFreeAsync(Identity caller, string address, ServerCallContext context)
+    private async ValueTask RequireUnclaimedAddressAsync(Identity caller, string address, ServerCallContext context)
     {
         if (GrpcAddressClaim.FindOwner(await ReadAsync(context), caller, address) is { } owner)
         {

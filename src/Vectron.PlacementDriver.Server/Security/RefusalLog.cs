@@ -34,7 +34,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     /// <summary>This node rejected the certificate of the server at another node's address.</summary>
     public void Node(ulong nodeId, string reason)
     {
-        if (ShouldLog($"node {nodeId}", reason, isStranger: false))
+        if (ShouldLog($"node {nodeId}", reason, countsAsSource: false))
         {
             Log.NodeRefused(logger, nodeId, reason);
         }
@@ -96,7 +96,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     /// <summary>A connection was closed because the connection limit is reached.</summary>
     public void TooMany(int limit)
     {
-        if (ShouldLog("too many connections", "", isStranger: false))
+        if (ShouldLog("too many connections", "", countsAsSource: false))
         {
             Log.TooMany(logger, limit);
         }
@@ -111,12 +111,12 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     // Without the port, which changes with every attempt.
     private static string Address(EndPoint? from) => (from as IPEndPoint)?.Address.ToString() ?? "an unknown address";
 
-    private bool ShouldLog(string from, string what, bool isStranger = true)
+    private bool ShouldLog(string from, string what, bool countsAsSource = true)
     {
         lock (sync)
         {
             windowEnd ??= time.CreateTimer(_ => EndWindow(), state: null, Window, Timeout.InfiniteTimeSpan);
-            var key = sources.ContainsKey(from) || !isStranger || sources.Count < MaxSources ? from : Others;
+            var key = sources.ContainsKey(from) || !countsAsSource || sources.Count < MaxSources ? from : Others;
             if (!sources.TryGetValue(key, out var source))
             {
                 sources[key] = source = new Source();

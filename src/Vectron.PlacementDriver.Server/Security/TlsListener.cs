@@ -36,7 +36,7 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
             _ = AbortWhenSupersededAsync(connection);
             if (connection.Features.Get<CallerFeature>() is { AuthenticationResult.Identity: not null } caller)
             {
-                _ = new ConnectionEnd(time).WatchAsync(connection, caller.NotAfter, isCutOff: kind != ListenerKind.Peers);
+                _ = new ConnectionEnd(time).WatchAsync(connection, caller.NotAfter, abortsStreams: kind != ListenerKind.Peers);
             }
 
             return next(connection);

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Server.Settings;
 internal static partial class IgnoredSettings
 {
     // Read by vectron-pd and by Vectron's gateway.
-    private static readonly string[] OfOtherPrograms = ["VECTRON_PD_ADDRESS", "VECTRON_PD_WORKER_CACHE_MS"];
+    private static readonly string[] OtherProgramsVariables = ["VECTRON_PD_ADDRESS", "VECTRON_PD_WORKER_CACHE_MS"];
 
     // Prefixes that suggest a variable was meant for this program. The second prefix follows the .NET convention.
     private static readonly string[] Prefixes = [Spelling.Letters(NodeSettings.VariablePrefix), Spelling.Letters(NodeSettings.Section)];
@@ -17,7 +17,7 @@ internal static partial class IgnoredSettings
     /// <summary>A warning for each variable that seems to be meant for this program and is not a setting.</summary>
     public static IEnumerable<string> InEnvironment(IReadOnlyDictionary<string, string> variables)
     {
-        var known = NodeSettings.All.SelectMany(setting => new[] { setting.Variable, setting.GoVariable }).Concat(OfOtherPrograms).ToHashSet();
+        var known = NodeSettings.All.SelectMany(setting => new[] { setting.Variable, setting.GoVariable }).Concat(OtherProgramsVariables).ToHashSet();
         foreach (var (name, value) in variables.OrderBy(variable => variable.Key, StringComparer.Ordinal))
         {
             if (known.Contains(name) || IsServiceLink(name, value))
@@ -26,7 +26,7 @@ internal static partial class IgnoredSettings
             }
 
             // The value is left out, because it may be a secret.
-            if (FindMeant(name) is { } meant)
+            if (FindIntendedSetting(name) is { } meant)
             {
                 yield return $"variable {SettingErrors.Show(name)} is not a setting and is ignored; did you mean {meant.Variable}?";
             }
@@ -61,7 +61,7 @@ internal static partial class IgnoredSettings
         }
     }
 
-    private static Setting? FindMeant(string name)
+    private static Setting? FindIntendedSetting(string name)
     {
         var letters = Spelling.Letters(name);
         return Array.Find(Prefixes, prefix => letters.StartsWith(prefix, StringComparison.Ordinal)) is { } start

@@ -75,7 +75,7 @@ internal static class NodeSettings
         "election-timeout-min", "500ms", "Shortest time without a heartbeat of the leader before a node starts an election.");
 
     public static readonly Setting ElectionTimeoutMax = new(
-        "election-timeout-max", "1s", "Longest such time; each node picks a random one between the two.");
+        "election-timeout-max", "1s", "Longest election timeout; each node picks a random timeout between the minimum and this value.");
 
     public static readonly Setting HeartbeatInterval = new(
         "heartbeat-interval", "100ms", "Time between two heartbeats of the leader.");

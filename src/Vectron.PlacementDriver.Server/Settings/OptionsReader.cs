@@ -6,8 +6,8 @@ namespace Vectron.PlacementDriver.Server.Settings;
 /// <summary>Turns the merged values into validated options, or reports everything that is wrong with them.</summary>
 internal static class OptionsReader
 {
-    private const int MostShards = 4_096;
-    private const int MostReplicas = 7;
+    private const int MaxShardsPerCollection = 4_096;
+    private const int MaxReplicationFactor = 7;
 
     /// <summary>Reads and checks all settings.</summary>
     /// <param name="values">The merged sources.</param>
@@ -67,10 +67,10 @@ internal static class OptionsReader
 
     private static ClusterSettings ReadSeed(SettingReader reader) => new()
     {
-        ShardsPerCollection = reader.GoCount(NodeSettings.ShardsPerCollection, 1, MostShards)
-            ?? reader.Count(NodeSettings.ShardsPerCollection, 1, MostShards),
-        ReplicationFactor = reader.GoCount(NodeSettings.ReplicationFactor, 1, MostReplicas, oddOnly: true)
-            ?? reader.Count(NodeSettings.ReplicationFactor, 1, MostReplicas),
+        ShardsPerCollection = reader.GoCount(NodeSettings.ShardsPerCollection, 1, MaxShardsPerCollection)
+            ?? reader.Count(NodeSettings.ShardsPerCollection, 1, MaxShardsPerCollection),
+        ReplicationFactor = reader.GoCount(NodeSettings.ReplicationFactor, 1, MaxReplicationFactor, oddOnly: true)
+            ?? reader.Count(NodeSettings.ReplicationFactor, 1, MaxReplicationFactor),
         UnhealthyAfterMs = (long)reader.Duration(NodeSettings.UnhealthyAfter, Seconds(1), Seconds(3_600)).TotalMilliseconds,
         DownAfterMs = (long)reader.Duration(NodeSettings.DownAfter, Seconds(1), Seconds(86_400)).TotalMilliseconds,
         ForgottenAfterMs = (long)reader.Duration(NodeSettings.ForgottenAfter, Seconds(1), Seconds(2_592_000)).TotalMilliseconds,

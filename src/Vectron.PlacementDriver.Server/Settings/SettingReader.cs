@@ -26,23 +26,23 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
     }
 
     /// <summary>A whole number within bounds.</summary>
-    public int Count(Setting setting, int least, int most)
+    public int Count(Setting setting, int min, int max)
     {
         if (int.TryParse(Text(setting), NumberStyles.None, CultureInfo.InvariantCulture, out var count)
-            && count >= least && count <= most)
+            && count >= min && count <= max)
         {
             return count;
         }
 
-        errors.Add(values[setting], $"must be a whole number from {least} to {most}");
-        return least;
+        errors.Add(values[setting], $"must be a whole number from {min} to {max}");
+        return min;
     }
 
     /// <summary>
     /// Reads the Go driver's variable for a setting that was not given. Returns null if the variable is unset or
     /// invalid. An invalid value causes only a warning, because the Go driver starts with any value.
     /// </summary>
-    public int? GoCount(Setting setting, int least, int most, bool oddOnly = false)
+    public int? GoCount(Setting setting, int min, int max, bool oddOnly = false)
     {
         if (values.FindGoValue(setting) is not { } text)
         {
@@ -50,27 +50,27 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
         }
 
         if (int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var count)
-            && count >= least && count <= most && !(oddOnly && count % 2 == 0))
+            && count >= min && count <= max && !(oddOnly && count % 2 == 0))
         {
             return count;
         }
 
         errors.Warnings.Add(
             $"{setting.GoVariable} = {SettingErrors.Show(text)} is ignored: it must be {(oddOnly ? "an odd" : "a whole")} number " +
-            $"from {least} to {most}; a new cluster uses {setting.Default}");
+            $"from {min} to {max}; a new cluster uses {setting.Default}");
         return null;
     }
 
     /// <summary>A duration within bounds.</summary>
-    public TimeSpan Duration(Setting setting, TimeSpan least, TimeSpan most)
+    public TimeSpan Duration(Setting setting, TimeSpan min, TimeSpan max)
     {
-        if (GoDuration.TryParse(Text(setting), out var duration) && duration >= least && duration <= most)
+        if (GoDuration.TryParse(Text(setting), out var duration) && duration >= min && duration <= max)
         {
             return duration;
         }
 
-        errors.Add(values[setting], $"must be {DurationForm} from {Text(least)} to {Text(most)}");
-        return least;
+        errors.Add(values[setting], $"must be {DurationForm} from {Text(min)} to {Text(max)}");
+        return min;
     }
 
     /// <summary>A Boolean, parsed like Go's strconv.ParseBool.</summary>

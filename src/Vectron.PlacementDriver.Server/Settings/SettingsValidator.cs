@@ -73,7 +73,7 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
             var (setting, address) = listeners[i];
             if (!address.IsLoopback && options.Tls is null && !insecure)
             {
-                Add(setting, "listens beyond this machine in plain text: give -tls-cert, -tls-key and -tls-ca, say -insecure if the network is trusted, or use localhost");
+                Add(setting, "listens beyond this machine in plain text: give -tls-cert, -tls-key and -tls-ca, set -insecure if the network is trusted, or use localhost");
             }
 
             foreach (var (other, _) in listeners.Take(i).Where(earlier => address.Port != 0 && earlier.Address.Overlaps(address)))
@@ -87,7 +87,7 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
     {
         if (options.AuthTokensFile is not null && options.Tls is null)
         {
-            Add(NodeSettings.AuthTokens, "needs -tls-cert, -tls-key and -tls-ca: in plain text anybody could read a token");
+            Add(NodeSettings.AuthTokens, "needs -tls-cert, -tls-key and -tls-ca: without TLS, tokens would be sent unencrypted");
         }
     }
 
@@ -104,7 +104,7 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
         var advertised = values[NodeSettings.AdvertiseRaftAddr];
         if (options.RaftAdvertised.IsWildcard && advertised.Text.Length > 0)
         {
-            Add(NodeSettings.AdvertiseRaftAddr, "is a wildcard, which nobody can dial");
+            Add(NodeSettings.AdvertiseRaftAddr, "is a wildcard, which other nodes cannot dial");
         }
         else if (Entry(options) is { } entry && entry.RaftAddress != options.RaftAdvertised && options.RaftAdvertised.Port != 0)
         {
@@ -136,7 +136,7 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
 
         foreach (var wildcard in members.Where(member => member.RaftAddress.IsWildcard))
         {
-            Add(NodeSettings.InitialMembers, $"\"{wildcard}\" is a wildcard, which nobody can dial");
+            Add(NodeSettings.InitialMembers, $"\"{wildcard}\" is a wildcard, which other nodes cannot dial");
         }
 
         if (members.Length > 0 && Entry(options) is null)
@@ -156,7 +156,7 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
         {
             Add(
                 NodeSettings.RaftAddr,
-                $"listens on another port than this node's entry in -initial-members, {entry.RaftAddress}; if a proxy or a port mapping stands between, say -advertise-raft-addr {entry.RaftAddress}");
+                $"listens on another port than this node's entry in -initial-members, {entry.RaftAddress}; if a proxy or a port mapping is in between, set -advertise-raft-addr {entry.RaftAddress}");
         }
 
         if (options.InitialMembers.Length == 1)

@@ -5,14 +5,14 @@ internal static class Spelling
 {
     // A name also matches if one name is a prefix of the other (such as DataDir and DataDirectory) and the prefix has
     // at least this many letters.
-    private const int ShortestStart = 6;
+    private const int MinPrefixLength = 6;
 
     /// <summary>The setting whose flag is closest to a name without prefix; null if no flag is close.</summary>
     public static Setting? FindSetting(string name)
     {
         var given = Letters(name);
         var candidates = NodeSettings.All.Select(setting => (Setting: setting, Letters: Letters(setting.Flag)))
-            .Where(known => IsClose(given, known.Letters) || StartsAlike(given, known.Letters));
+            .Where(known => IsClose(given, known.Letters) || SharePrefix(given, known.Letters));
         return candidates.OrderBy(known => Distance(given, known.Letters)).Select(known => known.Setting).FirstOrDefault();
     }
 
@@ -27,7 +27,7 @@ internal static class Spelling
     /// <summary>The letters and digits of a name, in upper case.</summary>
     public static string Letters(string name) => string.Concat(name.Where(char.IsLetterOrDigit)).ToUpperInvariant();
 
-    private static bool StartsAlike(string one, string other) => Math.Min(one.Length, other.Length) >= ShortestStart
+    private static bool SharePrefix(string one, string other) => Math.Min(one.Length, other.Length) >= MinPrefixLength
         && (one.StartsWith(other, StringComparison.Ordinal) || other.StartsWith(one, StringComparison.Ordinal));
 
     // The edit distance, in which swapping two neighbouring letters counts as one edit.

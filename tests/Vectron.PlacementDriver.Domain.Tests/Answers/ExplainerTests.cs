@@ -103,7 +103,7 @@ public sealed class ExplainerTests
 
         cluster.Do(TestCluster.Heartbeat(3) with { RunningShards = [1], Progress = [new ShardProgressReport(1, 1, 2)] });
 
-        ShouldGetNoList(3, "because it knows of a later state than this one");
+        ShouldGetNoList(3, "because it reports a state newer than the driver's");
     }
 
     [Fact]

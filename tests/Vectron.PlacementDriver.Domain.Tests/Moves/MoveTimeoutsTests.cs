@@ -35,7 +35,7 @@ public sealed class MoveTimeoutsTests
         var cluster = WithLeader();
         for (var attempt = 0; attempt < 3; attempt++)
         {
-            cluster.UnixMs += MoveLimits.SparedAfterFailureMs;
+            cluster.UnixMs += MoveLimits.FailureCooldownMs;
             cluster.Do(TestCluster.Heartbeat(4));
             cluster.Do(new StartMoves([new MoveStart(1, MoveKind.Drain, 1, 4, 1, CodedMessage.OfText("why"))])).Should().Be(CommandOutcome.Accepted(1));
             ExpectRetries(cluster, 1, 2, 4);

@@ -161,7 +161,7 @@ public sealed class SplitTests
         split.Silent.Clear();
         split.BeatAll();
         split.Plan().Should().BeEmpty("a failed split is not retried immediately");
-        split.Cluster.UnixMs += ReshapeRule.SparedAfterFailureMs;
+        split.Cluster.UnixMs += ReshapeRule.FailureCooldownMs;
         split.BeatAll();
         split.Plan().Should().ContainSingle();
     }

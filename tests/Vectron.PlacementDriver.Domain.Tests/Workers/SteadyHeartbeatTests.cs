@@ -45,7 +45,7 @@ public sealed class SteadyHeartbeatTests
 
         evaluated!.LastHeartbeatUnixMs.Should().Be(cluster.UnixMs + 5_000);
         evaluated.Load.Should().Be(load);
-        evaluated.IsSameButForBeat(cluster.Worker(Sender)).Should().BeTrue();
+        evaluated.DiffersOnlyInHeartbeatData(cluster.Worker(Sender)).Should().BeTrue();
     }
 
     [Theory]

@@ -51,12 +51,12 @@ public sealed class ConnectionLimitTests
         await Task.WhenAll(open);
         (await IsServedAsync(ListenerKind.Clients)).Should().BeTrue("the other connections are closed");
 
-        Task ServeAsync(ListenerKind listener) => limit.ServeAsync(new DefaultConnectionContext(), listener, most: 10, _ => end.Task);
+        Task ServeAsync(ListenerKind listener) => limit.ServeAsync(new DefaultConnectionContext(), listener, totalLimit: 10, _ => end.Task);
 
         async Task<bool> IsServedAsync(ListenerKind listener)
         {
             var served = false;
-            await limit.ServeAsync(new DefaultConnectionContext(), listener, most: 10, _ =>
+            await limit.ServeAsync(new DefaultConnectionContext(), listener, totalLimit: 10, _ =>
             {
                 served = true;
                 return Task.CompletedTask;

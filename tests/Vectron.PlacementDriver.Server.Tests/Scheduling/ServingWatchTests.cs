@@ -27,7 +27,7 @@ public sealed class ServingWatchTests
         replica.Become(status => status with { WaitingFor = "" });
         PollFor(watch, TimeSpan.FromMinutes(25));
         log.Lines.Should().HaveCount(4);
-        log.Lines[^1].Message.Should().StartWith("This node serves again");
+        log.Lines[^1].Message.Should().StartWith("This node is serving again");
     }
 
     private void PollFor(ServingWatch watch, TimeSpan duration)

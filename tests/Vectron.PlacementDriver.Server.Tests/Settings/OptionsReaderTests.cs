@@ -142,7 +142,7 @@ public sealed class OptionsReaderTests
     [InlineData("-initial-members 1:a:1,2:b:1,3:c:1,4:d:1,5:e:1,6:f:1,7:g:1", "has 7 members; 1, 3 and 5 are supported")]
     [InlineData("-initial-members 1:localhost:7001,1:localhost:7002,3:localhost:7003", "names id 1 2 times")]
     [InlineData("-initial-members 1:localhost:7001,2:localhost:7001,3:localhost:7003", "names address localhost:7001 2 times")]
-    [InlineData("-initial-members 1:0.0.0.0:7001", "is a wildcard, which nobody can dial")]
+    [InlineData("-initial-members 1:0.0.0.0:7001", "is a wildcard, which other nodes cannot dial")]
     [InlineData("-node-id 2", "-node-id = \"2\": is not in -initial-members, which has 1")]
     [InlineData("-raft-addr localhost:7009 -initial-members 1:localhost:7001", "listens on another port than this node's entry")]
     [InlineData("-advertise-raft-addr localhost:7009", "must equal this node's entry in -initial-members, localhost:7001")]

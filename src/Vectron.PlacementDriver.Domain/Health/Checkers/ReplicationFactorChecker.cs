@@ -14,11 +14,11 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
     {
         var wanted = context.Snapshot.Collections.Values.Select(collection => collection.ReplicationFactor)
             .Append(context.Snapshot.Settings.ReplicationFactor).Max();
-        if (context.HealthyHolders < wanted)
+        if (context.HealthyStorageWorkers < wanted)
         {
             yield return new Violation(
                 Severity.Error,
-                $"shards should have {Wording.Count(wanted, "replica")}, but {Wording.Count(context.HealthyHolders, "healthy worker")} can hold one",
+                $"shards should have {Wording.Count(wanted, "replica")}, but {Wording.Count(context.HealthyStorageWorkers, "healthy worker")} can hold one",
                 "start more workers, or lower replication_factor for new collections");
         }
     }

@@ -10,7 +10,7 @@ internal sealed class RoomChecker : ClusterChecker
     public override IEnumerable<Violation> Check(HealthContext context)
     {
         var wanted = context.Snapshot.Collections.Values.Select(collection => collection.ReplicationFactor).DefaultIfEmpty().Max();
-        if (wanted > 1 && context.HealthyHolders == wanted)
+        if (wanted > 1 && context.HealthyStorageWorkers == wanted)
         {
             yield return new Violation(
                 Severity.Warning,

@@ -57,7 +57,7 @@ internal sealed class RuleChecker : ShardChecker
     {
         foreach (var id in rules.AllowsAll ? [] : shard.Replicas)
         {
-            if (snapshot.Workers[id] is var worker && rules.FindLack(worker.Capabilities, worker.Location.Zone) is { } lack)
+            if (snapshot.Workers[id] is var worker && rules.FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is { } lack)
             {
                 yield return (id, lack);
             }

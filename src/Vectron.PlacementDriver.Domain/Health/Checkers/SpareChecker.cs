@@ -18,7 +18,7 @@ internal sealed class SpareChecker : ShardChecker
     public override bool IsViolated(HealthContext context, in ShardTally tally) =>
         tally.Shard.ReplicationFactor > 1
         && !context.WorkersFor(tally.Shard).HasSpare(tally.Shard)
-        && (context.HealthyHolders > tally.Shard.ReplicationFactor || tally.Shard.FormerHosts.Any(former => former.WasMember));
+        && (context.HealthyStorageWorkers > tally.Shard.ReplicationFactor || tally.Shard.FormerHosts.Any(former => former.WasMember));
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) => "no spare worker";
 

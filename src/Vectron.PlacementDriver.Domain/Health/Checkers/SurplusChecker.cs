@@ -43,7 +43,7 @@ internal sealed class SurplusChecker : ShardChecker
         return shard.Replicas.Select(id => snapshot.Workers[id]).MaxBy(worker => (
             HealthOf.Copy(snapshot, shard, worker).Allows(Permission.Remove),
             worker.IsDraining,
-            rules?.FindLack(worker.Capabilities, worker.Location.Zone) is not null,
+            rules?.FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is not null,
             Topology.CountNeighbours(snapshot, shard, worker.Location, worker.Id),
             worker.Id != shard.LeaderId,
             planning.Context.InFlight.ReplicasOf(worker),

@@ -19,7 +19,7 @@ internal sealed class FailedStartDecider : IDecider
         var now = question.Context.State.ClockUnixMs;
         if (question.Kind == MoveKind.Rebalance
             && question.Worker.StartFailedUnixMs is var failed and not 0
-            && now - failed < MoveLimits.NotBalancedAfterFailureMs)
+            && now - failed < MoveLimits.BalancingCooldownMs)
         {
             return Verdict.No;
         }
@@ -28,7 +28,7 @@ internal sealed class FailedStartDecider : IDecider
         {
             if (!former.WasMember
                 && former.WorkerId == question.Worker.Id
-                && now - former.UnixMs < MoveLimits.SparedAfterFailureMs)
+                && now - former.UnixMs < MoveLimits.FailureCooldownMs)
             {
                 return Verdict.No;
             }
@@ -41,18 +41,18 @@ internal sealed class FailedStartDecider : IDecider
     public CodedMessage Explain(in PlacementQuestion question) =>
         Judge(question) == Verdict.Yes
             ? MessageCode.DeciderStartsWell.With(question.Worker.Id)
-            : IsBlameless(question)
-            ? MessageCode.DeciderMoveEndedLately.With(question.Worker.Id, question.Shard!.Id, MoveLimits.SparedAfterFailureMs / 60_000)
+            : HasNoRecentFailure(question)
+            ? MessageCode.DeciderMoveEndedLately.With(question.Worker.Id, question.Shard!.Id, MoveLimits.FailureCooldownMs / 60_000)
             : MessageCode.DeciderStartFailed.With(
                 question.Worker.Id,
                 question.Shard!.Id,
-                MoveLimits.SparedAfterFailureMs / 60_000,
-                MoveLimits.NotBalancedAfterFailureMs / 60_000);
+                MoveLimits.FailureCooldownMs / 60_000,
+                MoveLimits.BalancingCooldownMs / 60_000);
 
     // A cancelled move also blocks the worker for a while, so that the same move is not planned again at once. But a
     // cancellation does not count as a failure.
-    private static bool IsBlameless(in PlacementQuestion question) =>
+    private static bool HasNoRecentFailure(in PlacementQuestion question) =>
         question.Context.State.FeatureLevel >= FeatureLevels.ManualMoves
         && (question.Worker.StartFailedUnixMs == 0
-            || question.Context.State.ClockUnixMs - question.Worker.StartFailedUnixMs >= MoveLimits.NotBalancedAfterFailureMs);
+            || question.Context.State.ClockUnixMs - question.Worker.StartFailedUnixMs >= MoveLimits.BalancingCooldownMs);
 }

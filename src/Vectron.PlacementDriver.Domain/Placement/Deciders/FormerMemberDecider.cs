@@ -20,16 +20,16 @@ internal sealed class FormerMemberDecider : IDecider
     public CodedMessage Explain(in PlacementQuestion question) =>
         Judge(question) == Verdict.Yes
             ? MessageCode.DeciderNeverMember.With(question.Worker.Id, question.Shard!.Id)
-            : (WasMember(question) || !IsIdWhatCounts(question) ? MessageCode.DeciderFormerMember : MessageCode.DeciderAddressInUse)
+            : (WasMember(question) || !MatchesByIdOnly(question) ? MessageCode.DeciderFormerMember : MessageCode.DeciderAddressInUse)
                 .With(question.Worker.Id, question.Worker.RaftAddress, question.Shard!.Id);
 
     private static bool WasMember(in PlacementQuestion question)
     {
         var worker = question.Worker;
-        var isIdWhatCounts = IsIdWhatCounts(question);
+        var matchesByIdOnly = MatchesByIdOnly(question);
         foreach (var former in question.Shard!.FormerHosts)
         {
-            if (former.WasMember && (former.WorkerId == worker.Id || (!isIdWhatCounts && former.RaftAddress == worker.RaftAddress)))
+            if (former.WasMember && (former.WorkerId == worker.Id || (!matchesByIdOnly && former.RaftAddress == worker.RaftAddress)))
             {
                 return true;
             }
@@ -46,7 +46,7 @@ internal sealed class FormerMemberDecider : IDecider
             if (host != question.Worker.Id
                 && question.Context.State.FindWorker(host) is { } other
                 && other.RaftAddress == question.Worker.RaftAddress
-                && !(IsIdWhatCounts(question) && host == question.SourceId && other.IsRetired))
+                && !(MatchesByIdOnly(question) && host == question.SourceId && other.IsRetired))
             {
                 return true;
             }
@@ -55,6 +55,6 @@ internal sealed class FormerMemberDecider : IDecider
         return false;
     }
 
-    private static bool IsIdWhatCounts(in PlacementQuestion question) =>
+    private static bool MatchesByIdOnly(in PlacementQuestion question) =>
         question.Context.State.FeatureLevel >= FeatureLevels.FormerMembersById;
 }

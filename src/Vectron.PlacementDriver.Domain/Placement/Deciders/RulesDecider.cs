@@ -15,13 +15,13 @@ internal sealed class RulesDecider : IDecider
     /// <inheritdoc/>
     public Verdict Judge(in PlacementQuestion question) =>
         RulesOf(question) is { AllowsAll: false } rules
-        && rules.FindLack(question.Worker.Capabilities, question.Worker.Location.Zone) is not null
+        && rules.FindUnmetRequirement(question.Worker.Capabilities, question.Worker.Location.Zone) is not null
             ? Verdict.No
             : Verdict.Yes;
 
     /// <inheritdoc/>
     public CodedMessage Explain(in PlacementQuestion question) =>
-        RulesOf(question)?.FindLack(question.Worker.Capabilities, question.Worker.Location.Zone) is { } lack
+        RulesOf(question)?.FindUnmetRequirement(question.Worker.Capabilities, question.Worker.Location.Zone) is { } lack
             ? MessageCode.DeciderLacks.With(question.Worker.Id, lack, question.Shard!.Collection)
             : MessageCode.DeciderHasAll.With(question.Worker.Id, question.Shard!.Collection);
 
