@@ -89,11 +89,11 @@ internal ref struct CanonicalScanner(ReadOnlySpan<byte> json)
     /// <summary>Reads an array of whole numbers.</summary>
     public ImmutableArray<ulong> ReadNumbers(ReadOnlySpan<byte> prefix) => ReadArray(prefix, static (ref next) => next.ReadNumber(), ""u8);
 
-    /// <summary>Reads an array of objects. <paramref name="read"/> reads each up to its closing brace.</summary>
+    /// <summary>Reads an array of objects. <paramref name="read"/> reads each object up to its closing brace.</summary>
     public ImmutableArray<T> ReadObjects<T>(ReadOnlySpan<byte> prefix, ElementReader<T> read) => ReadArray(prefix, read, "}"u8);
 
     /// <summary>Reads a short array of ids.</summary>
-    /// <param name="likely">Returned instead of a new array if it has the same ids.</param>
+    /// <param name="likely">An existing array that is reused if it has the same ids.</param>
     public ImmutableArray<ulong> ReadIds(ImmutableArray<ulong> likely)
     {
         Skip("["u8);

@@ -10,7 +10,9 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
 /// Converts messages to JSON. Text becomes a string. A code with arguments becomes an array such as
 /// <c>["workerDown",3,31,16]</c>. Arguments are numbers, strings, messages, or lists such as <c>{"list":[1,2]}</c>.
 /// </summary>
-/// <param name="readerLevel">The feature level of the reader. Codes that it does not know are written as text.</param>
+/// <param name="readerLevel">
+/// The feature level of the reader. Codes that the reader does not know are written as text.
+/// </param>
 internal sealed class CodedMessageConverter(int readerLevel) : JsonConverter<CodedMessage>
 {
     private const string ListName = "list";

@@ -81,7 +81,8 @@ public static class CommandBatchCodec
         return document.Outcomes;
     }
 
-    // The command that raises the level already uses the new format, so a node that does not support it stops there.
+    // The command that raises the level already uses the new format, so a node that does not support the new level
+    // stops at that entry.
     private static int LevelOf(ImmutableArray<Proposal> proposals, int featureLevel)
     {
         foreach (var proposal in proposals)

@@ -9,7 +9,10 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
 /// Reads batches that contain only heartbeats, as most batches do. The serializer takes four times as long to read a heartbeat as the
 /// state machine takes to apply it.
 /// </summary>
-/// <remarks>Returns null when the serializer has to read the batch: it has another command or an idempotency key, or is damaged.</remarks>
+/// <remarks>
+/// Returns null if the batch is damaged, or contains another command or an idempotency key. The caller then uses the
+/// serializer.
+/// </remarks>
 internal static class HeartbeatBatchReader
 {
     /// <summary>Reads a log entry.</summary>

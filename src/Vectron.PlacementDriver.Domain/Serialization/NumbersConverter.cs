@@ -4,8 +4,8 @@ using System.Text.Json.Serialization;
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
 /// <summary>
-/// Converts small records of whole numbers like the serializer's own converter, but faster. A heartbeat has one or two of them for each
-/// replica of its worker.
+/// Converts small records of whole numbers like the serializer's own converter, but faster. A heartbeat has one or two
+/// such records for each replica of its worker.
 /// </summary>
 /// <param name="members">The names of the members, in the order in which they are written.</param>
 internal abstract class NumbersConverter<T>(params string[] members) : JsonConverter<T>
@@ -53,7 +53,7 @@ internal abstract class NumbersConverter<T>(params string[] members) : JsonConve
     /// <summary>Copies the members of a value.</summary>
     protected abstract void CopyMembers(T value, Span<ulong> numbers);
 
-    // Members mostly come in the order in which they are written, so the first unread one usually matches.
+    // Members mostly come in the order in which they are written, so the first unread member usually matches.
     private int Find(ref Utf8JsonReader reader, int known)
     {
         for (var i = 0; i < names.Length; i++)

@@ -2,7 +2,9 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
-/// <summary>A value that adjacent lines mostly have in common. It is parsed only when its JSON changes.</summary>
+/// <summary>
+/// A value that adjacent lines mostly have in common. The value is parsed only when its JSON changes.
+/// </summary>
 internal sealed class RepeatedValue<T>(JsonTypeInfo<T> type)
     where T : notnull
 {

@@ -17,8 +17,8 @@ internal sealed class ShardLineReader
     private readonly RepeatedValue<CodedMessage> reason = new(DomainJson.Default.CodedMessage);
 
     /// <summary>
-    /// Returns the shard of a line with its line feed, or null if the serializer has to read the line: it is another object, a shard
-    /// with rare members, or damaged.
+    /// Parses a shard from a line, including its line feed. Returns null if the line is damaged, is not a shard, or has
+    /// rarely used members. The caller then uses the serializer.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)] // Start-up is too short for tiered compilation to help.
     public Shard? TryRead(ReadOnlySpan<byte> line)

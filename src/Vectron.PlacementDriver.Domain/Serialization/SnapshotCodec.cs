@@ -4,8 +4,9 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
 /// <summary>
-/// Reads and writes whole states as JSON: one line for the header, one per object in a fixed order, and a last one with
-/// the number of lines and their SHA-256. The bytes are canonical: equal states give equal bytes on every node.
+/// Reads and writes whole states as JSON: one line for the header, one line per object in a fixed order, and a last
+/// line with the number of lines and their SHA-256. The bytes are canonical: equal states give equal bytes on every
+/// node.
 /// </summary>
 public static class SnapshotCodec
 {
@@ -13,7 +14,7 @@ public static class SnapshotCodec
     /// <param name="snapshot">The state.</param>
     /// <param name="output">Receives the bytes.</param>
     /// <param name="newestLevel">
-    /// The highest feature level that the reader supports. Members of later levels are left out, and messages become
+    /// The highest feature level that the reader supports. Members from higher levels are left out, and messages become
     /// text.
     /// </param>
     public static void Write(PlacementSnapshot snapshot, Stream output, int newestLevel = FeatureLevels.Newest)

@@ -9,7 +9,9 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
-/// <summary>Selects the format of snapshot lines: that of a feature level, or the one for comparing states.</summary>
+/// <summary>
+/// Selects the format of snapshot lines: either the format of a feature level, or the format for comparing states.
+/// </summary>
 internal static class SnapshotFormat
 {
     private static readonly Worker NewWorker = new() { Id = 0, GrpcAddress = "", RaftAddress = "" };
@@ -31,7 +33,7 @@ internal static class SnapshotFormat
 
     /// <summary>Returns the line format that a program with a feature level can read.</summary>
     /// <param name="level">The level.</param>
-    /// <param name="withMessages">False leaves out everything that only people read, for <see cref="StateHash"/>.</param>
+    /// <param name="withMessages">False leaves out all human-readable text, for <see cref="StateHash"/>.</param>
     public static JsonTypeInfo<SnapshotLine> Of(int level, bool withMessages) =>
         (withMessages ? Whole : Compared)[level - FeatureLevels.First];
 
@@ -40,7 +42,8 @@ internal static class SnapshotFormat
 
     private static JsonTypeInfo<SnapshotLine> Create(int level, bool withMessages)
     {
-        // The last modifier of a member decides. Members of later levels must be left out regardless of their values.
+        // If several modifiers apply to a member, the last modifier wins. Members from higher levels must be left out
+        // regardless of their values.
         IJsonTypeInfoResolver all = DomainJson.Default;
         var resolver = (level < FeatureLevels.ShortSnapshots ? all : all.WithAddedModifier(LeaveOutFirstValues))
             .WithAddedModifier(type => LeaveOutLater(type, level));
@@ -68,7 +71,7 @@ internal static class SnapshotFormat
         }
     }
 
-    // Most members of most shards and workers never change. Without them, a large snapshot is much smaller.
+    // Most members of most shards and workers never change. Omitting these members makes a large snapshot much smaller.
     private static void LeaveOutFirstValues(JsonTypeInfo type)
     {
         object? created = type.Type == typeof(Shard) ? NewShard : type.Type == typeof(Worker) ? NewWorker : null;

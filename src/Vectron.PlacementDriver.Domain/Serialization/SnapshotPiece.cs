@@ -7,12 +7,12 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
 /// <summary>
-/// Consecutive lines of a snapshot. Parsing them takes most of the time of reading a snapshot, so a caller may parse several
+/// Consecutive lines of a snapshot. Parsing is the slowest part of reading a snapshot, so a caller may parse several
 /// pieces at once.
 /// </summary>
 public sealed class SnapshotPiece
 {
-    // With the last line, an array that the garbage collector still treats as small.
+    // Small enough that the buffer stays off the large object heap, even with one more line.
     private const int FullBytes = 64 * 1024;
 
     private readonly ArrayBufferWriter<byte> bytes = new(FullBytes + (8 * 1024));
@@ -24,16 +24,18 @@ public sealed class SnapshotPiece
     private long bytesBefore;
 
     /// <summary>Creates an empty piece.</summary>
-    /// <param name="isShort">Whether members with their first value are left out, see <see cref="FeatureLevels.ShortSnapshots"/>.</param>
+    /// <param name="isShort">
+    /// Whether members that still have their initial value are omitted, see <see cref="FeatureLevels.ShortSnapshots"/>.
+    /// </param>
     internal SnapshotPiece(bool isShort) => this.isShort = isShort;
 
     /// <summary>How lines are read. A member that a line leaves out keeps its initial value.</summary>
     internal static JsonTypeInfo<SnapshotLine> LineType { get; } = CreateLineType();
 
-    /// <summary>The parsed lines, up to the first that is damaged.</summary>
+    /// <summary>The parsed lines, up to the first damaged line.</summary>
     internal IReadOnlyList<SnapshotLine> Lines => lines;
 
-    /// <summary>What is wrong after <see cref="Lines"/>; null for nothing.</summary>
+    /// <summary>The error in the line after <see cref="Lines"/>; null if there is no error.</summary>
     internal UnreadableStateException? Damage { get; set; }
 
     internal bool IsEmpty => ends.Count == 0 && Damage is null;
@@ -101,7 +103,7 @@ public sealed class SnapshotPiece
         }
         catch (InvalidOperationException damage)
         {
-            // The parser throws this for half a surrogate pair in a name, as if it were the caller's mistake.
+            // The parser throws this exception, instead of JsonException, for an unpaired surrogate in a name.
             throw DamageOf(line, damage.Message, damage);
         }
     }
@@ -115,8 +117,9 @@ public sealed class SnapshotPiece
         return (JsonTypeInfo<SnapshotLine>)options.GetTypeInfo(typeof(SnapshotLine));
     }
 
-    // Generated code assigns every "init" property, so a member that is left out would become null or zero. This sets only the
-    // members that are read. It works in a native program, because the generated code names each constructor and property.
+    // Generated code assigns every "init" property, so a member that is left out would become null or zero. This
+    // modifier sets only the members that are present. The reflection works with Native AOT, because the generated code
+    // references each constructor and property.
     private static void KeepInitialValues(JsonTypeInfo type)
     {
         if (type.ConstructorAttributeProvider is not ConstructorInfo constructor || constructor.GetParameters().Length > 0)

@@ -10,7 +10,7 @@ internal static class VersionedJson
     /// <summary>Reads a document.</summary>
     /// <param name="utf8">The bytes of the document, without anything before or after.</param>
     /// <param name="type">What to read.</param>
-    /// <param name="name">What to call it in errors, such as "log entry".</param>
+    /// <param name="name">The document's name in errors, such as "log entry".</param>
     /// <param name="newest">The newest version that can be read.</param>
     /// <exception cref="UnreadableStateException">Damaged, or of a newer version.</exception>
     public static T Read<T>(in ReadOnlySequence<byte> utf8, JsonTypeInfo<T> type, string name, int newest)

@@ -4,8 +4,8 @@ using OpenTelemetry.Metrics;
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 
 /// <summary>
-/// Selects and renames the Raft library's instruments for export. They measure work inside the library that we cannot
-/// measure ourselves.
+/// Selects and renames the Raft library's instruments for export. These instruments measure work inside the library
+/// that we cannot measure ourselves.
 /// </summary>
 internal static class LibraryMetrics
 {
@@ -17,7 +17,7 @@ internal static class LibraryMetrics
     // The exporter allocates all series of an instrument up front, 2,000 by default. Most instruments have only a few.
     private const int MaxSeries = 100;
 
-    // These have labels with many values: methods, status codes, or types of errors.
+    // These instruments have labels with many values: methods, status codes, or types of errors.
     private static readonly string[] WithManySeries = ["vectron.pd.rpc.duration", "kestrel.", "dotnet.exceptions"];
 
     /// <summary>Returns how an instrument of any meter is exported; null for the defaults.</summary>

@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 
-/// <summary>Sizes and loads of one state. Its health is in <see cref="Domain.Health.HealthReport"/>.</summary>
+/// <summary>Sizes and loads of one state. The state's health is in <see cref="Domain.Health.HealthReport"/>.</summary>
 internal sealed record StateSummary
 {
     /// <summary>Workers by state and by whether their heartbeats arrive in time; combinations without workers are absent.</summary>
@@ -34,7 +34,7 @@ internal sealed record StateSummary
     /// <summary>The longest silence of a healthy worker, in cluster time.</summary>
     public long LongestSilenceMs { get; private set; }
 
-    /// <summary>Counts a state; takes one walk over its workers and shards.</summary>
+    /// <summary>Computes the totals in one pass over the workers and shards.</summary>
     public static StateSummary Of(PlacementSnapshot snapshot)
     {
         var summary = new StateSummary

@@ -12,9 +12,9 @@ internal sealed class EvaluatedState(PlacementSnapshot snapshot, HealthReport re
     /// <summary>The state.</summary>
     public PlacementSnapshot Snapshot => snapshot;
 
-    /// <summary>Its health.</summary>
+    /// <summary>The state's health.</summary>
     public HealthReport Report => report;
 
-    /// <summary>Its totals.</summary>
+    /// <summary>The state's totals.</summary>
     public StateSummary Summary => summary.Value;
 }

@@ -4,12 +4,13 @@ using Vectron.PlacementDriver.Domain.Health;
 namespace Vectron.PlacementDriver.Server.Health;
 
 /// <summary>
-/// Shares one health report between the API, the page and the metrics. A report walks the whole state, so it is made on demand and
-/// by one caller at a time.
+/// Shares one health report between the API, the page and the metrics. Building a report scans the whole state, so
+/// reports are built on demand and by one caller at a time.
 /// </summary>
 internal sealed class HealthReports(TimeProvider time)
 {
-    // Periodic readers reuse a report for this many times as long as it took to make, which limits them to 5 % of a core.
+    // Periodic readers reuse a report until its age is this multiple of its build time. That limits their cost to 5 %
+    // of a core.
     private const int RestFactor = 20;
 
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(5);
@@ -35,7 +36,7 @@ internal sealed class HealthReports(TimeProvider time)
         }
     }
 
-    /// <summary>Returns the health of a state, or of one that is a few seconds older if the cluster is large.</summary>
+    /// <summary>Returns the health of a state, but in a large cluster the result may be a few seconds old.</summary>
     public EvaluatedState Recent(PlacementSnapshot snapshot)
     {
         lock (sync)

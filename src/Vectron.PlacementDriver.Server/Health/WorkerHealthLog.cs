@@ -5,13 +5,16 @@ using Vectron.PlacementDriver.Server.Page;
 
 namespace Vectron.PlacementDriver.Server.Health;
 
-/// <summary>Logs the workers whose health changes from one state to the next. If many change at once, most are only counted.</summary>
-/// <param name="start">The first state, about which nothing is logged.</param>
+/// <summary>
+/// Logs the workers whose health changes from one state to the next. If many workers change at once, only the first few
+/// are named and the rest are counted.
+/// </summary>
+/// <param name="start">The initial state. Only changes after this state are logged.</param>
 /// <param name="time">The clock.</param>
 /// <param name="logger">The log.</param>
 internal sealed partial class WorkerHealthLog(PlacementSnapshot start, TimeProvider time, ILogger logger)
 {
-    /// <summary>The most workers that are named in a minute, for each status.</summary>
+    /// <summary>The maximum number of workers that are named per minute, for each status.</summary>
     public const int MaxNamed = 20;
 
     private const string Unsteady = "unsteady";
@@ -23,14 +26,14 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot start, TimeProvi
     private readonly Dictionary<string, int> named = [];
     private readonly Dictionary<string, int> unnamed = [];
 
-    // Workers whose recovery is still to be logged. One that restarts is joining before it is up.
+    // Workers whose recovery is still to be logged. A restarted worker is first joining, and only then up.
     private readonly HashSet<ulong> troubled = [.. start.Workers.Values.Where(worker => IsTrouble(HealthOf.Worker(worker))).Select(worker => worker.Id)];
 
     private PlacementSnapshot last = start;
     private long windowStart = time.GetTimestamp();
     private long firstUnnamedAt;
 
-    /// <summary>Says why a worker has its health; empty if that needs no explanation.</summary>
+    /// <summary>Explains a worker's health status; empty if the status needs no explanation.</summary>
     public static string Explain(Worker worker, long nowUnixMs) => HealthOf.Worker(worker) switch
     {
         WorkerHealth.Silent or WorkerHealth.Down => $"no heartbeat for {Math.Max(0, nowUnixMs - worker.LastHeartbeatUnixMs) / 1000} s",

@@ -22,7 +22,7 @@ internal sealed class WorkerHealthMonitor(IReplica replica, TimeProvider time, I
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
         {
-            // The node stops.
+            // The node is stopping.
         }
     }
 
@@ -33,7 +33,7 @@ internal sealed class WorkerHealthMonitor(IReplica replica, TimeProvider time, I
         {
             try
             {
-                // Reading without a leader would only wait, and a stopping node should not wait for that.
+                // Without a leader the read would block, which would delay a shutdown.
                 if (replica.Status.WaitingFor.Length == 0)
                 {
                     return await replica.ReadAsync(DateTime.MaxValue, stoppingToken);

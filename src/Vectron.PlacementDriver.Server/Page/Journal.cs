@@ -11,15 +11,15 @@ using Vectron.PlacementDriver.Server.Health;
 namespace Vectron.PlacementDriver.Server.Page;
 
 /// <summary>
-/// The latest events of the cluster: changes that this node saw by comparing states, and decisions from the cluster's history. It
-/// is bounded and lost on restart, so it is not an audit log.
+/// The latest events of the cluster: changes that this node saw by comparing states, and decisions from the cluster's
+/// history. The journal is bounded and lost on restart, so it is not an audit log.
 /// </summary>
 internal sealed class Journal
 {
     /// <summary>Maximum number of entries.</summary>
     public const int Kept = 500;
 
-    // If more shards of a collection change leaders at once, they share an entry: a thousand shards are one event, not a thousand.
+    // If more than this many shards of a collection change leaders at once, a single entry summarizes them.
     private const int MaxShardsOneByOne = 20;
 
     private readonly Lock sync = new();
@@ -135,8 +135,8 @@ internal sealed class Journal
         }
     }
 
-    // Adds decisions from the cluster's own history, which includes the reasons. Skips those about workers and collections, which
-    // the comparison of states above covers.
+    // Adds decisions from the cluster's own history, which includes the reasons. Skips decisions about workers and
+    // collections, which the comparison of states above covers.
     private void NoteDecisions(IEnumerable<HistoryEntry> decisions)
     {
         foreach (var entry in decisions.Where(entry => entry.Subject is not (HistorySubject.Worker or HistorySubject.Collection)))

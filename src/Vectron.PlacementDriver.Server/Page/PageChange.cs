@@ -8,7 +8,7 @@ internal sealed record PageChange
     /// <summary>Whether this replaces everything sent before.</summary>
     public required bool Whole { get; init; }
 
-    /// <summary>The state's revision: the number of changes that it reflects.</summary>
+    /// <summary>The state's revision: the number of changes applied to the state.</summary>
     public required long Revision { get; init; }
 
     /// <summary>The cluster's clock, Unix milliseconds.</summary>

@@ -9,10 +9,10 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <summary>Explains in words why a shard is where it is, how healthy it is and what it waits for.</summary>
 /// <param name="Id">The shard.</param>
 /// <param name="Revision">The revision of the state that this is based on.</param>
-/// <param name="Summary">Its health, in one sentence.</param>
+/// <param name="Summary">The shard's health, in one sentence.</param>
 /// <param name="Sentences">The answer of <c>explain</c>.</param>
-/// <param name="Decisions">What each decider says about the worker in question; empty when none was given.</param>
-/// <param name="Replicas">Its replicas.</param>
+/// <param name="Decisions">What each decider says about the worker in question; empty if no worker was given.</param>
+/// <param name="Replicas">The shard's replicas.</param>
 internal sealed record PageExplanation(
     ulong Id,
     long Revision,
@@ -23,8 +23,8 @@ internal sealed record PageExplanation(
 {
     /// <summary>Explains a shard of a state.</summary>
     /// <param name="state">The state.</param>
-    /// <param name="shard">A shard of it.</param>
-    /// <param name="there">A worker, to explain why the shard is or is not on it; null for none.</param>
+    /// <param name="shard">A shard of that state.</param>
+    /// <param name="there">A worker, to explain why the shard is or is not on that worker; null for none.</param>
     public static PageExplanation Of(PlacementSnapshot state, Shard shard, Worker? there)
     {
         var answer = Explainer.Explain(state, shard, there);

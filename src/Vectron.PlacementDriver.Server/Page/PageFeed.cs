@@ -10,9 +10,9 @@ using Vectron.PlacementDriver.Server.Hosting;
 namespace Vectron.PlacementDriver.Server.Page;
 
 /// <summary>
-/// Sends the state to a browser as server-sent events (HTML Living Standard, section 9.2): first all of it, then the changes. It
-/// shows this node's own state, without asking the leader. A slow browser gets fewer events, each with everything that changed
-/// since the last one, so nothing is buffered for it.
+/// Sends the state to a browser as server-sent events (HTML Living Standard, section 9.2): first the whole state, then
+/// the changes. The feed shows this node's own state, without asking the leader. A slow browser gets fewer events, each
+/// with everything that changed since its last event, so nothing has to be buffered.
 /// </summary>
 internal sealed class PageFeed(
     IReplica replica,
@@ -28,7 +28,8 @@ internal sealed class PageFeed(
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
-    // Comparing large states takes time. The pause until the next event is at least this many times as long.
+    // Comparing large states takes time. The pause until the next event is at least this multiple of the time that the
+    // comparison took.
     private const int RestFactor = 20;
 
     private readonly Lock sync = new();
@@ -72,7 +73,7 @@ internal sealed class PageFeed(
         var charted = 0L;
         while (true)
         {
-            // Not part of the measured time: waiting for other nodes costs this one nothing.
+            // Exclude this from the measured time, because waiting for other nodes uses no processor time here.
             var nodes = await MembersAsync(replica.Current, cancellationToken);
             var began = time.GetTimestamp();
             var state = CurrentState();

@@ -4,18 +4,20 @@ using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Server.Page;
 
-/// <summary>A shard, as the page shows it. The names are short because there are many shards.</summary>
-/// <param name="Id">Its id.</param>
-/// <param name="C">Its collection.</param>
-/// <param name="S">First hash of its range, as 16 hex digits: a number in JavaScript cannot hold it.</param>
-/// <param name="E">Last hash, likewise.</param>
-/// <param name="Ep">Its epoch.</param>
-/// <param name="L">The worker believed to be its leader; 0 before the first.</param>
-/// <param name="R">Its replicas, in order of placement.</param>
-/// <param name="Gone">Whether its collection was deleted.</param>
-/// <param name="H">The word for its health.</param>
-/// <param name="Led">Whether its leader serves.</param>
-/// <param name="M">Its current move; null when it has none.</param>
+/// <summary>A shard, as the page shows it. The property names are short to keep the JSON small.</summary>
+/// <param name="Id">The shard's id.</param>
+/// <param name="C">The shard's collection.</param>
+/// <param name="S">
+/// The first hash of the key range, as 16 hex digits, because a JavaScript number cannot hold 64 bits.
+/// </param>
+/// <param name="E">The last hash of the key range, in the same format.</param>
+/// <param name="Ep">The shard's epoch.</param>
+/// <param name="L">The worker believed to be the shard's leader; 0 if there has been no leader yet.</param>
+/// <param name="R">The shard's replicas, in order of placement.</param>
+/// <param name="Gone">Whether the shard's collection was deleted.</param>
+/// <param name="H">The name of the shard's health status.</param>
+/// <param name="Led">Whether the shard's leader serves.</param>
+/// <param name="M">The shard's current move; null if there is no move.</param>
 internal sealed record PageShard(
     ulong Id, string C, string S, string E, ulong Ep, ulong L, ImmutableArray<ulong> R, bool Gone, string H, bool Led, PageMove? M)
 {

@@ -11,7 +11,7 @@ internal sealed class PageState
 {
     private static readonly (string Status, bool HasLeader) Sound = (HealthNames.Of(ShardHealth.Full), true);
 
-    // Holds only the exceptions, because most shards are sound.
+    // Holds only the unhealthy shards, because most shards are healthy.
     private readonly Dictionary<ulong, (string Status, bool HasLeader)> unsound = [];
 
     public PageState(EvaluatedState source)
@@ -41,7 +41,10 @@ internal sealed class PageState
     /// <summary>The health of a shard.</summary>
     public (string Status, bool HasLeader) HealthOf(ulong shardId) => unsound.GetValueOrDefault(shardId, Sound);
 
-    /// <summary>Finds the shards whose health differs from an earlier state. A shard can change its health through its workers alone.</summary>
+    /// <summary>
+    /// Finds the shards whose health differs from an earlier state. A shard's health can change even if only its
+    /// workers changed.
+    /// </summary>
     public IEnumerable<Shard> FindChangedHealth(PageState before) => ReferenceEquals(before, this) ? [] : unsound.Keys.Union(before.unsound.Keys)
         .Where(id => HealthOf(id) != before.HealthOf(id))
         .Select(Snapshot.FindShard)

@@ -4,26 +4,28 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Server.Page;
 
 /// <summary>A worker, as the page shows it.</summary>
-/// <param name="Id">Its id.</param>
-/// <param name="Grpc">Where gateways reach it.</param>
-/// <param name="Raft">Its Raft address, which is the key of its identity.</param>
-/// <param name="Health">The word for its health.</param>
-/// <param name="Draining">Whether its replicas are being moved away.</param>
-/// <param name="Maintenance">Whether it is in maintenance.</param>
-/// <param name="SearchOnly">Whether it only serves searches.</param>
-/// <param name="Region">Its region.</param>
-/// <param name="Zone">Its zone.</param>
-/// <param name="Rack">Its rack.</param>
-/// <param name="Beat">Its last heartbeat, Unix milliseconds of the cluster's clock.</param>
+/// <param name="Id">The worker's id.</param>
+/// <param name="Grpc">The worker's address for gateways.</param>
+/// <param name="Raft">The worker's Raft address, which identifies the worker.</param>
+/// <param name="Health">The name of the worker's health status.</param>
+/// <param name="Draining">Whether the worker's replicas are being moved away.</param>
+/// <param name="Maintenance">Whether the worker is in maintenance.</param>
+/// <param name="SearchOnly">Whether the worker only serves searches.</param>
+/// <param name="Region">The worker's region.</param>
+/// <param name="Zone">The worker's zone.</param>
+/// <param name="Rack">The worker's rack.</param>
+/// <param name="Beat">The time of the last heartbeat, in Unix milliseconds by the cluster clock.</param>
 /// <param name="Cpu">Percent in use.</param>
 /// <param name="Memory">Percent in use.</param>
 /// <param name="Disk">Percent in use.</param>
 /// <param name="Qps">Queries per second.</param>
 /// <param name="Vectors">Vectors held.</param>
-/// <param name="Replicas">Number of shards of which it must host a replica.</param>
-/// <param name="Strange">A shard that it runs although it was never assigned to it; 0 for none.</param>
-/// <param name="Later">Whether it knows of a later state than this one, so that it gets empty lists.</param>
-/// <param name="Hung">Number of shards that it does not serve although it sends heartbeats.</param>
+/// <param name="Replicas">Number of shards of which the worker must host a replica.</param>
+/// <param name="Strange">A shard that the worker runs but was never assigned; 0 for none.</param>
+/// <param name="Later">
+/// Whether the worker reports a state newer than the driver's. Such a worker gets empty lists.
+/// </param>
+/// <param name="Hung">Number of shards that the worker does not serve although it sends heartbeats.</param>
 internal sealed record PageWorker(
     ulong Id,
     string Grpc,

@@ -10,7 +10,8 @@ namespace Vectron.PlacementDriver.Server.Rpc;
 /// <summary>Logs the <see cref="ChangeWarnings"/> of a call, and keeps them for its response.</summary>
 internal sealed partial class CallWarnings(TimeProvider time, ILogger logger)
 {
-    // Gateways create collections in bulk and their response has no warnings, so only a sample is checked and logged.
+    // Gateways create collections in bulk and the response to a gateway has no field for warnings, so only a sample of
+    // those calls is checked and logged.
     private static readonly TimeSpan CreationInterval = TimeSpan.FromSeconds(1);
 
     private readonly Lock sync = new();
@@ -28,7 +29,9 @@ internal sealed partial class CallWarnings(TimeProvider time, ILogger logger)
         _ => false,
     };
 
-    /// <summary>Finds the warnings about an accepted command, and logs them unless the call is a dry run.</summary>
+    /// <summary>
+    /// Finds the warnings about an accepted command, and logs the warnings unless the call is a dry run.
+    /// </summary>
     public void Record(Command command, PlacementSnapshot before, PlacementSnapshot after, ServerCallContext call)
     {
         ImmutableArray<string> warnings = [.. ChangeWarnings.Of(command, before, after)];

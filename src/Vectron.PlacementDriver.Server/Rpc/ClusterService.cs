@@ -55,9 +55,9 @@ internal sealed class ClusterService(IReplica replica, ReplicaCalls calls, Healt
             : SettingDescription.Of((long)committed.Outcome.Id, committed.Snapshot.SettingsHistory);
     }
 
-    // A silent worker first becomes unhealthy, then down, then forgotten, so the timeouts must be in that order. A
-    // timeout is compared with the previous one only when it is changed itself, so that the first can be raised on its
-    // own.
+    // A silent worker first becomes unhealthy, then down, then forgotten, so the timeouts must be in that order. Only a
+    // timeout that is being changed is compared with the preceding timeout, so an operator can still raise the first
+    // timeout alone.
     private static void RequireOrder(ClusterSettings settings, ImmutableArray<Domain.Settings.SettingChange> changes)
     {
         string[] order = ["unhealthy_after_ms", "down_after_ms", "forgotten_after_ms"];

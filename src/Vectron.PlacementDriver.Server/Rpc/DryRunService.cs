@@ -4,8 +4,8 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Server.Rpc;
 
 /// <summary>
-/// Tries changes. Each runs the code of its own call, including all checks, up to the point where <see cref="ReplicaCalls"/>
-/// or <see cref="MemberService"/> would carry it out.
+/// Performs dry runs. Each dry run executes the code of the real call, including all checks, up to the point where
+/// <see cref="ReplicaCalls"/> or <see cref="MemberService"/> would apply the change.
 /// </summary>
 internal sealed class DryRunService(
     ReplicaCalls calls,
@@ -62,6 +62,7 @@ internal sealed class DryRunService(
         }
     }
 
-    // Created for each call, as the framework does it. Unlike the other services, it needs a node of a real cluster.
+    // Create MemberService per call, as the framework does. Unlike the other services, MemberService requires a real
+    // replication host.
     private MemberService Members() => ActivatorUtilities.CreateInstance<MemberService>(services);
 }

@@ -31,7 +31,10 @@ internal static class HealthDescription
         };
     }
 
-    /// <summary>The word for a shard's health. The report skips shards that serve no requests, so these get words of their own.</summary>
+    /// <summary>
+    /// The name of a shard's health status. The report skips shards that serve no requests, so those shards have
+    /// separate status names.
+    /// </summary>
     public static string StatusOf(ShardTally tally) => tally.Shard switch
     {
         { Retiring: true } => "retiring",

@@ -17,7 +17,7 @@ namespace Vectron.PlacementDriver.Server.Rpc;
 /// <summary>Maps answers for operators to messages.</summary>
 internal static class OperationsAnswers
 {
-    // Enough to read, and keeps a message far below 4 MiB.
+    // More items than anyone would read, and few enough to keep a message far below 4 MiB.
     private const int MaxListed = 1_000;
 
     public static ExplainShardResponse Of(ShardExplanation explanation)

@@ -74,7 +74,8 @@ internal sealed class OperationsService(ReplicaCalls calls, StateArchive archive
             return new ApplyPlanResponse();
         }
 
-        // Every move names the shard epoch it was planned for, so a move is also refused when its shard has changed since.
+        // Every move includes the shard epoch that it was planned for, so a move is also rejected if its shard has
+        // changed in the meantime.
         var committed = await calls.CarryOutAsync(new StartMoves(plan.Moves), request, context);
         return new ApplyPlanResponse { Begun = (int)committed.Outcome.Id };
     }

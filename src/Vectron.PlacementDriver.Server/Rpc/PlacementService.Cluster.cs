@@ -13,7 +13,7 @@ internal sealed partial class PlacementService
     /// <inheritdoc/>
     public override async Task<GetLeaderResponse> GetLeader(GetLeaderRequest request, ServerCallContext context)
     {
-        // A successful read proves that there is a leader now, and this node then knows which one.
+        // A successful read proves that there is a leader now, and this node then knows which node is the leader.
         var snapshot = await calls.ReadAsync(context);
         var leader = replica.Status.LeaderNodeId;
         return snapshot.Peers.TryGetValue(leader, out var peer)

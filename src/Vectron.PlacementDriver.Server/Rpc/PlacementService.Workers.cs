@@ -41,8 +41,8 @@ internal sealed partial class PlacementService
             return Refuse(WorkerRule.NotFound(command.WorkerId), snapshot);
         }
 
-        // A frozen state is outdated, so an unknown shard may really belong to the worker. The same may be true for the first worker
-        // that reports a later state, which gets an empty list.
+        // A frozen state is outdated, so an unknown shard may really belong to the worker. The same may be true for the
+        // first worker that reports a newer state. That worker gets an empty list.
         if (worker.ShowsLaterState == true && snapshot.Freeze is null)
         {
             Log.LaterState(logger, worker.Id, worker.RaftAddress);
@@ -63,7 +63,7 @@ internal sealed partial class PlacementService
         };
     }
 
-    // With ok=false, workers only log the message, so it carries the reason instead of an assignment list.
+    // With ok=false, workers only log the message, so the message carries the reason instead of an assignment list.
     private static HeartbeatResponse Refuse(string reason, PlacementSnapshot snapshot) =>
         new() { Message = reason, AssignmentsEpoch = snapshot.AssignmentsEpoch };
 

@@ -51,7 +51,9 @@ internal sealed class ReplicaCalls(IReplica replica, TimeProvider time, ILogger<
         return committed;
     }
 
-    /// <summary>Proposes a command and records its <see cref="CallWarnings"/>. Throws if it is rejected.</summary>
+    /// <summary>
+    /// Proposes a command and records its <see cref="CallWarnings"/>. Throws if the command is rejected.
+    /// </summary>
     public async ValueTask<CommittedCommand> CarryOutAsync(Command command, IMessage request, ServerCallContext call)
     {
         var before = warnings.ShouldCheck(command, call) ? replica.Current : null;
@@ -87,8 +89,8 @@ internal sealed class ReplicaCalls(IReplica replica, TimeProvider time, ILogger<
 
     /// <summary>
     /// Returns a token that is cancelled at the call's deadline, or after about <see cref="DefaultDeadline"/> if the
-    /// call has none. In that case a disconnect does not cancel it, because watching for one would cost more than
-    /// answering the call.
+    /// call has no deadline. In that case a disconnect does not cancel the token, because watching for a disconnect
+    /// would cost more than answering the call.
     /// </summary>
     /// <exception cref="RpcException">
     /// The deadline had passed when the call arrived. The gRPC library would treat that as no deadline.

@@ -8,8 +8,8 @@ using Vectron.PlacementDriver.Server.Shedding;
 namespace Vectron.PlacementDriver.Server.Rpc;
 
 /// <summary>
-/// Wraps every call of the placement service: refuses it while the node stops, turns errors into statuses, sets
-/// trailers, measures and logs.
+/// Wraps every call of the placement service: refuses calls while the node is stopping, turns errors into statuses,
+/// sets trailers, and records metrics and logs.
 /// </summary>
 internal sealed partial class RpcInterceptor(
     CallGate gate, AdmissionLimiters limiters, IReplica replica, ServerMetrics metrics, TimeProvider time, ILoggerFactory loggers) : Interceptor
@@ -61,7 +61,7 @@ internal sealed partial class RpcInterceptor(
     }
 
     /// <summary>
-    /// Refuses streams while the node stops. The node does not wait for open ones: they watch
+    /// Refuses streams while the node stops. The node does not wait for open streams, because they end by observing
     /// <see cref="CallGate.Closing"/>.
     /// </summary>
     /// <inheritdoc/>

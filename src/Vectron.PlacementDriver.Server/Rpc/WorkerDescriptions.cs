@@ -9,14 +9,16 @@ namespace Vectron.PlacementDriver.Server.Rpc;
 /// <summary>The answer to DescribeWorkers.</summary>
 internal static class WorkerDescriptions
 {
-    /// <summary>Fits easily into a message of 4 MiB.</summary>
+    /// <summary>The maximum number of workers per page. Such a page fits easily into a 4 MiB message.</summary>
     public const int MaxPerPage = 1_000;
 
-    /// <summary>One page.</summary>
+    /// <summary>Builds one page of the response.</summary>
     /// <param name="snapshot">The state.</param>
-    /// <param name="after">Only workers with a higher id.</param>
+    /// <param name="after">Only workers with an id above this value are returned.</param>
     /// <param name="limit">The most workers to return; 0 means <see cref="MaxPerPage"/>.</param>
-    /// <param name="absent">Whether to return the workers that are no longer listed instead of the others.</param>
+    /// <param name="absent">
+    /// Whether to return the workers that are no longer listed instead of the listed workers.
+    /// </param>
     public static DescribeWorkersResponse Page(PlacementSnapshot snapshot, ulong after, int limit, bool absent)
     {
         var size = limit == 0 ? MaxPerPage : limit;

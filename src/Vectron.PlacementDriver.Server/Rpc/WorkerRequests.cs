@@ -23,8 +23,8 @@ internal static class WorkerRequests
     }
 
     /// <summary>
-    /// Converts a heartbeat. Invalid shard metrics are dropped and oversized ones are capped, so that a bad metric does
-    /// not cost a worker its heartbeat. Latencies are ignored because no planner uses them. Leader transfer
+    /// Converts a heartbeat. Invalid shard metrics are dropped and oversized metrics are capped, so that a bad metric
+    /// does not cause the heartbeat to be rejected. Latencies are ignored because no planner uses them. Leader transfer
     /// acknowledgements are ignored because the new leader reports the transfer itself.
     /// </summary>
     public static RecordHeartbeat ToCommand(HeartbeatRequest request)

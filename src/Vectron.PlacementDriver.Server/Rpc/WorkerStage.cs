@@ -2,10 +2,15 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Server.Rpc;
 
-/// <summary>The <c>state</c> field of a worker in the API. It mixes health with draining and maintenance, and is kept for existing clients.</summary>
+/// <summary>
+/// The <c>state</c> field of a worker in the API. The field mixes health with draining and maintenance, and is kept for
+/// existing clients.
+/// </summary>
 internal static class WorkerStage
 {
-    /// <summary>retired, down, in maintenance, draining, joining or ready: the first that applies.</summary>
+    /// <summary>
+    /// Returns the first state that applies: retired, down, in maintenance, draining, joining or ready.
+    /// </summary>
     public static string Of(Worker worker) => worker switch
     {
         { IsRetired: true } => "retired",

@@ -7,8 +7,8 @@ using Vectron.PlacementDriver.Server.Rpc;
 namespace Vectron.PlacementDriver.Server.Watching;
 
 /// <summary>
-/// Serves one watcher of a worker's assignment list. Every message contains the whole list, and only the newest one matters, so a
-/// slow watcher may miss those in between.
+/// Serves one watcher of a worker's assignment list. Every message contains the whole list, and only the newest list
+/// matters, so a slow watcher may skip intermediate lists.
 /// </summary>
 internal sealed class AssignmentSession(
     WatchFeed feed,

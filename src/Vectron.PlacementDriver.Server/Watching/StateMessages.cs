@@ -10,7 +10,9 @@ using Vectron.PlacementDriver.Server.Rpc;
 
 namespace Vectron.PlacementDriver.Server.Watching;
 
-/// <summary>Converts objects of the state to messages: complete ones for operators, reduced ones for gateways.</summary>
+/// <summary>
+/// Converts objects of the state to messages: full messages for operators, and reduced messages for gateways.
+/// </summary>
 internal static class StateMessages
 {
     /// <summary>What a gateway needs to know about a worker.</summary>
@@ -67,7 +69,9 @@ internal static class StateMessages
         DeleteProtected = collection.IsDeleteProtected,
     };
 
-    /// <summary>What a gateway needs to know about a shard, at the epoch that the replica to ask is believed to know.</summary>
+    /// <summary>
+    /// What a gateway needs to know about a shard. The epoch is the one that the route's leader is believed to know.
+    /// </summary>
     public static ShardView RouteOf(ShardStatus route)
     {
         var view = Describe(route.Shard);

@@ -6,8 +6,9 @@ using Vectron.PlacementDriver.Replication;
 namespace Vectron.PlacementDriver.Server.Watching;
 
 /// <summary>
-/// The latest changes of the state, in order, shared by all watchers. The number of changes is bounded: a watcher that falls
-/// behind the oldest one has to take a full snapshot. Revisions that changed nothing to watch are not kept.
+/// The latest changes of the state, in order, shared by all watchers. The number of changes is bounded: a watcher that
+/// falls behind the oldest change must receive a full snapshot. Revisions without changes that watchers can see are not
+/// kept.
 /// </summary>
 internal sealed class WatchFeed
 {
@@ -66,7 +67,7 @@ internal sealed class WatchFeed
 
             var next = node is null ? steps.First : node.Next;
 
-            // A revision in the middle of a log entry was never a state.
+            // A revision in the middle of a log entry was never published as a state.
             var isGone = revision < keptFrom || revision > position.Revision || next?.Value.Changes.FromRevision < revision;
             return new WatchLookup(isGone, isGone ? [] : StepsFrom(next), position, moved.Task);
         }

@@ -6,7 +6,8 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Server.Watching;
 
 /// <summary>
-/// Serves one watcher of a view, which reads from the feed at its own pace. Nothing is kept for it but its position, a revision.
+/// Serves one watcher, which reads from the feed at its own pace. The session stores only the watcher's current
+/// revision.
 /// </summary>
 internal sealed class WatchSession(
     WatchFeed feed, WatchView view, ProgressClock clock, ulong nodeId, IServerStreamWriter<WatchResponse> output)

@@ -10,16 +10,18 @@ namespace Vectron.PlacementDriver.Server.Watching;
 
 /// <summary>What a watcher sees: which objects, and which part of each.</summary>
 /// <param name="Kind">Everything or routes.</param>
-/// <param name="Collection">Only this one; empty for all.</param>
-/// <param name="WorkerId">Only this one; 0 for all.</param>
+/// <param name="Collection">Limits the view to this collection; empty for all collections.</param>
+/// <param name="WorkerId">Limits the view to this worker; 0 for all workers.</param>
 internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong WorkerId = 0)
 {
     private const int ObjectsPerPart = 2_000;
 
-    /// <summary>Whether it is limited to a collection or a worker.</summary>
+    /// <summary>Whether the view is limited to a collection or a worker.</summary>
     public bool Filters => Collection.Length > 0 || WorkerId != 0;
 
-    /// <summary>The source of the shards' health in pictures; null if the watcher did not ask for it.</summary>
+    /// <summary>
+    /// The source of the shards' health in full snapshots; null if the watcher did not ask for health.
+    /// </summary>
     public HealthReports? Health { get; init; }
 
     private bool Whole => Kind == WatchKind.Everything;
@@ -76,7 +78,7 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
         return view.CalculateSize() == 0 ? null : view;
     }
 
-    // The heartbeat time and the load are sent along with other changes, but are not a change themselves.
+    // The heartbeat time and the load are sent along with other changes, but do not count as changes on their own.
     private static EntityChange<Worker> IgnoringHeartbeat(EntityChange<Worker> change) => change is { Before: { } before, After: { } after }
         ? new(before with { LastHeartbeatUnixMs = after.LastHeartbeatUnixMs, Load = after.Load }, after)
         : change;

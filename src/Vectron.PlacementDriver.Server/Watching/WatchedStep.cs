@@ -5,14 +5,16 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Server.Watching;
 
-/// <summary>The changes of one log entry. All watchers without a filter share its messages, which are created once.</summary>
+/// <summary>
+/// The changes of one log entry. All watchers without a filter share this step's messages, which are created once.
+/// </summary>
 internal sealed class WatchedStep
 {
     private readonly Lazy<StateView?> everything;
     private readonly Lazy<StateView?> routes;
 
     /// <param name="changes">What the entry changed.</param>
-    /// <param name="rerouted">What it changed for gateways, see <see cref="RouteChanges"/>.</param>
+    /// <param name="rerouted">The routes that the entry changed, see <see cref="RouteChanges"/>.</param>
     public WatchedStep(StateChanges changes, ImmutableArray<EntityChange<ShardStatus>> rerouted)
     {
         (Changes, Rerouted) = (changes, rerouted);
@@ -26,7 +28,7 @@ internal sealed class WatchedStep
     /// <summary>The shards whose routes this entry changed.</summary>
     public ImmutableArray<EntityChange<ShardStatus>> Rerouted { get; }
 
-    /// <summary>The number of changes that a watcher of either kind may be sent.</summary>
+    /// <summary>The largest number of changes that any watcher receives for this step.</summary>
     public int Count => Math.Max(Changes.Count, Rerouted.Length);
 
     /// <summary>What a view shows of the changes; null for nothing.</summary>
