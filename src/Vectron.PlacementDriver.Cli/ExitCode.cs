@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Cli;
 
-/// <summary>The exit codes of the process. Scripts depend on them: never renumber.</summary>
+/// <summary>The exit codes of the process. Scripts depend on these numbers, so never change them.</summary>
 internal enum ExitCode
 {
     /// <summary>The command succeeded.</summary>
@@ -12,13 +12,15 @@ internal enum ExitCode
     /// <summary>The command line is wrong, or a value in it is out of its bounds.</summary>
     WrongUsage = 2,
 
-    /// <summary>No node answered in time. A write may still have happened; then the message says so.</summary>
+    /// <summary>No node answered in time. If a write may have been applied anyway, the message says so.</summary>
     Unreachable = 3,
 
     /// <summary>Something named on the command line does not exist.</summary>
     NotFound = 4,
 
-    /// <summary>Refused: the state does not allow it, a limit is reached, or the driver cannot do it.</summary>
+    /// <summary>
+    /// The driver refused the request, because of the cluster's state, a limit, or a missing feature.
+    /// </summary>
     Refused = 5,
 
     /// <summary>The caller is not authenticated, or lacks permission.</summary>
@@ -30,7 +32,7 @@ internal enum ExitCode
     /// <summary><c>--wait</c> timed out; the change continues.</summary>
     WaitTimedOut = 8,
 
-    /// <summary>Not confirmed; nothing was done.</summary>
+    /// <summary>The operator did not confirm the change, so nothing was done.</summary>
     NotConfirmed = 9,
 
     /// <summary>Interrupted from the keyboard.</summary>

@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 /// <summary><c>backup FILE</c> and <c>backup check FILE</c>.</summary>
 internal static class BackupCommand
 {
-    /// <summary>The commands.</summary>
+    /// <summary>Builds the command and its subcommand.</summary>
     public static Command Build()
     {
         var file = new Argument<string>("file") { Description = "File to write, which must not exist yet; '-' is standard output" };
@@ -50,7 +50,8 @@ internal static class BackupCommand
             throw new UsageException($"{path} cannot be written: {(Directory.Exists(path) ? "it is a folder" : "its folder does not exist")}");
         }
 
-        // Write to a random name, where nobody can have planted a link, then rename: a file with the final name is always complete.
+        // Write to a temporary file and rename it, so that a file with the final name is always complete. The temporary
+        // name is random to prevent symlink attacks.
         var unfinished = $"{path}.{Path.GetRandomFileName()}.unfinished";
         var output = new FileStream(unfinished, NewPrivateFile());
         try
@@ -116,7 +117,7 @@ internal static class BackupCommand
         return new BackupReport(await checking);
     }
 
-    // The console's stream ignores writes to a pipe whose reader has ended, and the backup would seem to be saved.
+    // Avoid the console stream for pipes. It ignores broken-pipe errors, so a failed backup would look successful.
     private static Stream OpenStandardOutput()
     {
         if (OperatingSystem.IsWindows())
@@ -124,7 +125,7 @@ internal static class BackupCommand
             return Console.OpenStandardOutput();
         }
 
-        // The stream has to own the descriptor: disposing it waits until that is closed.
+        // The stream must own the handle, because disposing the stream blocks until the handle is closed.
         var descriptor = new SafePipeHandle(1, ownsHandle: true);
         try
         {
@@ -132,7 +133,7 @@ internal static class BackupCommand
         }
         catch (IOException)
         {
-            // It is a file or a device, whose errors the console's stream reports.
+            // Standard output is a file or a device. The console stream does report write errors for those.
             descriptor.SetHandleAsInvalid();
             return Console.OpenStandardOutput();
         }

@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary>Reads what a backup contains and verifies its checksum.</summary>
+/// <summary>Verifies a backup's checksum and summarizes its content.</summary>
 internal static class BackupFile
 {
     private const string Format = "vectron placement driver snapshot";
@@ -15,8 +15,8 @@ internal static class BackupFile
     public const string Standard = "-";
 
     /// <summary>Checks a whole file.</summary>
-    /// <exception cref="InvalidDataException">It is damaged, truncated or not a backup; the message says which.</exception>
-    /// <exception cref="IOException">It cannot be read.</exception>
+    /// <exception cref="InvalidDataException">The file is damaged, truncated or not a backup.</exception>
+    /// <exception cref="IOException">The file cannot be read.</exception>
     public static BackupSummary Check(string path)
     {
         using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, 1 << 16);
@@ -25,10 +25,10 @@ internal static class BackupFile
 
     /// <summary>Checks a whole stream, and copies it line by line while reading.</summary>
     /// <param name="source">The backup.</param>
-    /// <param name="name">Its name, for messages.</param>
+    /// <param name="name">The backup's name, for error messages.</param>
     /// <param name="copy">Receives the lines as the cluster wrote them, even if the backup turns out to be damaged; null for no copy.</param>
-    /// <exception cref="InvalidDataException">It is damaged, truncated or not a backup; the message says which.</exception>
-    /// <exception cref="IOException">It cannot be read, or the copy cannot be written.</exception>
+    /// <exception cref="InvalidDataException">The input is damaged, truncated or not a backup.</exception>
+    /// <exception cref="IOException">The input cannot be read, or the copy cannot be written.</exception>
     public static BackupSummary Check(Stream source, string name, Stream? copy = null)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
@@ -94,7 +94,7 @@ internal static class BackupFile
             : throw new InvalidDataException($"{name} has an unsupported format version (this program reads up to {Version}): use the program that wrote it, or a newer one");
     }
 
-    // Finds duplicates and missing shards, which a restore would reject only after everything was sent.
+    // Finds duplicate ids and missing shards. The cluster would detect these only after the whole upload.
     private static void RequireSound(JsonElement line, HashSet<(string Kind, ulong Id)> seen)
     {
         foreach (var kind in (string[])["worker", "shard"])

@@ -3,15 +3,16 @@ using System.Text;
 namespace Vectron.PlacementDriver.Cli.Commands;
 
 /// <summary>
-/// Reads the lines of a backup as the cluster wrote them. Editors, shells and secret stores add a byte-order mark, convert to UTF-16,
-/// change line endings, and add or drop a line break at the end. All that is undone here, and the checksum shows whether it was right.
+/// Reads the lines of a backup as the cluster wrote them. Editors, shells and secret stores may add a byte-order mark,
+/// convert to UTF-16, change line endings, and add or drop a line break at the end. This class reverses those changes.
+/// The checksum then verifies the result.
 /// </summary>
 internal static class BackupLines
 {
     private const int LongestLine = 64 * 1024 * 1024;
     private const int BufferBytes = 1 << 16;
 
-    /// <summary>The lines that are not empty, in UTF-8, each with one line feed at its end.</summary>
+    /// <summary>Returns the non-empty lines in UTF-8. Each line ends with one line feed.</summary>
     /// <exception cref="InvalidDataException">The file is compressed, or a line is too long.</exception>
     public static IEnumerable<byte[]> Read(Stream source, string name)
     {

@@ -2,10 +2,10 @@ using System.Text.Json;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary>What is in a backup.</summary>
+/// <summary>Summarizes the content of a backup.</summary>
 internal sealed record BackupSummary(string File, long Bytes)
 {
-    /// <summary>The version of its format: the feature level of the state.</summary>
+    /// <summary>The format version, which equals the feature level of the saved state.</summary>
     public int Version { get; init; }
 
     /// <summary>The cluster's number.</summary>
@@ -14,13 +14,13 @@ internal sealed record BackupSummary(string File, long Bytes)
     /// <summary>The cluster's random id.</summary>
     public string ClusterUid { get; init; } = "";
 
-    /// <summary>The revision at which it was taken.</summary>
+    /// <summary>The revision at which the backup was taken.</summary>
     public long Revision { get; init; }
 
-    /// <summary>The log index at which it was taken.</summary>
+    /// <summary>The log index at which the backup was taken.</summary>
     public long Index { get; init; }
 
-    /// <summary>The cluster clock at that point, Unix milliseconds.</summary>
+    /// <summary>The cluster time at which the backup was taken, in Unix milliseconds.</summary>
     public long ClockUnixMs { get; init; }
 
     /// <summary>The number of workers.</summary>
@@ -32,11 +32,11 @@ internal sealed record BackupSummary(string File, long Bytes)
     /// <summary>The number of shards.</summary>
     public int Shards { get; init; }
 
-    /// <summary>The checksum of its lines.</summary>
+    /// <summary>The checksum of the backup's lines.</summary>
     public string Sha256 { get; init; } = "";
 
     /// <summary>Returns the summary with one more line counted.</summary>
-    /// <exception cref="FormatException">Backups of this version have no such kind of line.</exception>
+    /// <exception cref="FormatException">The line's kind is unknown in this format version.</exception>
     /// <exception cref="KeyNotFoundException">The line lacks a required property.</exception>
     public BackupSummary Count(JsonElement line)
     {

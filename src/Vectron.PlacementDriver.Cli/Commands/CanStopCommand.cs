@@ -4,10 +4,10 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary><c>can-stop WORKER...</c>: what would be lost if these workers stopped now.</summary>
+/// <summary><c>can-stop WORKER...</c>: shows what would be lost if these workers stopped now.</summary>
 internal static class CanStopCommand
 {
-    /// <summary>The command.</summary>
+    /// <summary>Builds the command.</summary>
     public static Command Build()
     {
         var workers = new Argument<string[]>("worker") { Description = "Ids of workers", Arity = ArgumentArity.ZeroOrMore };

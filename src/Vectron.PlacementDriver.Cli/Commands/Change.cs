@@ -10,8 +10,8 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Cli.Commands;
 
 /// <summary>
-/// A change that a command makes. It can be tried with <c>--dry-run</c>, asks for confirmation if it destroys something, and can be
-/// waited for with <c>--wait</c> if it takes a while.
+/// Describes a command that changes the cluster. This class adds the options that such commands share:
+/// <c>--dry-run</c>, <c>--yes</c> for destructive or risky changes, and <c>--wait</c> for long-running changes.
 /// </summary>
 internal sealed record Change
 {
@@ -21,25 +21,32 @@ internal sealed record Change
         Description = "Change nothing; show what would change, or why it would be refused",
     };
 
-    /// <summary>The requests, in order. A dry run tries them instead of sending them.</summary>
+    /// <summary>Builds the requests, in order. A dry run simulates the requests instead of executing them.</summary>
     public required Func<Session, CancellationToken, Task<ImmutableArray<DryRunRequest>>> Wanted { get; init; }
 
-    /// <summary>Carries out one request.</summary>
+    /// <summary>Executes one request.</summary>
     public required Func<Session, DryRunRequest, CancellationToken, Task<Done>> Carry { get; init; }
 
-    /// <summary>Says what will be destroyed, for the confirmation; returns null for nothing. Null if the change can be undone.</summary>
+    /// <summary>
+    /// Describes what the change destroys, for the confirmation prompt. If the function returns null, no confirmation
+    /// is needed. Leave this unset if the change can be undone.
+    /// </summary>
     public Func<Session, CancellationToken, Task<string?>>? Destroys { get; init; }
 
-    /// <summary>Says what the operator should know first, see <see cref="Confirmation.Warn"/>; returns null for nothing.</summary>
+    /// <summary>Returns a warning to show before the change, or null. See <see cref="Confirmation.Warn"/>.</summary>
     public Func<Session, CancellationToken, Task<string?>>? Warns { get; init; }
 
-    /// <summary>What else a dry run reports: the risks of the change, and what could not be tried.</summary>
+    /// <summary>
+    /// Returns extra notes for a dry run: the risks of the change, and any steps that could not be simulated.
+    /// </summary>
     public Func<Session, CancellationToken, Task<ImmutableArray<string>>>? Dangers { get; init; }
 
-    /// <summary>Whether to try the change first and print the driver's warnings about it.</summary>
+    /// <summary>Whether to make a dry run first and print the driver's warnings.</summary>
     public bool ShowsWarnings { get; init; }
 
-    /// <summary>Whether the change continues after the response, so that it can be waited for.</summary>
+    /// <summary>
+    /// Whether the change continues after the driver has responded. If so, the command accepts <c>--wait</c>.
+    /// </summary>
     public bool TakesTime { get; init; }
 
     /// <summary>The message if there is nothing to do.</summary>
@@ -49,7 +56,7 @@ internal sealed record Change
     public static Func<Session, CancellationToken, Task<ImmutableArray<DryRunRequest>>> One(Func<Session, DryRunRequest> wanted) =>
         (session, _) => Task.FromResult<ImmutableArray<DryRunRequest>>([wanted(session)]);
 
-    /// <summary>Makes a command carry out this change.</summary>
+    /// <summary>Adds the shared options to a command, and makes the command execute this change.</summary>
     public Command By(Command command)
     {
         command.Options.Add(DryRun);
@@ -67,7 +74,7 @@ internal sealed record Change
         return command.Runs(RunAsync);
     }
 
-    /// <summary>Asks the driver to try a change without making it.</summary>
+    /// <summary>Asks the driver for a dry run of one request.</summary>
     /// <exception cref="PlacementDriverException">The change would be refused, or no node answers.</exception>
     public static async Task<DryRunResponse> TryAsync(Session session, DryRunRequest request, CancellationToken cancellationToken) =>
         (await session.Admin.DryRunAsync(
@@ -139,7 +146,8 @@ internal sealed record Change
         }
         catch (PlacementDriverException refused) when (refused.StatusCode is not (StatusCode.Unavailable or StatusCode.DeadlineExceeded))
         {
-            // The real call reports a refusal itself, and may succeed: a gateway may create collections but not make dry runs.
+            // Ignore the refusal, because the real call reports its own errors. That call may even succeed: a gateway
+            // is allowed to create collections, but not to make dry runs.
         }
     }
 
@@ -149,23 +157,31 @@ internal sealed record Change
         return code;
     }
 
-    /// <summary>What was done.</summary>
-    /// <param name="Message">For people.</param>
-    /// <param name="Of">What is counted while the change continues.</param>
-    /// <param name="Left">Counts what is left in a cluster state that includes the change; null if the change is complete at once.</param>
-    /// <param name="AtLast">The message when nothing is left.</param>
+    /// <summary>The result of executing one request, and how to wait for the change to finish.</summary>
+    /// <param name="Message">The message to print.</param>
+    /// <param name="Of">The label of the progress display, for example "replicas on worker 3".</param>
+    /// <param name="Left">Counts the remaining items in a cluster state; null if the change completes
+    /// immediately.</param>
+    /// <param name="AtLast">The message to print when no items remain.</param>
     internal sealed record Done(string Message, string Of = "", Func<ClusterPicture, int>? Left = null, string AtLast = "")
     {
-        /// <summary>Waits by asking the driver, in place of <see cref="Left"/>. Gets a function to report how much is left.</summary>
+        /// <summary>
+        /// Polls the driver until the change is complete, as an alternative to <see cref="Left"/>. The first argument
+        /// is a callback that receives the number of remaining items.
+        /// </summary>
         public Func<Action<int>, CancellationToken, Task<(ExitCode Code, string Message)>>? Poll { get; init; }
 
-        /// <summary>Whether more will follow although nothing is left now; null if nothing can. Checked again on each update.</summary>
+        /// <summary>
+        /// Returns true if more work is planned although no items remain right now. Called on each update; may be null.
+        /// </summary>
         public Func<CancellationToken, Task<bool>>? WillGoOn { get; init; }
 
-        /// <summary>Says why the rest will never finish, judging by a cluster state; returns null while the change continues.</summary>
+        /// <summary>
+        /// Returns the reason if a cluster state shows that the change was aborted, or null while the change continues.
+        /// </summary>
         public Func<ClusterPicture, string?>? Ended { get; init; }
 
-        /// <summary>Asks the driver why the change makes no progress; null if it cannot say.</summary>
+        /// <summary>Asks the driver why the change makes no progress; may be null.</summary>
         public Func<CancellationToken, Task<IEnumerable<string>>>? WaitsFor { get; init; }
     }
 }

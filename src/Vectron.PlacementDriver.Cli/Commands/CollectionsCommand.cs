@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 /// <summary><c>collections</c>: lists, creates, protects and deletes collections.</summary>
 internal static class CollectionsCommand
 {
-    /// <summary>The command.</summary>
+    /// <summary>Builds the command.</summary>
     public static Command Build() => new Command("collections", "Lists the collections and the state of their shards")
     {
         CreateCollectionCommand.Build(),
@@ -44,7 +44,7 @@ internal static class CollectionsCommand
             Wanted = Change.One(session => new DryRunRequest { DeleteCollection = new DeleteCollectionRequest { Name = session.Need(name) } }),
             Destroys = async (session, cancellationToken) =>
             {
-                // Check that it exists before asking.
+                // Check that the collection exists before asking for confirmation.
                 var question = new GetCollectionStatusRequest { Name = session.Need(name) };
                 await session.Client.GetCollectionStatusAsync(question, null, cancellationToken);
                 return $"{question.Name} and all its vectors will be deleted for good.";

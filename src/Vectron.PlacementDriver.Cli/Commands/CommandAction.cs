@@ -11,7 +11,7 @@ internal static class CommandAction
     // An error code of HTTP/2: RFC 9113, section 7.
     private const long InadequateSecurity = 0xc;
 
-    /// <summary>Makes a command ask the driver and show one report.</summary>
+    /// <summary>Sets a command's action to a function that returns a report, and prints that report.</summary>
     public static Command Reports(this Command command, Func<Session, CancellationToken, Task<Report>> ask) =>
         command.Runs(async (session, cancellationToken) =>
         {
@@ -20,7 +20,7 @@ internal static class CommandAction
             return report.ExitCode;
         });
 
-    /// <summary>Makes a command run an action that writes its own output.</summary>
+    /// <summary>Sets a command's action to a function that writes its own output.</summary>
     public static Command Runs(this Command command, Func<Session, CancellationToken, Task<ExitCode>> run)
     {
         command.SetAction(async (parsed, cancellationToken) =>
@@ -49,7 +49,8 @@ internal static class CommandAction
         }
     }
 
-    // A TLS listener ends a plain-text connection with an error code. The first release sent no code.
+    // Suggests --ca if the driver seems to require TLS. A TLS listener closes a plain-text connection with the error
+    // INADEQUATE_SECURITY. Nodes of the first release close the connection without an error code.
     private static string HintIn(Exception failure) => failure.InnerException is not RpcException { Status.DebugException: HttpRequestException http } ? ""
         : http.InnerException is HttpProtocolException { ErrorCode: InadequateSecurity } ? ": give --ca"
         : http.HttpRequestError is HttpRequestError.InvalidResponse or HttpRequestError.ResponseEnded ? "; if the driver runs with TLS, give --ca"

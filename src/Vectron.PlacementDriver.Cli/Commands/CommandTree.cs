@@ -13,7 +13,7 @@ internal static class CommandTree
         var parsed = Build().Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });
         if (parsed.Action is ParseErrorAction mistake)
         {
-            // The full help hides the error message. It is useful only if a subcommand is missing.
+            // The full help text would bury the error message, so show the help only if a subcommand may be missing.
             mistake.ShowHelp = parsed.CommandResult.Command.Subcommands.Count > 0;
         }
 
@@ -21,7 +21,7 @@ internal static class CommandTree
         return parsed.Errors.Count > 0 ? ExitCode.WrongUsage : (ExitCode)code;
     }
 
-    /// <summary>Every command.</summary>
+    /// <summary>Builds the root command with all subcommands.</summary>
     public static RootCommand Build()
     {
         var root = new RootCommand("Operates a Vectron placement driver")

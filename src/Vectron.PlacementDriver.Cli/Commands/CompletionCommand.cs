@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary><c>completion SHELL</c>: a script that makes the shell complete this program's commands.</summary>
+/// <summary><c>completion SHELL</c>: prints a shell completion script.</summary>
 internal static class CompletionCommand
 {
     private const string Bash = """
@@ -29,7 +29,7 @@ internal static class CompletionCommand
         complete -c vectron-pd -f -a '(set -l line (commandline -cp); vectron-pd "[suggest:"(string length -- $line)"]" "$line" 2>/dev/null)'
         """;
 
-    /// <summary>The command.</summary>
+    /// <summary>Builds the command.</summary>
     public static Command Build()
     {
         var shell = new Argument<string>("shell") { Description = "bash, zsh or fish" };

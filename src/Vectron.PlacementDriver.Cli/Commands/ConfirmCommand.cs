@@ -8,12 +8,14 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary><c>worker confirm ID</c>: scrubs the shards of a worker, and declares its present copies complete.</summary>
+/// <summary>
+/// <c>worker confirm ID</c>: scrubs a worker's shards, and marks the worker's current copies as complete.
+/// </summary>
 internal static class ConfirmCommand
 {
     private const string Caveat = "A sample is no proof: a few missing vectors can go unnoticed";
 
-    /// <summary>The command.</summary>
+    /// <summary>Builds the command.</summary>
     public static Command Build()
     {
         var id = WorkerCommand.Id();
@@ -70,7 +72,8 @@ internal static class ConfirmCommand
         return new MessageReport($"the {answer.Value.Confirmed} copies on worker {request.WorkerId} count as complete. {finding}");
     }
 
-    // Other copies are never compared with a search-only worker, so an unreachable one must not block the confirmation.
+    // Leaves out the copies of other search-only workers. They never serve as a reference, so an unreachable
+    // search-only worker must not block the confirmation.
     private static ImmutableArray<ShardCopies> WithoutOtherSearchOnly(CopyListing listing, ulong worker) =>
     [
         .. listing.Shards.Select(shard =>

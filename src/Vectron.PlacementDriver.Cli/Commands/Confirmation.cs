@@ -7,10 +7,13 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 /// <summary>Asks for confirmation before a change that cannot be undone.</summary>
 internal static class Confirmation
 {
-    /// <summary>Skips the question.</summary>
+    /// <summary>The option that skips the confirmation prompt.</summary>
     public static Option<bool> Yes { get; } = new("--yes", "-y") { Description = "Do not ask for confirmation" };
 
-    /// <summary>Lets every change in a tree of commands take <c>--yes</c>, so that scripts need not know which ones ask.</summary>
+    /// <summary>
+    /// Adds a hidden <c>--yes</c> option to every command that changes the cluster, so that scripts need not know which
+    /// commands ask for confirmation.
+    /// </summary>
     public static void AcceptEverywhere(Command command)
     {
         if (command.Options.Contains(Change.DryRun) && !command.Options.Contains(Yes))
@@ -24,9 +27,9 @@ internal static class Confirmation
         }
     }
 
-    /// <summary>Ends the command unless the operator agrees.</summary>
-    /// <param name="session">Its command must have the option <see cref="Yes"/>.</param>
-    /// <param name="what">What will be done and what it costs.</param>
+    /// <summary>Asks for confirmation, and throws unless the operator agrees.</summary>
+    /// <param name="session">The session. Its command must have the option <see cref="Yes"/>.</param>
+    /// <param name="what">Describes the change and its consequences.</param>
     /// <exception cref="NotConfirmedException">The operator did not agree.</exception>
     public static void Require(Session session, string what)
     {
@@ -46,10 +49,12 @@ internal static class Confirmation
         }
     }
 
-    /// <summary>Warns of a risk, and asks on a terminal. Scripts continue.</summary>
-    /// <param name="session">Its command must have the option <see cref="Yes"/>.</param>
+    /// <summary>
+    /// Warns about a risk. On a terminal, this asks for confirmation. In a script, it only prints the warning.
+    /// </summary>
+    /// <param name="session">The session. Its command must have the option <see cref="Yes"/>.</param>
     /// <param name="risk">What can go wrong.</param>
-    /// <param name="asks">False to only warn.</param>
+    /// <param name="asks">False to print the warning without asking.</param>
     /// <exception cref="NotConfirmedException">The operator did not agree.</exception>
     public static void Warn(Session session, string risk, bool asks)
     {
@@ -63,7 +68,7 @@ internal static class Confirmation
         }
     }
 
-    /// <summary>Asks. Only y or yes counts as agreement; the end of input (Ctrl-D) does not.</summary>
+    /// <summary>Prompts the operator. Only y or yes counts as agreement; the end of input (Ctrl-D) does not.</summary>
     internal static bool IsAgreed(string what, TextReader answers, TextWriter questions)
     {
         questions.Write($"{VisibleText.OfLines(what)} Go on? [y/n] (n): ");

@@ -4,7 +4,9 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary><c>collections create NAME</c>: creates a collection, with the cluster's settings or its own.</summary>
+/// <summary>
+/// <c>collections create NAME</c>: creates a collection, with the cluster's default settings or with custom settings.
+/// </summary>
 internal static class CreateCollectionCommand
 {
     private static readonly Argument<string> Name = new("name") { Description = "Name of the collection, 1 to 255 bytes" };
@@ -16,7 +18,7 @@ internal static class CreateCollectionCommand
 
     private static readonly Option[] Custom = [Shards, RuleOptions.Factor, RuleOptions.Require, RuleOptions.UseZone, RuleOptions.AvoidZone, Protect];
 
-    /// <summary>The command.</summary>
+    /// <summary>Builds the command.</summary>
     public static Command Build()
     {
         var command = new Command("create", "Creates a collection; its shards are placed at once") { Name, Dimension, Distance };
@@ -51,7 +53,7 @@ internal static class CreateCollectionCommand
             },
         };
 
-    // The driver would read 0 as "not given".
+    // Reject 0, because the driver would treat it as "not set".
     private static int ReadCount(Session session, Option<int?> option) =>
         session.Get(option) is 0 ? throw new UsageException($"{option.Name} is 0, must be at least 1") : session.Get(option) ?? 0;
 

@@ -10,7 +10,7 @@ internal static class DoctorCommand
 {
     private static readonly PlacementCallOptions Local = new() { Consistency = Consistency.Local };
 
-    /// <summary>The command. Exit code 7 if it finds an error, 0 if it finds nothing or only warnings.</summary>
+    /// <summary>Builds the command. The exit code is 7 if an error is found. Warnings alone give exit code 0.</summary>
     public static Command Build() => new Command(
         "doctor", "Finds mistakes and risks in the cluster, and says how to fix them").Reports(
         async (session, cancellationToken) =>

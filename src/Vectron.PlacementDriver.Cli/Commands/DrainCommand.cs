@@ -12,7 +12,7 @@ internal static class DrainCommand
 {
     private const int MaxExplained = 3;
 
-    /// <summary>The command.</summary>
+    /// <summary>Builds the command.</summary>
     public static Command Build()
     {
         var worker = new Argument<string>("worker") { Description = "The worker's id" };
@@ -46,7 +46,7 @@ internal static class DrainCommand
             "drain", "Moves every replica off a worker, which serves them until then. It can never hold these shards again under its id") { worker });
     }
 
-    // Explains to a waiting operator why nothing moves.
+    // Tells the operator if draining is paused.
     private static async Task ReportPauseAsync(Session session, CancellationToken cancellationToken)
     {
         var scheduling = await session.Admin.GetSchedulingAsync(new GetSchedulingRequest(), null, cancellationToken);
@@ -56,7 +56,8 @@ internal static class DrainCommand
         }
     }
 
-    // What the worker's moves wait for. If it has none, the driver's findings about it say why.
+    // Explains what the worker's moves are waiting for. If the worker has no moves, returns the driver's health
+    // findings about the worker.
     private static async Task<IEnumerable<string>> ExplainWaitAsync(Session session, ulong worker, CancellationToken cancellationToken)
     {
         var progress = (await session.Admin.GetProgressAsync(new GetProgressRequest(), null, cancellationToken)).Value;
@@ -72,7 +73,9 @@ internal static class DrainCommand
             .Concat(outlooks.Length > 0 ? outlooks : progress.Sentences);
     }
 
-    /// <summary>Detects that somebody cancelled the drain. Older drivers report draining only in the worker's state, or not at all.</summary>
+    /// <summary>
+    /// Detects that the drain was cancelled. Older drivers report draining only in the worker's state, or not at all.
+    /// </summary>
     internal static Func<ClusterPicture, string?> DetectUndrain(ulong worker)
     {
         var seen = false;
@@ -90,11 +93,14 @@ internal static class DrainCommand
         };
     }
 
-    /// <summary>How many replicas a worker must drop before it can be removed, including those that their shards no longer list.</summary>
+    /// <summary>
+    /// Counts the replicas that a worker must drop before it can be removed. This includes replicas that have already
+    /// left their shard's member list.
+    /// </summary>
     internal static int HeldBy(ClusterPicture picture, ulong worker) =>
         picture.Workers.TryGetValue(worker, out var view) ? view.Replicas : 0;
 
-    /// <summary>How many replicas a worker has, not counting those of deleted collections.</summary>
+    /// <summary>Counts a worker's replicas, excluding the replicas of deleted collections.</summary>
     /// <param name="picture">The cluster.</param>
     /// <param name="worker">The id of a current or former worker.</param>
     public static int ReplicasOn(ClusterPicture picture, string worker)

@@ -4,10 +4,13 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary><c>explain SHARD</c>: why a shard is where it is, why not elsewhere, and what it waits for.</summary>
+/// <summary>
+/// <c>explain SHARD</c>: explains why a shard's workers were chosen, why other workers were not, and what the shard is
+/// waiting for.
+/// </summary>
 internal static class ExplainCommand
 {
-    /// <summary>The command.</summary>
+    /// <summary>Builds the command.</summary>
     public static Command Build()
     {
         var shard = new Argument<ulong>("shard") { Description = "The shard's id" };

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 /// <summary>The options that every command understands.</summary>
 internal static class GlobalOptions
 {
-    /// <summary>The environment variable that stands in for <c>--address</c>.</summary>
+    /// <summary>The environment variable that provides the default for <c>--address</c>.</summary>
     public const string AddressVariable = "VECTRON_PD_ADDRESS";
 
     // The driver reads the same variables.
@@ -28,7 +28,7 @@ internal static class GlobalOptions
         Recursive = true,
     };
 
-    /// <summary>The certificate authorities to trust; turns TLS on.</summary>
+    /// <summary>The certificate authorities to trust. Setting this option turns TLS on.</summary>
     public static Option<string> Ca { get; } = FileOption(
         "--ca", "CA certificates for the driver, PEM; turns TLS on", CaVariable);
 
@@ -71,7 +71,8 @@ internal static class GlobalOptions
     }
 
     /// <summary>The TLS and identity settings; null for plain text.</summary>
-    /// <exception cref="UsageException">An identity is given without an authority, or only one of certificate and key.</exception>
+    /// <exception cref="UsageException">A certificate or token is given without --ca, or only one of --cert and --key
+    /// is given.</exception>
     public static ClientSecurity? SecurityOf(ParseResult parsed)
     {
         var (certificate, key) = (FileOf(parsed, Cert, CertVariable), FileOf(parsed, Key, KeyVariable));

@@ -4,10 +4,10 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary><c>history</c>: what happened recently, and why.</summary>
+/// <summary><c>history</c>: shows recent events and their reasons.</summary>
 internal static class HistoryCommand
 {
-    /// <summary>The command.</summary>
+    /// <summary>Builds the command.</summary>
     public static Command Build()
     {
         var worker = new Option<string>("--worker") { Description = "Only about this worker" };

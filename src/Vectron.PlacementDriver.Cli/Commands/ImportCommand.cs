@@ -11,7 +11,9 @@ using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary><c>import FROM</c>: takes over the cluster of an existing driver into an empty one.</summary>
+/// <summary>
+/// <c>import FROM</c>: imports the workers and collections of an existing driver into an empty cluster.
+/// </summary>
 internal static class ImportCommand
 {
     private static readonly Argument<string> From = new("from")
@@ -25,7 +27,9 @@ internal static class ImportCommand
         Description = "Replicas of each shard (default: the new cluster's setting)",
     };
 
-    /// <summary>The command. Exit code 7 for a dry run that found obstacles, 5 for an import that was refused.</summary>
+    /// <summary>
+    /// Builds the command. The exit code is 7 if a dry run finds obstacles, and 5 if the import is refused.
+    /// </summary>
     public static Command Build() => new Command(
         "import", "Imports the workers and collections of an existing driver into an empty cluster")
     {
@@ -57,8 +61,8 @@ internal static class ImportCommand
         return (int)settings.Value.Settings.Single(setting => setting.Name == "replication_factor").Value;
     }
 
-    // Reads twice, because a single reading is not a consistent snapshot, and from each node, because the old driver's followers may
-    // lag behind.
+    // Reads every node of the old driver, because followers may lag behind. The first node is read twice, because a
+    // single read is not a consistent snapshot.
     private static async Task<(FormerCluster Cluster, ImmutableArray<string> Differences)> ReadAsync(
         Session session, string source, CancellationToken cancellationToken)
     {
@@ -86,7 +90,7 @@ internal static class ImportCommand
         return (first, differences.ToImmutable());
     }
 
-    // Nothing else would notice that an empty cluster is told to take over from itself.
+    // Refuses an import from the new cluster itself. No other check would catch this mistake.
     private static async Task RequireAnotherAsync(Session session, string source, TimeSpan timeout, CancellationToken cancellationToken)
     {
         if (await FormerDriver.ClusterUidAsync(source, timeout, cancellationToken) is { Length: > 0 } uid)

@@ -8,12 +8,12 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 /// <summary><c>leader</c> and <c>leader transfer</c>: shows the leader or transfers leadership.</summary>
 internal static class LeaderCommand
 {
-    /// <summary>The commands.</summary>
+    /// <summary>Builds the command and its subcommands.</summary>
     public static Command Build() => new Command("leader", "Shows the address of the leader") { Transfer() }.Reports(
         async (session, cancellationToken) => new MessageReport((await session.Client.GetLeaderAsync(
             new GetLeaderRequest(), null, cancellationToken)).Value.LeaderAddress));
 
-    /// <summary>Makes the leader hand over to another node.</summary>
+    /// <summary>Transfers leadership to another node.</summary>
     internal static async Task<Change.Done> TransferAsync(Session session, DryRunRequest change, CancellationToken cancellationToken)
     {
         var answer = await session.Admin.TransferLeadershipAsync(change.TransferLeadership, null, cancellationToken);

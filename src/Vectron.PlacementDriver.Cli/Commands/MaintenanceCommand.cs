@@ -6,14 +6,14 @@ using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary><c>worker maintenance ID TIME</c>: announces a planned restart, or ends it.</summary>
+/// <summary><c>worker maintenance ID TIME</c>: starts or ends a worker's maintenance, for a planned restart.</summary>
 internal static class MaintenanceCommand
 {
     private static readonly TimeSpan AlmostASecond = TimeSpan.FromMilliseconds(999);
     private static readonly TimeSpan ShortestRestart = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Longest = TimeSpan.FromDays(7);
 
-    /// <summary>The command.</summary>
+    /// <summary>Builds the command.</summary>
     public static Command Build()
     {
         var id = WorkerCommand.Id();
@@ -59,7 +59,8 @@ internal static class MaintenanceCommand
         TimeSpan RouteTtl(Session session) => Durations.Parse(session.Get(routeTtl))!.Value;
     }
 
-    // The driver applies this a moment later and rounds the remaining time down to seconds: without the extra, 10m would show as 599 s.
+    // Adds almost a second to the duration. The driver applies the request a moment later and rounds the remaining time
+    // down, so 10m would otherwise show as 599 s.
     private static long UntilUnixMs(string text, TimeSpan waited) => text == "0" ? 0
         : Durations.Parse(text) is not { } time ? throw new UsageException($"'{text}' must be a time like 90s, 15m, 2h or 7d, or 0")
         : waited > TimeSpan.Zero && time < waited + ShortestRestart

@@ -5,18 +5,22 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary>Waits for the two ends of a planned restart: until a worker may stop, and until it serves again.</summary>
+/// <summary>
+/// Implements <c>--wait</c> for a planned restart. Before the restart, it waits until the worker may stop. After the
+/// restart, it waits until the worker serves again.
+/// </summary>
 internal sealed class MaintenanceWait(PlacementDriverAdmin admin, string workerId, TimeProvider time)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>
-    /// Waits until the worker has been out of all routes for as long as gateways cache them. Other workers get that same time to return
-    /// from their own restarts, before a remaining route or a lost majority counts as a failure.
+    /// Waits until the worker has been out of all routes for <paramref name="routeTtl"/>, so that no gateway has it
+    /// cached. If the worker stays in a route or a shard would lose its majority, the wait fails, but only after the
+    /// same delay. This gives other workers time to finish their own restarts.
     /// </summary>
     /// <param name="routeTtl">How long gateways cache routes.</param>
     /// <param name="untilUnixMs">The end of the maintenance.</param>
-    /// <param name="report">Gets the seconds that are left.</param>
+    /// <param name="report">Receives the number of seconds left.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     public async Task<(ExitCode Code, string Message)> UntilItMayStopAsync(
         TimeSpan routeTtl, long untilUnixMs, Action<int> report, CancellationToken cancellationToken)
@@ -46,7 +50,7 @@ internal sealed class MaintenanceWait(PlacementDriverAdmin admin, string workerI
     }
 
     /// <summary>Waits until the worker has sent a heartbeat since its maintenance ended, and runs all its shards.</summary>
-    /// <param name="report">Gets the number of copies that do not serve yet.</param>
+    /// <param name="report">Receives the number of copies that do not serve yet.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     public async Task<(ExitCode Code, string Message)> UntilItServesAsync(Action<int> report, CancellationToken cancellationToken)
     {

@@ -11,7 +11,7 @@ internal static class MembersCommand
 {
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromMinutes(2);
 
-    /// <summary>The commands. The list works without a leader too, when it is needed most.</summary>
+    /// <summary>Builds the command and its subcommands. Listing the nodes works even without a leader.</summary>
     public static Command Build() => new Command("members", "Lists the driver's nodes: role, lag, clock, disk")
     {
         Add(), Remove(), Replace(), Readmit(),
@@ -50,8 +50,8 @@ internal static class MembersCommand
                 var (add, remove) = (ToAdd(coming, session.Need(address)), ToRemove(leaving));
                 var transfer = new DryRunRequest { TransferLeadership = new TransferLeadershipRequest() };
 
-                // A node cannot remove itself. While the old node leads, its removal cannot even be tried, and while it is the
-                // only member, no other node can take over.
+                // The leader cannot remove itself, so it must transfer leadership first. A dry run therefore skips the
+                // leader's removal. It also skips the transfer if the leader is the only member.
                 return status.LeaderNodeId != leaving ? [add, remove]
                     : !session.Get(Change.DryRun) ? [add, transfer, remove]
                     : status.Nodes.Count(node => node.Member) == 1 ? [add]
@@ -69,8 +69,9 @@ internal static class MembersCommand
     private static async Task<bool> LeadsAsync(Session session, ulong nodeId, CancellationToken cancellationToken) =>
         (await session.Admin.GetClusterStatusAsync(null, cancellationToken)).Value.LeaderNodeId == nodeId;
 
-    // Checks both nodes before anything changes: if only the old id is mistyped, the new node would be added and could not be taken
-    // back. An interrupted replacement leaves an even number of members, and is continued.
+    // Validates both node ids before changing anything. Otherwise a typo in the old id would be found only after the
+    // new node had been added. The new node may already be a member if an earlier replacement was interrupted, which
+    // leaves an even number of members. That replacement is resumed.
     private static void RequireBoth(GetClusterStatusResponse status, ulong old, ulong id, string address)
     {
         var members = status.Nodes.Where(node => node.Member).ToArray();
@@ -126,8 +127,8 @@ internal static class MembersCommand
         }
     }
 
-    // A node learns of its admission a moment after the commit, and calls itself "not a member" until then. The change is done either
-    // way, so this gives up without an error.
+    // A node learns of its admission shortly after the commit, and reports "not a member" until then. The change has
+    // already succeeded, so a timeout here is not an error.
     private static async Task WaitUntilItServesAsync(Session session, ulong nodeId, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -151,8 +152,8 @@ internal static class MembersCommand
 
     private static DryRunRequest ToRemove(ulong id) => new() { RemoveMember = new RemoveMemberRequest { NodeId = id } };
 
-    // Bringing a new node up to date may take a while. So the call gets more time, unless the operator sets a timeout, and is not
-    // retried meanwhile. Without a leader there is nothing to wait for: the operator learns why within the usual timeout.
+    // A new node may need a while to catch up, so use a single long attempt unless the operator sets --timeout. If
+    // there is no leader, keep the normal timeout, so that the error is reported quickly.
     private static async Task<PlacementCallOptions> LongCallOptionsAsync(Session session, CancellationToken cancellationToken)
     {
         var local = new PlacementCallOptions { Consistency = Consistency.Local };

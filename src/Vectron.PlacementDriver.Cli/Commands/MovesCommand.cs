@@ -6,10 +6,10 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary><c>moves</c>: lists the moves in progress, starts one manually, or cancels one.</summary>
+/// <summary><c>moves</c>: lists the moves in progress, and starts or cancels a move manually.</summary>
 internal static class MovesCommand
 {
-    /// <summary>The commands.</summary>
+    /// <summary>Builds the command and its subcommands.</summary>
     public static Command Build() => new Command("moves", "Lists the moves in progress: their phase, what they wait for, and the time left") { Start(), Cancel() }.Reports(
         async (session, cancellationToken) => MovesReport.Of((await session.Admin.GetProgressAsync(
             new GetProgressRequest(), null, cancellationToken)).Value));

@@ -12,7 +12,10 @@ internal static class Pictures
     public static Task<ClusterPicture> TakeAsync(Session session, CancellationToken cancellationToken) =>
         session.Client.GetPictureAsync(new WatchRequest(), null, cancellationToken);
 
-    /// <summary>Fetches the whole state with the health of each shard. Warns if the node is too old to report that.</summary>
+    /// <summary>
+    /// Fetches the whole state with the health of each shard. Prints a warning if the node's version is too old to
+    /// report health.
+    /// </summary>
     public static async Task<ClusterPicture> TakeWithHealthAsync(Session session, CancellationToken cancellationToken)
     {
         var picture = await session.Client.GetPictureAsync(new WatchRequest { ShardHealth = true }, null, cancellationToken);
@@ -24,6 +27,6 @@ internal static class Pictures
         return picture;
     }
 
-    /// <summary>Whether a node that is too old to report health sent the state.</summary>
+    /// <summary>Whether the state came from a node whose version is too old to report health.</summary>
     public static bool LacksHealth(ClusterPicture picture) => picture.Workers.Values.FirstOrDefault() is { Health: "" };
 }

@@ -5,14 +5,17 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary><c>placement COLLECTION</c> and <c>placement set COLLECTION</c>: how many replicas, and where they may be.</summary>
+/// <summary>
+/// <c>placement COLLECTION</c> and <c>placement set COLLECTION</c>: show and change a collection's replication factor
+/// and placement rules.
+/// </summary>
 internal static class PlacementCommand
 {
     private const string Required = "require";
     private const string Used = "use-zone";
     private const string Avoided = "avoid-zone";
 
-    /// <summary>The command.</summary>
+    /// <summary>Builds the command.</summary>
     public static Command Build()
     {
         var collection = new Argument<string>("collection") { Description = "Name of the collection" };

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 /// <summary><c>plan</c>: shows what would move. <c>plan apply</c>: starts these moves.</summary>
 internal static class PlanCommand
 {
-    /// <summary>The commands.</summary>
+    /// <summary>Builds the command and its subcommands.</summary>
     public static Command Build()
     {
         var whole = new Option<bool>("--whole") { Description = "Show all moves, not only those that can start now" };
@@ -34,7 +34,8 @@ internal static class PlanCommand
             Wanted = Change.One(session => new DryRunRequest { ApplyPlan = new ApplyPlanRequest { Hash = session.Need(hash) } }),
             Carry = async (session, change, cancellationToken) =>
             {
-                // Read the plan before its moves begin, because it omits moves under way. The hash ensures that it is the same plan.
+                // Fetch the plan before applying it, because a plan omits moves that have already started. The hash
+                // guarantees that the fetched plan is the plan being applied.
                 var plan = session.Get(Waiting.Wait)
                     ? (await session.Admin.PlanMovesAsync(new PlanMovesRequest(), null, cancellationToken)).Value
                     : new PlanMovesResponse();

@@ -10,7 +10,7 @@ internal static class RebalanceCommand
 {
     private const string Kind = "rebalance";
 
-    /// <summary>The command.</summary>
+    /// <summary>Builds the command.</summary>
     public static Command Build() => new Change
     {
         Wanted = Change.One(_ => new DryRunRequest { Rebalance = new RebalanceRequest() }),
@@ -29,7 +29,10 @@ internal static class RebalanceCommand
         TakesTime = true,
     }.By(new Command(Kind, "Starts a round of balancing that makes only safe moves"));
 
-    /// <summary>Describes the round of balancing in progress; null when there is none. The driver also starts rounds by itself.</summary>
+    /// <summary>
+    /// Describes the round of balancing in progress; null if no round is running. The driver also starts rounds by
+    /// itself.
+    /// </summary>
     internal static string? DescribeRound(bool started, ClusterPicture picture) =>
         started ? "a round of balancing has started" : CountMoves(picture) > 0 ? "a round of balancing was already in progress" : null;
 
@@ -39,7 +42,10 @@ internal static class RebalanceCommand
     internal static string Explain(RebalanceResponse response) =>
         $"nothing was moved: {(response.Message.Length > 0 ? response.Message : "this version of the driver does not say why; see vectron-pd plan")}";
 
-    /// <summary>Whether a plan still has balancing moves. Only a few run at once; the next ones begin when these have ended.</summary>
+    /// <summary>
+    /// Whether a plan still has balancing moves. Only a few moves run at once, so more may start after the current
+    /// moves finish.
+    /// </summary>
     internal static bool IsPlanned(PlanMovesResponse plan) =>
         plan.Total > plan.Moves.Count || plan.Moves.Any(move => move.Kind == Kind);
 }

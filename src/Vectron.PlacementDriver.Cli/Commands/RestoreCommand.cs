@@ -14,7 +14,7 @@ internal static class RestoreCommand
     private static readonly Argument<string> Source = new("file") { Description = "Backup file; '-' is standard input, which needs --yes" };
     private static readonly Option<string> Reason = new("--reason") { Description = "Reason to record in the history" };
 
-    /// <summary>The command.</summary>
+    /// <summary>Builds the command.</summary>
     public static Command Build() => new Command(
         "restore", "Restores a backup into an empty cluster, which stays frozen until you have checked it")
     {

@@ -4,10 +4,10 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary><c>route COLLECTION VECTOR</c>: which worker serves a vector.</summary>
+/// <summary><c>route COLLECTION VECTOR</c>: shows which worker serves a vector.</summary>
 internal static class RouteCommand
 {
-    /// <summary>The command.</summary>
+    /// <summary>Builds the command.</summary>
     public static Command Build()
     {
         var collection = new Argument<string>("collection") { Description = "The collection" };

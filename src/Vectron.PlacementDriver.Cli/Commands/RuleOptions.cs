@@ -2,7 +2,9 @@ using System.CommandLine;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary>The options that give a collection's placement rules, when it is created and later.</summary>
+/// <summary>
+/// The options for a collection's placement rules, shared by <c>collections create</c> and <c>placement set</c>.
+/// </summary>
 internal static class RuleOptions
 {
     /// <summary>The replication factor.</summary>

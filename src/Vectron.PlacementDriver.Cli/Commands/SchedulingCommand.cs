@@ -7,11 +7,11 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 /// <summary><c>scheduling</c>: pauses and resumes automatic moves. <c>freeze</c>: stops all changes.</summary>
 internal static class SchedulingCommand
 {
-    /// <summary>The commands about pauses.</summary>
+    /// <summary>Builds the <c>scheduling</c> command and its subcommands.</summary>
     public static Command Build() => new Command("scheduling", "Shows, pauses or resumes automatic scheduling") { Pause(), Resume() }
         .Reports(async (session, cancellationToken) => SchedulingReport.Of(await AskAsync(session, cancellationToken)));
 
-    /// <summary>The commands about freezes.</summary>
+    /// <summary>Builds the <c>freeze</c> command and its subcommands.</summary>
     public static Command BuildFreeze() => new("freeze", "Controls the freeze that protects workers from an outdated state") { Declare(), Leave() };
 
     private static Command Pause()
@@ -90,7 +90,7 @@ internal static class SchedulingCommand
     private static async Task<GetSchedulingResponse> AskAsync(Session session, CancellationToken cancellationToken) =>
         (await session.Admin.GetSchedulingAsync(new GetSchedulingRequest(), null, cancellationToken)).Value;
 
-    // Null if the driver will refuse anyway: then there is nothing to confirm.
+    // Returns null if the driver will refuse the request anyway, so that the operator is not asked to confirm.
     private static async Task<string?> ConsequencesAsync(Session session, bool isForced, CancellationToken cancellationToken) =>
         (await AskAsync(session, cancellationToken)).Freeze is { } freeze && (freeze.Obstacles.Count == 0 || isForced)
             ? Consequences(freeze)
@@ -107,7 +107,7 @@ internal static class SchedulingCommand
         return $"Workers will follow their lists again, and delete shards that are not in them.{adopted}{loss}";
     }
 
-    // The list is only for completion. The driver decides which kinds exist.
+    // This list is used only for help and shell completion. The driver decides which kinds exist.
     private static Argument<string> Kind(params string[] others)
     {
         string[] kinds = ["repair", "drain", "rebalance", "leader-balance", "split", "merge", .. others];

@@ -4,10 +4,12 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary><c>scrub COLLECTION</c>: compares the copies of each shard by sampling, and marks those that lack vectors.</summary>
+/// <summary>
+/// <c>scrub COLLECTION</c>: compares the copies of each shard by sampling, and marks the copies that lack vectors.
+/// </summary>
 internal static class ScrubCommand
 {
-    /// <summary>The command. Exit code 7 unless every copy was checked and nothing was found.</summary>
+    /// <summary>Builds the command. The exit code is 7 if a copy has a problem or could not be checked.</summary>
     public static Command Build()
     {
         var collection = new Argument<string>("collection") { Description = "The collection" };

@@ -17,8 +17,8 @@ internal sealed record Session(ParseResult Parsed, PlacementDriverClient Client)
     /// <summary>How long a call may take.</summary>
     public TimeSpan Timeout => TimeoutOf(Parsed);
 
-    /// <summary><see cref="Timeout"/> if the command line sets it, otherwise another value.</summary>
-    /// <param name="otherwise">More than 0.</param>
+    /// <summary><see cref="Timeout"/> if the command line sets it; otherwise the given default.</summary>
+    /// <param name="otherwise">The default timeout; must be positive.</param>
     public TimeSpan TimeoutOr(TimeSpan otherwise) =>
         Parsed.GetResult(GlobalOptions.Timeout) is { Implicit: false } ? Timeout : otherwise;
 
@@ -27,7 +27,7 @@ internal sealed record Session(ParseResult Parsed, PlacementDriverClient Client)
 
     /// <summary>Creates a client with the options of a command line.</summary>
     /// <param name="parsed">The command line.</param>
-    /// <param name="addresses">Nodes, host:port.</param>
+    /// <param name="addresses">The nodes' addresses, as host:port.</param>
     public static PlacementDriverClient Connect(ParseResult parsed, ImmutableArray<string> addresses) =>
         new(new PlacementDriverClientOptions
         {
@@ -42,10 +42,10 @@ internal sealed record Session(ParseResult Parsed, PlacementDriverClient Client)
     /// <summary>The value of an option.</summary>
     public T? Get<T>(Option<T> option) => Parsed.GetValue(option);
 
-    /// <summary>The value of an argument that may be left out.</summary>
+    /// <summary>The value of an optional argument.</summary>
     public T? Get<T>(Argument<T> argument) => Parsed.GetValue(argument);
 
-    /// <summary>The value of an argument.</summary>
+    /// <summary>The value of a required argument.</summary>
     public T Need<T>(Argument<T> argument) => Parsed.GetRequiredValue(argument);
 
     private static TimeSpan TimeoutOf(ParseResult parsed) => Durations.Parse(parsed.GetValue(GlobalOptions.Timeout))!.Value;

@@ -9,13 +9,15 @@ using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary><c>settings get|set|history</c>: the settings behind the driver's decisions, the same on all nodes.</summary>
+/// <summary>
+/// <c>settings get|set|history</c>: shows and changes the cluster-wide settings that control the driver's decisions.
+/// </summary>
 internal static class SettingsCommand
 {
     private const string TrustWarning =
         "trust_replicas=1 can lose data: the driver sends searches to replicas that may be empty, and gives up complete copies for them.";
 
-    /// <summary>The commands.</summary>
+    /// <summary>Builds the command and its subcommands.</summary>
     public static Command Build() =>
         new("settings", "Shows and changes the cluster's settings while it runs") { Get(), Set(), History() };
 
@@ -47,7 +49,8 @@ internal static class SettingsCommand
         async (session, cancellationToken) => SettingsHistoryReport.Of(
             (await session.Admin.GetSettingsHistoryAsync(null, cancellationToken)).Value));
 
-    // Ask the driver only when a shell completes a line. Help requests completions too, but without a line.
+    // Call the driver only for shell completion. The help output also asks for completions, but not with a
+    // TextCompletionContext.
     private static IEnumerable<string> Names(CompletionContext context)
     {
         if (context is not TextCompletionContext)

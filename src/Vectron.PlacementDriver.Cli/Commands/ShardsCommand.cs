@@ -3,10 +3,10 @@ using Vectron.PlacementDriver.Cli.Reports;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary><c>shards [COLLECTION]</c>: where the replicas are.</summary>
+/// <summary><c>shards [COLLECTION]</c>: lists the shards and the workers that hold their replicas.</summary>
 internal static class ShardsCommand
 {
-    /// <summary>The command.</summary>
+    /// <summary>Builds the command.</summary>
     public static Command Build()
     {
         var collection = new Argument<string?>("collection")

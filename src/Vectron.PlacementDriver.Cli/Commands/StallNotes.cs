@@ -30,7 +30,10 @@ internal sealed class StallNotes(Func<CancellationToken, Task<IEnumerable<string
         }
     }
 
-    /// <summary>Records how much is left. Returns the new reasons once that number has not changed for a while.</summary>
+    /// <summary>
+    /// Records the number of remaining items. If that number has not changed for a while, asks the driver why, and
+    /// returns the reasons that have not been shown yet.
+    /// </summary>
     public async Task<string[]> UpdateAsync(int left, CancellationToken cancellationToken)
     {
         if (left != lastLeft)
@@ -53,7 +56,7 @@ internal sealed class StallNotes(Func<CancellationToken, Task<IEnumerable<string
         }
         catch (PlacementDriverException)
         {
-            // The wait goes on, for example through an election.
+            // Keep waiting. The driver may be unavailable only briefly, for example during an election.
             return [];
         }
     }

@@ -7,16 +7,18 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary><c>status</c>: the cluster at a glance, even without a majority, when it is needed most.</summary>
+/// <summary>
+/// <c>status</c>: shows an overview of the cluster. It works even if a majority of the nodes is down.
+/// </summary>
 internal static class StatusCommand
 {
     // During an outage, an operator should not wait long for an election that never succeeds.
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(4);
 
-    // Longer than a node waits for members that do not answer.
+    // Must be longer than the time that a node waits for unresponsive members.
     private static readonly TimeSpan TimeoutPerNode = TimeSpan.FromSeconds(2);
 
-    /// <summary>The command.</summary>
+    /// <summary>Builds the command.</summary>
     public static Command Build() => new Command("status", "Shows the cluster at a glance, and its problems").Reports(ReportAsync);
 
     private static async Task<Report> ReportAsync(Session session, CancellationToken cancellationToken)

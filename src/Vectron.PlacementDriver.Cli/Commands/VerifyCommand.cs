@@ -7,13 +7,15 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary><c>verify</c>: checks from outside that the state is sound and the same on every node.</summary>
+/// <summary>
+/// <c>verify</c>: fetches the state from every node, and checks that it is valid and identical on all nodes.
+/// </summary>
 internal static class VerifyCommand
 {
     // While workers send heartbeats, nodes rarely return the same revision at the first attempt.
     private const int Attempts = 5;
 
-    /// <summary>The command. Exit code 7 when something is not sound.</summary>
+    /// <summary>Builds the command. The exit code is 7 if a check fails.</summary>
     public static Command Build() => new Command(
         "verify", "Checks that every key has one shard, every shard its replicas, and that all nodes serve the same state").Reports(
         async (session, cancellationToken) =>
@@ -76,7 +78,8 @@ internal static class VerifyCommand
         {
             var why = failure.Detail.Length > 0 ? failure.Detail : failure.Message;
 
-            // A node that is down does no harm. One that is up but cannot be compared may serve a wrong state.
+            // A node that is down gets only a warning, because it cannot serve wrong data. A running node that cannot
+            // be compared is an error, because it may be serving a wrong state.
             return (node, null, new DoctorFinding(
                 node.Problem.Length == 0 ? DoctorSeverity.Error : DoctorSeverity.Warning,
                 "node-silent",

@@ -11,17 +11,17 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 /// </summary>
 internal static class Waiting
 {
-    /// <summary>Whether to wait.</summary>
+    /// <summary>The <c>--wait</c> option.</summary>
     public static Option<bool> Wait { get; } = new("--wait") { Description = "Wait until it is done, and show the progress" };
 
-    /// <summary>How long to wait at most.</summary>
+    /// <summary>The <c>--wait-timeout</c> option.</summary>
     public static Option<string> Limit { get; } = CreateLimit();
 
-    /// <summary>Waits until nothing is left, or until it is clear that the rest will never finish.</summary>
-    /// <param name="session">Its command must have the option <see cref="Limit"/>.</param>
-    /// <param name="done">What to count, and how to detect that the rest will never finish.</param>
+    /// <summary>Waits until the change completes, is aborted, or exceeds the time limit.</summary>
+    /// <param name="session">The session. Its command must have the option <see cref="Limit"/>.</param>
+    /// <param name="done">Defines how to measure progress and how to detect an abort.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <returns>How it ended.</returns>
+    /// <returns>The exit code and the final message.</returns>
     public static async Task<(ExitCode Code, string Message)> UntilNothingIsLeftAsync(
         Session session, Change.Done done, CancellationToken cancellationToken)
     {
@@ -77,7 +77,7 @@ internal static class Waiting
                 return (ExitCode.Refused, why);
             }
 
-            // The watch confirms its progress every second, so this also runs while nothing changes.
+            // The watch sends a progress update every second, so this code runs even if the cluster does not change.
             foreach (var note in notes is null ? [] : await notes.UpdateAsync(left, cancellationToken))
             {
                 StallNotes.Write(note);

@@ -18,7 +18,7 @@ internal static class WatchCommand
     private static readonly Option<string> For = new("--for") { Description = "Stop after this time, for example 30s" };
     private static readonly Option<bool> Progress = new("--progress") { Description = "Also show each confirmation that no change is missing" };
 
-    /// <summary>The command.</summary>
+    /// <summary>Builds the command.</summary>
     public static Command Build()
     {
         For.Validators.Add(result => Durations.Check("--for", result));

@@ -13,10 +13,10 @@ internal static class WorkerCommand
 {
     private const int MaxNamed = 5;
 
-    // With the old data, a worker does not start under a new id.
+    // A worker cannot start under a new id while it still has its old data.
     private const string Restart = "start it with an empty data directory to get a new id";
 
-    /// <summary>The commands.</summary>
+    /// <summary>Builds the command and its subcommands.</summary>
     public static Command Build() => new("worker", "Drains, removes or replaces one worker")
     {
         DrainCommand.Build(), Undrain(), Remove(), MaintenanceCommand.Build(), DiskLost(), ConfirmCommand.Build(),
@@ -74,7 +74,8 @@ internal static class WorkerCommand
         }.By(new Command("disk-lost", "Declares that a worker's data disk is lost for good: its replicas are replaced") { id });
     }
 
-    // A worker that lost its disk rarely sends heartbeats. If this one does, the operator may mean another worker.
+    // A worker that lost its disk rarely sends heartbeats. If this worker is still healthy, the operator may have given
+    // the wrong id.
     private static async Task<string> DescribeLastHeartbeatAsync(Session session, string id, CancellationToken cancellationToken)
     {
         var picture = await Pictures.TakeAsync(session, cancellationToken);
@@ -84,7 +85,10 @@ internal static class WorkerCommand
             : "";
     }
 
-    /// <summary>Describes what the shards lose while a worker is away. A forgotten worker holds nothing, so it may be unknown.</summary>
+    /// <summary>
+    /// Describes what the shards lose while a worker is away. Returns nothing for an unknown worker, because a worker
+    /// that the driver has forgotten holds no replicas.
+    /// </summary>
     public static async Task<ImmutableArray<string>> IfItStopsAsync(Session session, string id, CancellationToken cancellationToken)
     {
         try
@@ -109,6 +113,6 @@ internal static class WorkerCommand
         return [.. losses.Where(loss => loss.Shards > 0).Select(loss => $"While it is away, {loss.Shards} shards {loss.What}.")];
     }
 
-    /// <summary>Creates the argument that names the worker.</summary>
+    /// <summary>Creates the argument for the worker's id.</summary>
     public static Argument<string> Id() => new("id") { Description = "The worker's id" };
 }

@@ -4,10 +4,10 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary><c>workers</c>: the processes that hold vectors.</summary>
+/// <summary><c>workers</c>: lists the workers.</summary>
 internal static class WorkersCommand
 {
-    /// <summary>The command.</summary>
+    /// <summary>Builds the command.</summary>
     public static Command Build()
     {
         var wide = new Option<bool>("--wide") { Description = "Also show the raft address, the role and the load" };

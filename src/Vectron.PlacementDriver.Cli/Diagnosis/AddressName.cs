@@ -5,7 +5,10 @@ namespace Vectron.PlacementDriver.Cli.Diagnosis;
 /// <summary>Compares addresses by their text, without resolving them.</summary>
 internal static class AddressName
 {
-    /// <summary>The host in host:port, in one spelling: lower case, without a final dot, and an IP address in its shortest form.</summary>
+    /// <summary>
+    /// Returns the normalized host of a host:port address. Names are converted to lower case and lose any trailing dot.
+    /// IP addresses are converted to their shortest form.
+    /// </summary>
     public static string HostOf(string address)
     {
         var colon = address.LastIndexOf(':');
@@ -15,11 +18,11 @@ internal static class AddressName
             : host;
     }
 
-    /// <summary>Whether it is a loopback address.</summary>
+    /// <summary>Whether an address is a loopback address.</summary>
     public static bool IsLoopback(string address) => IPAddress.TryParse(HostOf(address), out var ip) && IPAddress.IsLoopback(ip);
 
-    /// <summary>Finds the things that share an address, however it is spelt.</summary>
-    /// <returns>Each group of two or more, with its spellings for a message.</returns>
+    /// <summary>Finds the items that have the same address after normalization.</summary>
+    /// <returns>Each group of two or more items, with a text that lists the spellings of their address.</returns>
     public static IEnumerable<(T[] Sharers, string Address)> FindShared<T>(IEnumerable<T> things, Func<T, string> addressOf) => things
         .GroupBy(thing => (HostOf(addressOf(thing)), addressOf(thing).Split(':')[^1].TrimStart('0')))
         .Where(group => group.Count() > 1)

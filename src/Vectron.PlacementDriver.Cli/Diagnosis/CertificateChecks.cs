@@ -4,22 +4,26 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Vectron.PlacementDriver.Cli.Diagnosis;
 
-/// <summary>Finds certificates that have expired or soon will.</summary>
+/// <summary>Finds certificates that have expired or will expire soon.</summary>
 internal static class CertificateChecks
 {
-    /// <summary>What to do about a node's certificate.</summary>
+    /// <summary>The advice for a node whose certificate is invalid or about to expire.</summary>
     public const string ReplaceOfNode =
         "replace its files now, and the authority's if that one expires: the node uses the new ones within a second, without a restart";
 
-    // Nodes log a warning from a week before expiry, too.
+    // The nodes use the same threshold for their own log warning.
     private static readonly TimeSpan Soon = TimeSpan.FromDays(7);
     private static readonly TimeSpan Now = TimeSpan.FromDays(1);
 
-    /// <summary>Checks when a node's certificate chain expires; 0 for a node without a certificate.</summary>
+    /// <summary>
+    /// Checks when a node's certificate chain expires. The expiry time is 0 if the node has no certificate.
+    /// </summary>
     public static DoctorFinding? OfNode(string name, long endUnixMs, long nowUnixMs) => endUnixMs == 0 ? null : Find(
         $"the certificate of {name}", endUnixMs, nowUnixMs, "without a valid one, clients and other nodes refuse it", ReplaceOfNode);
 
-    /// <summary>Checks the certificate that the caller presents; null for none.</summary>
+    /// <summary>
+    /// Checks the operator's own certificate. The file name is null if the operator uses no certificate.
+    /// </summary>
     public static IEnumerable<DoctorFinding> OfCaller(string? certificateFile, long nowUnixMs) =>
         certificateFile is not null && TryReadEnd(certificateFile) is { } end
         && Find($"your certificate {certificateFile}", end, nowUnixMs, "without a valid one, every node refuses you", "request a new one") is { } ends
@@ -36,7 +40,8 @@ internal static class CertificateChecks
             remedy);
     }
 
-    // The client has already read this file to connect. If it cannot be read now, it is being replaced and needs no advice.
+    // The client has already read this file to connect. If the file cannot be read now, it is probably being replaced,
+    // so skip the check.
     private static long? TryReadEnd(string file)
     {
         try

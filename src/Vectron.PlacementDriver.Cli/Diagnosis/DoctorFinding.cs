@@ -3,23 +3,23 @@ using Spectre.Console;
 
 namespace Vectron.PlacementDriver.Cli.Diagnosis;
 
-/// <summary>Something that an operator should change.</summary>
-/// <param name="Severity">How bad it is.</param>
+/// <summary>A problem or risk that an operator should fix.</summary>
+/// <param name="Severity">Whether the finding is a warning or an error.</param>
 /// <param name="Check">A short name of the check, for scripts.</param>
-/// <param name="What">What is wrong, with the values.</param>
-/// <param name="Remedy">What to do.</param>
+/// <param name="What">The description of the problem.</param>
+/// <param name="Remedy">How to fix the problem.</param>
 internal sealed record DoctorFinding(DoctorSeverity Severity, string Check, string What, string Remedy)
 {
-    /// <summary>What the driver does about it, or why it has to wait; may be empty.</summary>
+    /// <summary>What the driver is doing about the problem, or why the driver has to wait; may be empty.</summary>
     public string Outlook { get; init; } = "";
 
-    /// <summary>The first of the affected shards.</summary>
+    /// <summary>The first few affected shards.</summary>
     public ImmutableArray<ulong> ShardIds { get; init; } = [];
 
-    /// <summary>The first of the affected workers.</summary>
+    /// <summary>The first few affected workers.</summary>
     public ImmutableArray<ulong> WorkerIds { get; init; } = [];
 
-    /// <summary>Writes the finding for people.</summary>
+    /// <summary>Writes the finding as human-readable text.</summary>
     public void Render(IAnsiConsole console)
     {
         var mark = Severity == DoctorSeverity.Error ? "[red]error[/]  " : "[yellow]warning[/]";

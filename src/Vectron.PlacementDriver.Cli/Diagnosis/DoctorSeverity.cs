@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Cli.Diagnosis;
 
-/// <summary>How bad a finding is.</summary>
+/// <summary>The severity of a finding.</summary>
 internal enum DoctorSeverity
 {
     /// <summary>Everything works, but there is a risk.</summary>

@@ -6,7 +6,8 @@ namespace Vectron.PlacementDriver.Cli.Diagnosis;
 /// <summary>Checks the driver's own nodes.</summary>
 internal static class NodeChecks
 {
-    // If a follower's clock is this far off, it would misjudge workers and leases (20 s) as leader.
+    // If a node with a larger clock offset became leader, it would miscalculate worker timeouts and the 20 s route
+    // leases.
     private const long MaxClockOffsetMs = 2_000;
     private const double MinFreeShare = 0.10;
     private const long MinFreeBytes = 1L << 30;
@@ -158,7 +159,7 @@ internal static class NodeChecks
         }
     }
 
-    // A single node that was forgotten in an upgrade keeps the others from using new features.
+    // A single node that was not upgraded keeps the whole cluster from using new features.
     private static IEnumerable<DoctorFinding> Level(uint level, uint newest, NodeStatus[] members)
     {
         var held = members.Where(node => node.MaxFeatureLevel <= level).Select(node => node.NodeId).ToArray();

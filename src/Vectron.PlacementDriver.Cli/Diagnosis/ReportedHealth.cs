@@ -2,10 +2,13 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Diagnosis;
 
-/// <summary>Passes on the driver's findings about workers and shards. The command line has no rules of its own for them.</summary>
+/// <summary>
+/// Converts the driver's health findings about workers and shards for display. The command line does not evaluate their
+/// health itself.
+/// </summary>
 internal static class ReportedHealth
 {
-    /// <summary>The status to show when the node reports none.</summary>
+    /// <summary>The status to show if the node reports no health.</summary>
     public const string Unknown = "unknown";
 
     /// <summary>The reason for <see cref="Unknown"/>.</summary>
@@ -15,7 +18,7 @@ internal static class ReportedHealth
     public const string Upgrade = "ask an upgraded node with --address, or use the vectron-pd of that node's version";
 
     /// <summary>Converts the driver's findings.</summary>
-    /// <param name="health">Null if the node is too old to report it.</param>
+    /// <param name="health">The reported health; null if the node's version is too old to report health.</param>
     public static IEnumerable<DoctorFinding> FindingsOf(ClusterHealth? health) =>
         health?.Findings.Select(Convert) ?? [new DoctorFinding(DoctorSeverity.Warning, "health-unknown", TooOld, Upgrade)];
 

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Diagnosis;
 
-/// <summary>Checks the invariants of the driver's state from outside.</summary>
+/// <summary>Checks the invariants of the driver's state, as a client sees that state.</summary>
 internal static class SoundnessChecks
 {
     private const string Report = "keep the nodes' data directories and report this";
@@ -13,14 +13,14 @@ internal static class SoundnessChecks
         .SelectMany(collection => Keys(collection, ServingOf(picture, collection.Name)))
         .Concat(picture.Shards.Values.Where(shard => !shard.Retiring).SelectMany(shard => Replicas(picture, shard)));
 
-    /// <summary>Compares the state that a node serves with another node's.</summary>
-    /// <param name="node">The node's name, for people.</param>
-    /// <param name="picture">Its state.</param>
-    /// <param name="other">The other node's name, for people.</param>
+    /// <summary>Compares the states of two nodes.</summary>
+    /// <param name="node">The first node's name, for messages.</param>
+    /// <param name="picture">The first node's state.</param>
+    /// <param name="other">The other node's name, for messages.</param>
     /// <param name="reference">The other node's state.</param>
     /// <remarks>
-    /// At the same revision, nothing may differ. At different revisions, later changes may, but neither a shard at the same epoch nor
-    /// the identity of a worker.
+    /// At the same revision, the states must be equal. At different revisions, only the cluster id and the shards with
+    /// equal epochs are compared.
     /// </remarks>
     public static IEnumerable<DoctorFinding> Compare(string node, ClusterPicture picture, string other, ClusterPicture reference)
     {

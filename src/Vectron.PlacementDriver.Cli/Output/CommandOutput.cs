@@ -16,8 +16,8 @@ internal static class CommandOutput
     };
 
     /// <summary>
-    /// Discards results if the caller closed standard output (<c>&gt;&amp;-</c>): its file descriptor then belongs to a file that the
-    /// runtime reads, and writing to it fails.
+    /// Discards all results if the caller closed standard output (<c>&gt;&amp;-</c>). The runtime then reuses file
+    /// descriptor 1 for a read-only file, so every write would fail.
     /// </summary>
     public static void Prepare()
     {
@@ -33,10 +33,13 @@ internal static class CommandOutput
     /// <summary>Shows a report.</summary>
     public static void Show(Report report, bool json) => Show(report, json, Console.Out, Terminal.Results);
 
-    /// <summary>Shows a report on standard error, because standard output carries other data.</summary>
+    /// <summary>Shows a report on standard error. Use this when standard output carries other data.</summary>
     public static void ShowAside(Report report, bool json) => Show(report, json, Console.Error, Terminal.Errors);
 
-    /// <summary>Writes an error message. Escapes control characters, because a terminal would obey them and hide the rest.</summary>
+    /// <summary>
+    /// Writes an error message. Control characters are escaped, because a terminal would interpret them and could hide
+    /// part of the message.
+    /// </summary>
     public static void Complain(string message) => Note($"vectron-pd: {message}");
 
     /// <summary>Writes additional information to standard error.</summary>

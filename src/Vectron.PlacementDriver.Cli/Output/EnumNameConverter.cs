@@ -3,7 +3,10 @@ using System.Text.Json.Serialization;
 
 namespace Vectron.PlacementDriver.Cli.Output;
 
-/// <summary>Writes any enum by its name, in camel case. In a native program, the library's converter must be added for each enum.</summary>
+/// <summary>
+/// Writes any enum by its name, in camel case. With Native AOT, the built-in converter would have to be registered for
+/// each enum type.
+/// </summary>
 internal sealed class EnumNameConverter : JsonConverter<Enum>
 {
     /// <inheritdoc/>

@@ -8,8 +8,9 @@ namespace Vectron.PlacementDriver.Cli.Output;
 internal static class ProgressDisplay
 {
     /// <summary>Runs work that reports how much is left.</summary>
-    /// <param name="what">What is counted.</param>
-    /// <param name="work">Gets the function to report to, which is not thread-safe.</param>
+    /// <param name="what">The label of the items that are counted.</param>
+    /// <param name="work">The work. It receives a callback for reporting the number of remaining items. The callback is
+    /// not thread-safe.</param>
     public static Task<T> RunAsync<T>(string what, Func<Action<int>, Task<T>> work) => Terminal.IsInteractive
         ? Terminal.Errors.Progress()
             .Columns(new TaskDescriptionColumn(), new ProgressBarColumn(), new PercentageColumn(), new RemainingTimeColumn())

@@ -25,7 +25,9 @@ internal static class Sheet
         return table;
     }
 
-    /// <summary>Adds a row of plain text. Escapes it now, so that the column widths fit the escaped text.</summary>
+    /// <summary>
+    /// Adds a row of plain text. The text is escaped here, so that the column widths fit the escaped text.
+    /// </summary>
     public static void Add(this Table table, params string[] cells) =>
         table.AddRow(cells.Select(cell => Markup.Escape(VisibleText.OfLines(cell))).ToArray());
 
@@ -45,21 +47,21 @@ internal static class Sheet
         }
     }
 
-    /// <summary>A whole number.</summary>
+    /// <summary>Formats an integer.</summary>
     public static string Of(long value) => value.ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>A whole number.</summary>
+    /// <summary>Formats an unsigned integer.</summary>
     public static string Of(ulong value) => value.ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>Numbers, separated by commas.</summary>
+    /// <summary>Formats numbers as a comma-separated list.</summary>
     public static string Of(IEnumerable<ulong> values) => string.Join(',', values.Select(Of));
 
-    /// <summary>A time in UTC; a dash for none.</summary>
+    /// <summary>Formats a time in UTC, or returns a dash for 0.</summary>
     public static string Time(long unixMs) => unixMs == 0
         ? "-"
         : DateTimeOffset.FromUnixTimeMilliseconds(unixMs).ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
-    /// <summary>How long ago, in the largest fitting unit.</summary>
+    /// <summary>Formats an age in the largest suitable unit.</summary>
     public static string Age(TimeSpan age) => age switch
     {
         { TotalSeconds: < 1 } => "now",
@@ -69,7 +71,7 @@ internal static class Sheet
         _ => Text(age.TotalDays, "d"),
     };
 
-    /// <summary>A number of bytes, in the largest fitting unit.</summary>
+    /// <summary>Formats a number of bytes in the largest suitable unit.</summary>
     public static string Bytes(long bytes)
     {
         string[] units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];

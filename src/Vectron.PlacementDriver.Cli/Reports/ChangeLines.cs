@@ -9,7 +9,7 @@ internal static class ChangeLines
 {
     /// <summary>Returns one sentence for each change.</summary>
     /// <param name="update">The update.</param>
-    /// <param name="before">The cluster state before it; null for none.</param>
+    /// <param name="before">The cluster state before the update; null for the first update.</param>
     public static IEnumerable<string> Of(PictureUpdate update, ClusterPicture? before) => update.Step switch
     {
         WatchStep.Picture => [PictureLine(update.Picture, before is null)],

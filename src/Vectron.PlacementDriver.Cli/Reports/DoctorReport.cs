@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Cli.Output;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
-/// <summary>What an operator should change.</summary>
+/// <summary>The findings of <c>doctor</c>.</summary>
 internal sealed record DoctorReport(ImmutableArray<DoctorFinding> Findings) : Report
 {
     /// <inheritdoc/>

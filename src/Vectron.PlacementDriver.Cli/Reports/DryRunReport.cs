@@ -7,13 +7,14 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 
 /// <summary>What a change would do.</summary>
 /// <param name="DryRun">Always true.</param>
-/// <param name="Revision">The revision on which the change was tried; 0 if there was nothing to try.</param>
+/// <param name="Revision">The revision at which the change was simulated; 0 if there was nothing to simulate.</param>
 /// <param name="Sentences">What would happen.</param>
 /// <param name="Workers">How many workers would change.</param>
 /// <param name="Collections">How many collections would change.</param>
 /// <param name="Shards">How many shards would change.</param>
-/// <param name="Plan">What would move then; empty if the change makes no difference to that.</param>
-/// <param name="Dangers">The risks of the change, and remarks of the driver.</param>
+/// <param name="Plan">The moves that would be planned after the change; empty if the change does not affect the
+/// plan.</param>
+/// <param name="Dangers">The risks of the change, and the driver's notes.</param>
 internal sealed record DryRunReport(
     bool DryRun,
     long Revision,
@@ -24,10 +25,10 @@ internal sealed record DryRunReport(
     ImmutableArray<string> Plan,
     ImmutableArray<string> Dangers) : Report
 {
-    /// <summary>How the change would leave shards worse off.</summary>
+    /// <summary>Warnings about shards whose health the change would reduce.</summary>
     public ImmutableArray<string> Warnings { get; init; } = [];
 
-    /// <summary>Creates the report from the responses to changes that were tried separately.</summary>
+    /// <summary>Creates the report from the responses to one or more dry runs.</summary>
     public static DryRunReport Of(IReadOnlyCollection<DryRunResponse> answers, ImmutableArray<string> dangers) => new(
         DryRun: true,
         answers.Select(answer => answer.Revision).DefaultIfEmpty().Max(),

@@ -30,7 +30,7 @@ internal sealed record HistoryReport(ImmutableArray<HistoryReport.HistoryRow> En
         }
     }
 
-    /// <summary>One entry. Ids are 0, and the collection is empty, if the entry does not concern one.</summary>
+    /// <summary>One entry. Fields that do not apply to the entry are 0 or empty.</summary>
     internal sealed record HistoryRow(
         long Revision, long UnixMs, string Subject, ulong WorkerId, ulong ShardId, string Collection, string Text);
 }

@@ -7,7 +7,9 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
-/// <summary>What is taken over from another driver, and what prevents it.</summary>
+/// <summary>
+/// The workers and collections that are imported from another driver, and any obstacles to the import.
+/// </summary>
 internal sealed record ImportReport : Report
 {
     private const int MaxShown = 20;
@@ -30,10 +32,10 @@ internal sealed record ImportReport : Report
     /// <summary>The number of rerankers.</summary>
     public required int Rerankers { get; init; }
 
-    /// <summary>What prevents the import, in sentences.</summary>
+    /// <summary>The problems that prevent the import, one sentence each.</summary>
     public required ImmutableArray<string> Obstacles { get; init; }
 
-    /// <summary>What else is good to know, in sentences.</summary>
+    /// <summary>Informational notes, one sentence each.</summary>
     public required ImmutableArray<string> Notes { get; init; }
 
     /// <summary>Whether this is a dry run.</summary>
@@ -155,7 +157,10 @@ internal sealed record ImportReport : Report
     internal sealed record FormerWorker(
         string WorkerId, string GrpcAddress, string RaftAddress, string Role, string State, bool Healthy, int Replicas, int Leads);
 
-    /// <summary>One collection. Ids, replicas and epochs are ranges over its shards.</summary>
+    /// <summary>
+    /// One collection. The shard ids, replica counts and epochs are given as ranges from the lowest to the highest
+    /// value.
+    /// </summary>
     internal sealed record FormerCollection(
         string Name, int Dimension, string Distance, int Shards, string ShardIds, string Replicas, string Epochs);
 }

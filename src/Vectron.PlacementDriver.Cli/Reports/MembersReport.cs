@@ -53,7 +53,10 @@ internal sealed record MembersReport(ulong LeaderNodeId, ImmutableArray<MembersR
         Sheet.Write(console, table);
     }
 
-    /// <summary>One node. Its feature level is null if it does not answer, or if the node that was asked does not know levels.</summary>
+    /// <summary>
+    /// One node. The feature level is null if this node does not answer, or if the reporting node predates feature
+    /// levels.
+    /// </summary>
     internal sealed record NodeRow(
         ulong NodeId,
         string GrpcAddress,

@@ -7,8 +7,8 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Cli.Reports;
 
 /// <summary>The rules by which a collection's replicas are placed.</summary>
-/// <param name="Collection">Its name.</param>
-/// <param name="Note">What was done; empty for nothing.</param>
+/// <param name="Collection">The collection's name.</param>
+/// <param name="Note">Describes the change; empty if the rules are only shown.</param>
 /// <param name="ReplicationFactor">Replicas of each shard.</param>
 /// <param name="RequiredCapabilities">Capabilities that a worker must announce.</param>
 /// <param name="UseZones">Allowed zones; empty allows all.</param>
@@ -21,7 +21,7 @@ internal sealed record PlacementReport(
     ImmutableArray<string> UseZones,
     ImmutableArray<string> AvoidZones) : Report
 {
-    /// <summary>How a change of the rules leaves shards worse off.</summary>
+    /// <summary>Warnings about shards whose health the new rules reduce.</summary>
     public ImmutableArray<string> Warnings { get; init; } = [];
 
     /// <summary>Creates the report from a collection's rules.</summary>

@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
-/// <summary>What would move.</summary>
+/// <summary>The moves that the driver plans.</summary>
 internal sealed record PlanReport(
     long Revision, string Hash, int Total, ImmutableArray<string> Sentences, ImmutableArray<PlanReport.PlannedMove> Moves) : Report
 {

@@ -6,10 +6,10 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Cli.Reports;
 
 /// <summary>A backup that was, or would be, restored.</summary>
-/// <param name="Backup">What is in the file.</param>
+/// <param name="Backup">The content of the backup file.</param>
 /// <param name="ClusterNumber">The number of the target cluster.</param>
 /// <param name="ClusterUid">That cluster's random id.</param>
-/// <param name="Restored">The state now; null after a dry run.</param>
+/// <param name="Restored">The restored state; null after a dry run.</param>
 internal sealed record RestoreReport(BackupSummary Backup, ulong ClusterNumber, string ClusterUid, RestoreReport.State? Restored) : Report
 {
     /// <inheritdoc/>
@@ -33,7 +33,7 @@ internal sealed record RestoreReport(BackupSummary Backup, ulong ClusterNumber, 
     internal sealed record State(
         long Revision, int Workers, int Collections, int Shards, ulong NextWorkerId, ulong NextShardId, ulong AssignmentsEpoch)
     {
-        /// <summary>Creates it from a response.</summary>
+        /// <summary>Creates the state from a response.</summary>
         public static State Of(FinishRestoreResponse answer) => new(
             answer.Revision, answer.Workers, answer.Collections, answer.Shards, answer.NextWorkerId, answer.NextShardId, answer.AssignmentsEpoch);
     }

@@ -7,8 +7,8 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 
 /// <summary>What is paused, and whether the cluster is frozen.</summary>
 /// <param name="Pauses">Kinds that are paused.</param>
-/// <param name="Frozen">Why the cluster is frozen; empty when it is not.</param>
-/// <param name="DivergingShardIds">Shards whose leaders report different members than the frozen state.</param>
+/// <param name="Frozen">Why the cluster is frozen; empty if it is not frozen.</param>
+/// <param name="DivergingShardIds">The shards whose leaders report members that differ from the frozen state.</param>
 /// <param name="UnheardShards">The number of shards whose leaders have not reported their members since the freeze.</param>
 /// <param name="Obstacles">Why the freeze cannot be ended without force; empty if it can.</param>
 internal sealed record SchedulingReport(
@@ -59,7 +59,7 @@ internal sealed record SchedulingReport(
     /// <summary>One pause.</summary>
     internal sealed record Pause(string Kind, long SinceUnixMs, string Reason)
     {
-        /// <summary>A sentence for people, without a full stop.</summary>
+        /// <summary>Describes the pause in a sentence without a full stop.</summary>
         public string Describe() => $"{Kind} has been paused since {Sheet.Time(SinceUnixMs)}{(Reason.Length == 0 ? "" : ": " + Reason)}";
     }
 }

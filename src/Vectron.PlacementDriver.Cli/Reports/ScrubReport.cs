@@ -7,10 +7,11 @@ using Vectron.PlacementDriver.Cli.Scrubbing;
 namespace Vectron.PlacementDriver.Cli.Reports;
 
 /// <summary>What a scrub found.</summary>
-/// <param name="DryRun">Whether it was asked to mark nothing.</param>
+/// <param name="DryRun">Whether this was a dry run, which marks no copies.</param>
 /// <param name="Shards">How many shards were scrubbed.</param>
 /// <param name="Copies">Every copy, in order of shard id.</param>
-/// <param name="MarkFailure">Why the driver did not mark some copies that lack vectors; null if it did, or was not asked.</param>
+/// <param name="MarkFailure">Why the driver failed to mark some incomplete copies; null if there was no
+/// failure.</param>
 internal sealed record ScrubReport(bool DryRun, int Shards, ImmutableArray<CopyResult> Copies, string? MarkFailure) : Report
 {
     private const int MaxShown = 10;
@@ -77,7 +78,8 @@ internal sealed record ScrubReport(bool DryRun, int Shards, ImmutableArray<CopyR
         }
     }
 
-    // A refill overwrites a worker's vectors, so it is advised only when every replica was read and a better one exists.
+    // A refill overwrites a worker's vectors, so recommend a refill only if every replica was read and a better replica
+    // exists.
     private IEnumerable<string> FindRemedies()
     {
         var replicas = Copies.Where(copy => !copy.SearchOnly).ToArray();

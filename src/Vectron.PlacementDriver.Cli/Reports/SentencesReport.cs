@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Cli.Reports;
 
 /// <summary>An answer in sentences, with the underlying numbers for scripts.</summary>
-/// <param name="Sentences">For people.</param>
+/// <param name="Sentences">The human-readable answer.</param>
 /// <param name="Answer">The driver's whole answer, as a type that <see cref="ReportJson"/> lists.</param>
 internal sealed record SentencesReport(ImmutableArray<string> Sentences, object Answer) : Report
 {
@@ -15,7 +15,7 @@ internal sealed record SentencesReport(ImmutableArray<string> Sentences, object 
 
     private ExitCode Code { get; init; } = ExitCode.Done;
 
-    /// <summary>Why a shard is where it is.</summary>
+    /// <summary>Creates the report that explains a shard's placement.</summary>
     public static SentencesReport Of(ExplainShardResponse answer) => new(
         [
             .. answer.Sentences,
@@ -25,7 +25,7 @@ internal sealed record SentencesReport(ImmutableArray<string> Sentences, object 
             answer.Revision,
             [.. answer.Decisions.Select(decision => new DecisionRow(decision.Decider, decision.Verdict, decision.Sentence))]));
 
-    /// <summary>Whether workers may stop; scripts can use the exit code.</summary>
+    /// <summary>Creates the report that says whether workers may stop. The exit code gives the same answer.</summary>
     public static SentencesReport Of(CanStopResponse answer) => new(
         [.. answer.Sentences],
         new CanStopAnswer(
@@ -54,7 +54,7 @@ internal sealed record SentencesReport(ImmutableArray<string> Sentences, object 
     /// <summary>The answer of <c>explain</c>.</summary>
     internal sealed record ExplainAnswer(long Revision, ImmutableArray<DecisionRow> Decisions);
 
-    /// <summary>What one decider says about a worker.</summary>
+    /// <summary>One decider's verdict on a worker.</summary>
     internal sealed record DecisionRow(string Decider, string Verdict, string Sentence);
 
     /// <summary>The answer of <c>can-stop</c>.</summary>

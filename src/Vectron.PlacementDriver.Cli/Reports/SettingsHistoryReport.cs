@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
-/// <summary>Who changed which setting when.</summary>
+/// <summary>The history of changes to the settings.</summary>
 internal sealed record SettingsHistoryReport(ImmutableArray<SettingsHistoryReport.RevisionRow> Revisions) : Report
 {
     /// <summary>Creates the report from a response.</summary>

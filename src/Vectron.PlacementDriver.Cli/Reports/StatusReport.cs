@@ -36,10 +36,10 @@ internal sealed record StatusReport(
     /// <summary>Risks that do not degrade the cluster.</summary>
     public ImmutableArray<string> Warnings { get; init; } = [];
 
-    /// <summary>The number of workers with each status, best first; empty if the node does not report it.</summary>
+    /// <summary>The number of workers with each status, best first; empty if the node reports no health.</summary>
     public ImmutableArray<StatusCount> WorkerHealth { get; init; } = [];
 
-    /// <summary>The number of shards with each status, best first; empty if the node does not report it.</summary>
+    /// <summary>The number of shards with each status, best first; empty if the node reports no health.</summary>
     public ImmutableArray<StatusCount> ShardHealth { get; init; } = [];
 
     /// <inheritdoc/>
@@ -50,7 +50,8 @@ internal sealed record StatusReport(
 
     /// <summary>Creates the report from a response.</summary>
     /// <param name="status">The response.</param>
-    /// <param name="unproven">Why the response is only what one node knows; null if the cluster confirmed it.</param>
+    /// <param name="unproven">Why the linearizable read failed, if the response is only one node's local state;
+    /// otherwise null.</param>
     public static StatusReport Of(GetClusterStatusResponse status, string? unproven = null)
     {
         var members = status.Nodes.Where(node => node.Member).ToArray();
@@ -77,7 +78,7 @@ internal sealed record StatusReport(
             status.Counts.LeaderlessShards,
             status.Counts.UnderReplicatedShards,
             status.Counts.RetiringShards,
-            Math.Max(1, status.FeatureLevel)) // Nodes of the first release do not report it.
+            Math.Max(1, status.FeatureLevel)) // Nodes of the first release do not report a feature level.
         {
             Warnings = status.Health is { } health
                 ? [.. health.Findings.Where(finding => !finding.Degrades).Select(finding => finding.Problem)]

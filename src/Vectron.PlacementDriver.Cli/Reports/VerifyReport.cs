@@ -6,13 +6,14 @@ using Vectron.PlacementDriver.Cli.Output;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
-/// <summary>Whether the cluster is sound.</summary>
+/// <summary>The result of <c>verify</c>.</summary>
 /// <param name="Revision">The newest revision that was checked.</param>
 /// <param name="Nodes">The nodes that returned their state.</param>
-/// <param name="EqualRevision">Whether all of them returned the same revision, so that every difference would show.</param>
-/// <param name="Collections">How many were checked.</param>
-/// <param name="Shards">How many were checked.</param>
-/// <param name="Workers">How many were checked.</param>
+/// <param name="EqualRevision">Whether all nodes returned the same revision. Only then is the comparison
+/// complete.</param>
+/// <param name="Collections">The number of collections checked.</param>
+/// <param name="Shards">The number of shards checked.</param>
+/// <param name="Workers">The number of workers checked.</param>
 /// <param name="Findings">What is wrong, worst first.</param>
 internal sealed record VerifyReport(
     long Revision, ImmutableArray<ulong> Nodes, bool EqualRevision, int Collections, int Shards, int Workers, ImmutableArray<DoctorFinding> Findings)

@@ -37,7 +37,7 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
 
     /// <summary>Creates the report from a cluster state.</summary>
     /// <param name="picture">The state.</param>
-    /// <param name="scheduling">Names the workers whose lists are too long.</param>
+    /// <param name="scheduling">Lists the workers whose assignment lists are too large to deliver.</param>
     public static WorkersReport Of(ClusterPicture picture, GetSchedulingResponse scheduling)
     {
         var leads = picture.Shards.Values.Where(shard => !shard.Retiring)
@@ -87,7 +87,7 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
 
     private static IEnumerable<string> ModesOf(WorkerView worker)
     {
-        // An older node sends only its one word for the worker.
+        // An older node reports no health, so show the worker's state instead.
         if (worker.Health.Length == 0)
         {
             yield return worker.State;
@@ -130,7 +130,10 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
 
     private static string Percent(double value) => string.Create(CultureInfo.InvariantCulture, $"{value:0}%");
 
-    /// <summary>One worker. <c>State</c> and <c>Healthy</c> are kept for existing scripts; new ones use <c>Health</c> and <c>Modes</c>.</summary>
+    /// <summary>
+    /// One worker. <c>State</c> and <c>Healthy</c> are kept for existing scripts; new scripts should use <c>Health</c>
+    /// and <c>Modes</c>.
+    /// </summary>
     internal sealed record WorkerRow(
         ulong WorkerId,
         string GrpcAddress,

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
 /// <summary>The copies of a collection's or a worker's shards, as the driver describes them.</summary>
 /// <param name="Revision">The revision of the first page.</param>
-/// <param name="Shards">In order of id.</param>
+/// <param name="Shards">The shards, in order of id.</param>
 internal sealed record CopyListing(long Revision, ImmutableArray<ShardCopies> Shards)
 {
     /// <summary>Reads all pages.</summary>
@@ -26,7 +26,7 @@ internal sealed record CopyListing(long Revision, ImmutableArray<ShardCopies> Sh
     }
 
     /// <summary>The copies on one worker.</summary>
-    /// <param name="workerId">An id that the driver has accepted.</param>
+    /// <param name="workerId">A worker id that the driver has already validated.</param>
     public IEnumerable<CopyDescription> CopiesOn(string workerId)
     {
         var id = ulong.Parse(workerId, CultureInfo.InvariantCulture);

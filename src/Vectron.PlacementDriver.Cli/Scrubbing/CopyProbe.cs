@@ -5,13 +5,16 @@ using WorkerService = Vectron.PlacementDriver.Protocol.Worker.V1.WorkerService;
 
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
-/// <summary>Reads one copy of a shard, and collects what a scrub finds there. After a failed call it reads nothing more.</summary>
+/// <summary>
+/// Reads one copy of a shard, and collects what a scrub finds there. After a failed call, the probe makes no further
+/// calls.
+/// </summary>
 internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerConnection worker)
 {
     /// <summary>The copy as the driver described it.</summary>
     public CopyDescription Copy => copy;
 
-    /// <summary>Why the copy could not be checked; null while it can.</summary>
+    /// <summary>Why the copy could not be checked; null if nothing has failed.</summary>
     public string? Failure { get; private set; } = copy.Obstacle.Length > 0 ? copy.Obstacle : null;
 
     /// <summary>Sampled vectors that the copy lacks.</summary>
@@ -22,14 +25,14 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
     /// </summary>
     public Evidence Stale { get; } = new();
 
-    /// <summary>How many vectors were looked for.</summary>
+    /// <summary>The number of sampled vectors that were checked in this copy.</summary>
     public int Sampled { get; set; }
 
     /// <summary>Whether any search of the copy has returned an id.</summary>
     public bool HasFoundAny { get; private set; }
 
-    /// <summary>Searches the copy: linearizably, unless it is search-only.</summary>
-    /// <returns>The ids, nearest first; none after a <see cref="Failure"/>.</returns>
+    /// <summary>Searches the copy. The search is linearizable unless the worker is search-only.</summary>
+    /// <returns>The ids, nearest first; empty after a <see cref="Failure"/>.</returns>
     public async Task<IReadOnlyList<string>> SearchAsync(IEnumerable<float> query, int k, CancellationToken cancellationToken)
     {
         var request = new SearchRequest { ShardId = shard.ShardId, ShardEpoch = shard.Epoch, Vector = { query }, K = k, Linearizable = !copy.SearchOnly };
@@ -39,7 +42,7 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
     }
 
     /// <summary>Reads a vector from a replica, linearizably.</summary>
-    /// <returns>Null if the replica lacks it, and after a <see cref="Failure"/>.</returns>
+    /// <returns>Null if the replica lacks the vector, or after a <see cref="Failure"/>.</returns>
     public async Task<Vector?> GetAsync(string id, CancellationToken cancellationToken)
     {
         var request = new GetVectorRequest { ShardId = shard.ShardId, ShardEpoch = shard.Epoch, Id = id };

@@ -8,14 +8,15 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// <param name="Address">The worker's gRPC address.</param>
 /// <param name="SearchOnly">Whether the worker only serves searches.</param>
 /// <param name="Status">The worst finding.</param>
-/// <param name="Sampled">How many vectors were looked for.</param>
-/// <param name="Missing">How many of them it lacks.</param>
+/// <param name="Sampled">The number of sampled vectors that were checked.</param>
+/// <param name="Missing">The number of sampled vectors that the copy lacks.</param>
 /// <param name="Stale">
-/// How many of them have a different value in this copy, or should have been deleted from it.
+/// The number of sampled vectors that have a different value in this copy, or should have been deleted from it.
 /// </param>
 /// <param name="Examples">Ids that prove the finding.</param>
-/// <param name="Failure">Why the check could not be completed; null if it was.</param>
-/// <param name="Marked">Whether the driver has a mark for it, from this scrub or an earlier one.</param>
+/// <param name="Failure">Why the check could not be completed; null if the check completed.</param>
+/// <param name="Marked">Whether the driver has marked the copy as lacking vectors, after this or an earlier
+/// scrub.</param>
 internal sealed record CopyResult(
     ulong ShardId,
     ulong WorkerId,

@@ -3,15 +3,15 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// <summary>What a scrub found on one copy.</summary>
 internal enum CopyStatus
 {
-    /// <summary>It has every sampled vector. That does not prove it complete.</summary>
+    /// <summary>The copy has every sampled vector. This does not prove that the copy is complete.</summary>
     Ok,
 
-    /// <summary>It lacks vectors that other replicas hold.</summary>
+    /// <summary>The copy lacks vectors that other replicas hold.</summary>
     Lacking,
 
-    /// <summary>It holds vectors that the other replicas have deleted or changed.</summary>
+    /// <summary>The copy holds vectors that the other replicas have deleted or changed.</summary>
     Stale,
 
-    /// <summary>It could not be read.</summary>
+    /// <summary>The copy could not be read.</summary>
     Unchecked,
 }

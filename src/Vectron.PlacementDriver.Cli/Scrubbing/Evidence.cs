@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
 /// <summary>
-/// Collects the sampled vectors that show one kind of difference in a copy. The first few are read again to rule out
-/// concurrent writes, and serve as proof. The rest are only counted.
+/// Collects the sampled vectors that show one kind of difference in a copy. The first few vectors are read again to
+/// rule out concurrent writes, and serve as proof. The rest are only counted.
 /// </summary>
 internal sealed class Evidence
 {
@@ -13,7 +13,7 @@ internal sealed class Evidence
     /// <summary>The number of vectors.</summary>
     public int Count { get; private set; }
 
-    /// <summary>The ids of the first ones.</summary>
+    /// <summary>The ids of the first few vectors.</summary>
     public IReadOnlyList<string> Examples => examples;
 
     /// <summary>Whether at least one difference was confirmed.</summary>

@@ -29,7 +29,7 @@ internal static class Scrubber
     }
 
     /// <summary>Compares the copies of each shard.</summary>
-    /// <returns>In the order of the shards and their copies.</returns>
+    /// <returns>One result per copy, in the order of the input.</returns>
     internal static async Task<ImmutableArray<CopyResult>> CompareAsync(
         ImmutableArray<ShardCopies> shards, ScrubOptions options, Action<int> report, CancellationToken cancellationToken)
     {
@@ -62,8 +62,8 @@ internal static class Scrubber
         }
     }
 
-    // Report the findings even if marking fails: they took a long time to collect, and tell the operator what to
-    // refill.
+    // Report the findings even if marking fails. They took a long time to collect, and the operator needs them to
+    // decide what to refill.
     private static async Task<ScrubReport> MarkAsync(PlacementDriverAdmin admin, ScrubReport report, CancellationToken cancellationToken)
     {
         var byWorker = report.Copies.Where(copy => copy.Status == CopyStatus.Lacking).GroupBy(copy => copy.WorkerId);

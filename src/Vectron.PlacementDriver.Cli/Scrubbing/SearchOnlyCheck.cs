@@ -2,10 +2,13 @@ using Vectron.PlacementDriver.Protocol.Worker.V1;
 
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
-/// <summary>Checks the copy on a search-only worker, which refuses <c>GetVector</c>, by searching for sampled vectors.</summary>
+/// <summary>
+/// Checks the copy on a search-only worker. Such a worker refuses <c>GetVector</c>, so this check searches for the
+/// sampled vectors instead.
+/// </summary>
 /// <remarks>
-/// Searches are approximate, and the copy lags behind its shard. So a vector counts as missing only if, for two
-/// seconds, a replica keeps returning it in its top 10 while the copy does not return it in its top 100.
+/// Searches are approximate, and the copy lags behind its shard. So a vector counts as missing only if it stays in a
+/// replica's top 10 results for two seconds and never appears in the copy's top 100.
 /// </remarks>
 internal static class SearchOnlyCheck
 {

@@ -12,8 +12,9 @@ internal static class ShardScrub
     /// <summary>The most ids that a worker returns for one segment of its index.</summary>
     public const int MaxResults = 100;
 
-    // Reads are linearizable, so a difference caused by concurrent writes disappears on the next read, unless the
-    // vector is written and deleted in step with the reads. That is very unlikely to happen this many times in a row.
+    // How often a difference is read before it counts. Reads are linearizable, so a difference caused by a concurrent
+    // write normally disappears on the next read. Concurrent writes are very unlikely to cause the same difference this
+    // many times in a row.
     private const int Readings = 16;
 
     private const int SearchOnlyVectorsPerSearch = 16;
@@ -58,7 +59,7 @@ internal static class ShardScrub
         return sample;
     }
 
-    // GetVector reads the store, but gateways search the index. A refill does not copy the index, so check it
+    // GetVector reads the store, but gateways search the index. A refill does not copy the index, so check the index
     // separately.
     private static async Task CheckIndexAsync(CopyProbe replica, Vector held, CancellationToken cancellationToken)
     {

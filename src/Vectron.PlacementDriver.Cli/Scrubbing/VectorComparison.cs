@@ -4,12 +4,12 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
 /// <summary>Compares the vectors that a shard's replicas return for one id.</summary>
 /// <remarks>
-/// If only some replicas hold a vector, either the others missed a write or these missed a delete. The vector counts as
-/// existing if a majority holds it. Otherwise the replicas that are proven complete vote. If none is proven, a single
-/// holder is enough.
+/// If only some replicas hold a vector, either the other replicas missed a write, or the holders missed a delete. The
+/// vector counts as existing if a majority holds it. Otherwise only the replicas that are proven to be complete get a
+/// vote. If no replica is proven to be complete, a single holder is enough.
 /// </remarks>
-/// <param name="Expected">The vector that every replica should hold; null if none should.</param>
-/// <param name="Lacking">The replicas that lack it.</param>
+/// <param name="Expected">The vector that every replica should hold; null if the vector should not exist.</param>
+/// <param name="Lacking">The replicas that lack the vector.</param>
 /// <param name="Stale">The replicas that hold a different value, or a deleted vector.</param>
 internal sealed record VectorComparison(Vector? Expected, IReadOnlyList<CopyProbe> Lacking, IReadOnlyList<CopyProbe> Stale)
 {
@@ -45,7 +45,8 @@ internal sealed record VectorComparison(Vector? Expected, IReadOnlyList<CopyProb
     }
 
     /// <summary>
-    /// Keeps only the differences that a later read confirms. None are kept if the vector has changed in between.
+    /// Keeps only the differences that a later read confirms. If the vector has changed between the reads, no
+    /// difference is kept.
     /// </summary>
     public VectorComparison Intersect(VectorComparison later) => Equals(Expected, later.Expected)
         ? new(Expected, [.. Lacking.Intersect(later.Lacking)], [.. Stale.Intersect(later.Stale)])

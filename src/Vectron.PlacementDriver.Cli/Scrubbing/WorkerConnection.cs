@@ -9,8 +9,8 @@ internal sealed class WorkerConnection : IDisposable
 {
     private const int Attempts = 3;
 
-    // Higher than the number of shards that are scrubbed in parallel, so that a single pause of a worker does not end
-    // its check.
+    // Higher than the number of shards that are scrubbed in parallel, so that one brief stall of a worker does not
+    // abort the check of that worker.
     private const int TimeoutsToGiveUp = 16;
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);

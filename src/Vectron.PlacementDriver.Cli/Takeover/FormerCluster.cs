@@ -24,7 +24,7 @@ internal sealed record FormerCluster(
     private const int FirstEnough = 1;
 
     /// <summary>
-    /// Finds a difference between two reads of the cluster, ignoring volatile data; null if there is none.
+    /// Finds a difference between two reads of the cluster, ignoring volatile data; null if the reads agree.
     /// </summary>
     public string? FindDifference(FormerCluster other)
     {

@@ -5,12 +5,15 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Cli.Takeover;
 
-/// <summary>Reads a running driver through ordinary client calls. Changes nothing, and never poses as a worker.</summary>
+/// <summary>
+/// Reads a running driver through ordinary client calls. It changes nothing, and never registers or sends heartbeats as
+/// a worker.
+/// </summary>
 internal static class FormerDriver
 {
     private const int MaxConcurrentCalls = 16;
 
-    // Used instead of a call for a collection without a live replica, because that call would only return UNAVAILABLE.
+    // The answer to assume for a collection without a live replica. The real call would only return UNAVAILABLE.
     private static readonly PlacementAnswer<ListWorkersForCollectionResponse> NoWorkers = new(new ListWorkersForCollectionResponse(), "", 0);
 
     /// <summary>Reads the cluster from one node.</summary>
@@ -46,7 +49,7 @@ internal static class FormerDriver
             unserved.ToImmutable());
     }
 
-    /// <summary>The unique id of a node's cluster; null if its driver has no such ids.</summary>
+    /// <summary>The unique id of a node's cluster; null if the old driver does not support cluster ids.</summary>
     /// <param name="address">host:port, plain text.</param>
     /// <param name="timeout">The timeout of the call.</param>
     /// <param name="cancellationToken">Cancels the calls.</param>

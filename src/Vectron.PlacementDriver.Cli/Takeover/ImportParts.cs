@@ -5,20 +5,21 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Cli.Takeover;
 
-/// <summary>Turns the cluster of another driver into the parts of an import.</summary>
+/// <summary>Splits another driver's cluster state into a series of import requests.</summary>
 internal static class ImportParts
 {
-    /// <summary>The highest id that can be taken over.</summary>
+    /// <summary>The highest id that can be imported.</summary>
     public const ulong HighestId = uint.MaxValue - (2UL << 20);
 
-    // Half of the allowed number, so that a part fits into a message even with the longest addresses.
+    // The maximum number of workers, rerankers and shards per part. It is half of the driver's limit, so that a part
+    // fits into a message even with the longest addresses.
     private const int MaxItems = 5_000;
 
-    /// <summary>Parses an id; null if it cannot be taken over.</summary>
+    /// <summary>Parses an id; null if the id is invalid or too large to import.</summary>
     public static ulong? IdOf(string text) =>
         ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var id) && id is >= 1 and <= HighestId ? id : null;
 
-    /// <summary>Creates the parts, in order; at least one.</summary>
+    /// <summary>Creates the parts, in order. There is always at least one part.</summary>
     /// <param name="cluster">The cluster, which must have no obstacles.</param>
     /// <param name="replicationFactor">The number of replicas that each shard should have.</param>
     /// <param name="source">The name of the other driver, for messages.</param>

@@ -25,7 +25,7 @@ internal sealed class TakeoverChecks
     }
 
     /// <summary>Checks a cluster.</summary>
-    /// <param name="cluster">What its driver reports.</param>
+    /// <param name="cluster">The cluster as the old driver reports it.</param>
     /// <param name="replicationFactor">The number of replicas that each shard should have.</param>
     /// <returns>The problems that prevent the import, and informational notes.</returns>
     public static (ImmutableArray<string> Obstacles, ImmutableArray<string> Notes) Run(FormerCluster cluster, int replicationFactor)
