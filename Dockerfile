@@ -1,19 +1,23 @@
-# Builds the placement driver, its command line (vectron-pd) and the simulator, and packs them without the SDK, for a user
-# without rights.
-FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
+# Compiles the placement driver and its command line (vectron-pd) to native programs, and adds the simulator. The image runs
+# without privileges.
+FROM mcr.microsoft.com/dotnet/sdk:10.0-noble-aot AS build
 WORKDIR /source
 COPY global.json Directory.Build.props .editorconfig ./
+COPY .ci/native .ci/
 COPY protos protos
 COPY src src
-# The lock files decide which packages are used; anything else fails the build.
-RUN dotnet publish src/Vectron.PlacementDriver.Server/Vectron.PlacementDriver.Server.csproj \
-        --configuration Release --output /app -p:RestoreLockedMode=true \
-    && dotnet publish src/Vectron.PlacementDriver.Cli/Vectron.PlacementDriver.Cli.csproj \
-        --configuration Release --output /app/cli -p:RestoreLockedMode=true \
-    && dotnet publish src/Vectron.PlacementDriver.Simulator/Vectron.PlacementDriver.Simulator.csproj \
-        --configuration Release --output /app/simulator -p:RestoreLockedMode=true
+# The commit that -version names, if given.
+ARG SourceRevisionId
+# The lock files decide which packages are used; anything else fails the build. The simulator brings its own .NET runtime.
+RUN bash .ci/native /native \
+    && mv /native/server /app \
+    && mv /native/cli /app/cli \
+    && dotnet restore src/Vectron.PlacementDriver.Simulator --locked-mode \
+    && dotnet publish src/Vectron.PlacementDriver.Simulator --configuration Release --self-contained --output /app/simulator \
+        -p:RunAnalyzers=false -p:DebugType=none
 
-FROM mcr.microsoft.com/dotnet/aspnet:10.0
+# Only the system libraries that native programs need, and a shell.
+FROM mcr.microsoft.com/dotnet/runtime-deps:10.0-noble
 # Named volumes take over the owner of the directory that they are mounted on.
 RUN groupadd --system --gid 10001 vectron \
     && useradd --system --uid 10001 --gid vectron --home-dir /data --no-create-home --shell /usr/sbin/nologin vectron \

@@ -200,7 +200,9 @@ internal sealed class LittleMemory : Fault
     {
         victim = ground.Nodes[random.Next(ground.Nodes.Length)].Process;
         await victim.KillAsync();
-        victim.Environment["DOTNET_GCHeapHardLimit"] = "0x2000000";
+
+        // 32 MiB, in hexadecimal. A native program ignores a value that starts with "0x".
+        victim.Environment["DOTNET_GCHeapHardLimit"] = "2000000";
         victim.Environment["DOTNET_GCConserveMemory"] = "9";
         victim.Start();
     }
