@@ -16,6 +16,9 @@ internal sealed class LargeRestart() : Scenario("large-restart", "memory and res
     private const double MaxMegabytes = 1_500;
     private const double MaxSeconds = 6;
 
+    // A small cluster never takes that snapshot, because its log replays quickly.
+    private static readonly TimeSpan SnapshotWait = TimeSpan.FromMinutes(1);
+
     /// <inheritdoc/>
     public override async Task RunAsync(ScenarioRun run)
     {
@@ -57,8 +60,14 @@ internal sealed class LargeRestart() : Scenario("large-restart", "memory and res
     {
         run.Say("waiting for a snapshot of everything");
         var filled = (await DescribeAsync()).LastIndex;
-        while ((await DescribeAsync()).SnapshotIndex < filled)
+        for (var watch = Stopwatch.StartNew(); (await DescribeAsync()).SnapshotIndex < filled;)
         {
+            if (watch.Elapsed > SnapshotWait)
+            {
+                run.Note("the node took no snapshot, so the restarts replayed its log");
+                return;
+            }
+
             await AllowAsync(run, node);
             await Task.Delay(TimeSpan.FromSeconds(1), run.Cancellation);
         }

@@ -24,7 +24,6 @@ internal static class ScenarioCatalog
         new Throughput("heartbeat-alone", "written heartbeats", One, Lab.Heartbeat, goal: 1.2),
         new Throughput("steady-heartbeat", "steady heartbeats", Many, lab => lab.LeadAllAsync(), goal: 3),
         new Failover(),
-        new LargeRestart(),
         new Planning(),
     ];
 
@@ -32,6 +31,7 @@ internal static class ScenarioCatalog
     public static IReadOnlyList<Scenario> All { get; } =
     [
         .. Table,
+        new LargeRestart(),
         new ReadOnLeader(), new ReadUnderWrites(), new ReadOnFollower(), new SteadyWorkers(), new HeartbeatGrowth(),
         new SnapshotPause(), new HungNode(), new LogGrowth(), new RollingRestart(), new Overload(),
         new Watchers(), new LocalRoutes(), new DistantNodes(), new Steady(),
