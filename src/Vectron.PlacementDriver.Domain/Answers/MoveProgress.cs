@@ -35,7 +35,7 @@ public sealed record MoveProgress(
             wanted.Length,
             completed,
             bytes,
-            left == 0 ? 0 : pace.Completed == 0 ? -1 : Math.Max(left * pace.ElapsedMs / pace.Completed, 1_000));
+            left == 0 ? 0 : pace.Completed == 0 || (moving.IsEmpty && !snapshot.Pauses.IsEmpty) ? -1 : Math.Max(left * pace.ElapsedMs / pace.Completed, 1_000));
     }
 
     /// <summary>Describes the progress in sentences.</summary>

@@ -21,8 +21,7 @@ internal static class RefusalSentences
         foreach (var worker in snapshot.Workers.Values)
         {
             var refusal = wait.Shard.IsHost(worker.Id) ? MessageCode.WorkersHavingShard.With()
-                : wait.NeighbourLimit is { } limit && Topology.CountNeighbours(snapshot, wait.Shard, worker.Location, wait.WorkerId).CompareTo(limit) >= 0
-                    ? MessageCode.WorkersTooClose.With()
+                : !Topology.IsBelow(snapshot, wait.Shard, worker.Location, wait.WorkerId, wait.NeighbourLimit) ? MessageCode.WorkersTooClose.With()
                 : DeciderChain.FindRefusal(new PlacementQuestion(context, worker, wait.Shard, wait.Kind, wait.WorkerId))?.Short;
             if (refusal is null)
             {

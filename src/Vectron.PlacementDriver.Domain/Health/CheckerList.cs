@@ -34,6 +34,7 @@ internal static class CheckerList
         new DiskChecker(),
         new ZoneSpreadChecker(),
         new RackSpreadChecker(),
+        new ZoneLayoutChecker(),
         new UnknownNameChecker(),
         new UnsteadyWorkerChecker(),
         new DrainedWorkerChecker(),

@@ -24,7 +24,7 @@ internal sealed class FindingBuilder(MovePlanning planning)
     {
         Violation[] found = [.. checker.Check(planning.Health)];
         var findings = found.Take(MaxFindingsPerChecker).Select(violation => ToFinding(checker, violation));
-        return found.Length <= MaxFindingsPerChecker ? findings : findings.Append(SummarizeRest(checker, found, "collection"));
+        return found.Length <= MaxFindingsPerChecker ? findings : findings.Append(SummarizeRest(checker, found, "case"));
     }
 
     public IEnumerable<Finding> Build(WorkerChecker checker)
@@ -79,13 +79,16 @@ internal sealed class FindingBuilder(MovePlanning planning)
     }
 
     private static Finding ToFinding(Checker checker, Violation violation) =>
-        new(checker.Name, violation.Severity, checker.Degrades, 1, [], [], violation.Problem, "", violation.Advice);
+        new(checker.Name, violation.Severity, checker.Degrades || violation.Degrades, 1, [], [], violation.Problem, "", violation.Advice);
 
     private static Finding SummarizeRest(Checker checker, Violation[] found, string what)
     {
         var rest = found[MaxFindingsPerChecker..];
         var problem = $"the check {checker.Name} also fails for {Wording.Count(rest.Length, "more " + what)}";
-        return ToFinding(checker, new Violation(rest.Max(one => one.Severity), problem, "fix the ones above, then check again")) with { Count = rest.Length };
+        return ToFinding(checker, new Violation(rest.Max(one => one.Severity), problem, "fix the ones above, then check again", rest.Any(one => one.Degrades))) with
+        {
+            Count = rest.Length,
+        };
     }
 
     private string FindOutlook(SchedulingKind kind, int moving, IEnumerable<Shard> shards, Func<Shard, Wait?> mend)
@@ -93,12 +96,14 @@ internal sealed class FindingBuilder(MovePlanning planning)
         var (waits, isPlanned) = (new List<Wait>(), false);
         foreach (var shard in shards.Where(shard => !shard.IsMoving).Take(MaxTriedShards))
         {
-            if (!planning.IsPlanned(shard) && mend(shard) is { } wait)
+            if (mend(shard) is { } wait)
             {
                 waits.Add(wait);
             }
-
-            isPlanned |= planning.IsPlanned(shard);
+            else
+            {
+                isPlanned = true;
+            }
         }
 
         var snapshot = planning.Snapshot;
@@ -108,11 +113,11 @@ internal sealed class FindingBuilder(MovePlanning planning)
             !isPlanned ? null
             : snapshot.Freeze is not null ? "Nothing moves while the cluster is frozen."
             : !snapshot.MaySchedule(kind) ? $"Moves are due, but an operator has paused {SchedulingName.Of(kind)}."
-            : snapshot.MovingShards.IsEmpty ? "Moves start next."
+            : snapshot.MovingShards.IsEmpty ? "The moves are about to start."
             : "Further moves start as the limits on concurrent moves allow.",
 
             // Report waits that need an operator before waits that end by themselves.
-            waits.Count == 0 ? null : Explain(waits.OrderBy(wait => wait.Reason is WaitReason.NotDeadYet or WaitReason.GracePeriod).First()),
+            waits.Count == 0 ? null : Explain(waits.OrderBy(wait => wait.Reason is WaitReason.NotDeadYet or WaitReason.GracePeriod || planning.IsPlanned(wait.Shard)).First()),
         ];
         return string.Join(' ', sentences.OfType<string>());
     }

@@ -78,20 +78,19 @@ internal sealed class Topology
     /// <param name="state">The state.</param>
     /// <param name="shard">The shard.</param>
     /// <param name="sourceId">The worker whose replica would leave.</param>
-    /// <param name="limit">Other replicas in the zone and in the rack. The zone is compared first.</param>
-    public bool HasPlaceBelow(IPlacementState state, Shard shard, ulong sourceId, (int InZone, int InRack) limit)
+    /// <param name="limit">Other replicas in the zone and in the rack. The zone is compared first. Null for no limit.</param>
+    public bool HasPlaceBelow(IPlacementState state, Shard shard, ulong sourceId, (int InZone, int InRack)? limit)
     {
         foreach (var racks in zones)
         {
             foreach (var (place, size) in racks)
             {
-                var neighbours = CountNeighbours(state, shard, place, sourceId);
-                if ((neighbours.InZone, 0).CompareTo(limit) >= 0)
+                if (limit is { } most && (CountNeighbours(state, shard, place, sourceId).InZone, 0).CompareTo(most) >= 0)
                 {
                     break;
                 }
 
-                if (neighbours.CompareTo(limit) < 0 && size > CountHolders(shard, place))
+                if (IsBelow(state, shard, place, sourceId, limit) && size > CountHolders(shard, place))
                 {
                     return true;
                 }
@@ -99,6 +98,22 @@ internal sealed class Topology
         }
 
         return false;
+    }
+
+    /// <summary>
+    /// Whether a replica at some place would have fewer neighbours than a limit. A worker that reports no zone or rack could be anywhere,
+    /// so it never counts as further away.
+    /// </summary>
+    public static bool IsBelow(IPlacementState state, Shard shard, WorkerLocation place, ulong sourceId, (int InZone, int InRack)? limit)
+    {
+        if (limit is not { } most)
+        {
+            return true;
+        }
+
+        var (inZone, inRack) = CountNeighbours(state, shard, place, sourceId);
+        return (place.Zone.Length > 0 || state.FindWorker(sourceId)?.Location.Zone is null or "")
+            && (inZone < most.InZone || (inZone == most.InZone && inRack < most.InRack && place.Rack.Length > 0));
     }
 
     private int CountHolders(Shard shard, WorkerLocation rack)

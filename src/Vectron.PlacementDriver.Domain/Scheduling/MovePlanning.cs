@@ -110,7 +110,7 @@ internal sealed class MovePlanning
 
         // Without this check, every shard that has nowhere to go would ask the deciders about every worker.
         if ((neighbourLimit is not null || Health.HasRules)
-            && !Health.WorkersFor(shard).Eligible.HasPlaceBelow(Snapshot, shard, sourceId, neighbourLimit ?? (int.MaxValue, 0)))
+            && !Health.WorkersFor(shard).Eligible.HasPlaceBelow(Snapshot, shard, sourceId, neighbourLimit))
         {
             return noTarget;
         }
@@ -127,9 +127,9 @@ internal sealed class MovePlanning
 
         bool MayTake(Candidate candidate)
         {
-            var verdict = neighbourLimit is { } limit && Topology.CountNeighbours(Snapshot, shard, candidate.Worker.Location, sourceId).CompareTo(limit) >= 0
-                ? Verdict.No
-                : Judge(candidate.Worker, shard, kind, sourceId);
+            var verdict = Topology.IsBelow(Snapshot, shard, candidate.Worker.Location, sourceId, neighbourLimit)
+                ? Judge(candidate.Worker, shard, kind, sourceId)
+                : Verdict.No;
             isThrottled |= verdict == Verdict.Throttle;
             return verdict == Verdict.Yes;
         }

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Tests.Moves;
 using Vectron.PlacementDriver.Domain.Workers;
@@ -33,7 +34,21 @@ public sealed class DiskTests
         fleet.Workers.Added.Should().Be(0);
         var finding = fleet.State.FindingOf("worker-disk-full")!;
         finding.WorkerIds.Should().Equal(1);
+        finding.Degrades.Should().BeTrue();
         finding.Outlook.Should().EndWith("No eligible worker: 3 already hold it, 1 has too little disk space.");
+    }
+
+    [Fact]
+    public void FullWorker_IsNotPromisedTheMovesOfADrain()
+    {
+        var fleet = new Fleet("a b c a b c").Create();
+        fleet.Workers.DiskOf = (id, _) => id is 1 or 4 ? 90_000 : 10_000;
+        fleet.Run(1);
+
+        fleet.Cluster.Do(new DrainWorker(2));
+
+        HealthReport.Of(fleet.State).Findings.Where(finding => finding.Check == "worker-disk-full")
+            .Should().HaveCount(2).And.OnlyContain(finding => finding.Outlook.StartsWith("Shard ", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -40,6 +40,20 @@ public sealed class SpreadTests
         fleet.Add("c").Run(20);
 
         fleet.Cluster.Worker(7).Shards.Should().HaveCount(8);
+        fleet.State.FindingOf("zone-layout")!.Problem.Should().StartWith("zone 'c' has only worker 7, but zone 'a' has 3 workers");
+    }
+
+    [Theory]
+    [InlineData("a a a b b b", "/")]
+    [InlineData("a/1 a/1 a/1 a/2 a/2 a/2", "a")]
+    public void WorkerWithoutAZoneOrRack_IsNotUsedToImproveTheSpread(string places, string unknown)
+    {
+        var fleet = new Fleet(places).Create();
+
+        fleet.Add(unknown).Run(20);
+
+        fleet.Cluster.Worker(7).Shards.Should().HaveCount(3, "it gets only its share");
+        (fleet.State.FindingOf("zone-layout")?.Problem).Should().Be(unknown == "/" ? "worker 7 reports no zone, but other workers do" : null);
     }
 
     [Fact]
@@ -48,7 +62,7 @@ public sealed class SpreadTests
         var fleet = new Fleet("a/1 a/1 a/1 a/1 a/1 a/1").Create();
 
         fleet.Add("a/2 a/3");
-        fleet.State.FindingOf("rack-spread")!.Should().BeEquivalentTo(new { Count = 8, Outlook = "Moves start next." });
+        fleet.State.FindingOf("rack-spread")!.Should().BeEquivalentTo(new { Count = 8, Outlook = "The moves are about to start." });
         fleet.Run(30);
 
         fleet.Shards.Should().OnlyContain(shard => shard.Replicas.Contains(7ul) && shard.Replicas.Contains(8ul));

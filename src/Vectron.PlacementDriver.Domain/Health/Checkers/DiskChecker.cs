@@ -16,6 +16,8 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// <remarks>These are balancing moves, so they go only to workers below the low-water mark and never crowd a zone or rack.</remarks>
 internal sealed class DiskChecker : WorkerChecker
 {
+    private const int CriticalMilliPercent = 95_000;
+
     public override string Name => "worker-disk-full";
 
     public override SchedulingKind? MendedBy => SchedulingKind.Rebalance;
@@ -24,7 +26,8 @@ internal sealed class DiskChecker : WorkerChecker
         ? new Violation(
             Severity.Warning,
             Sentence.Of($"the disk of {NameOf(worker)} is {worker.Load.DiskMilliPercent / 1000}% full, so it gets no new replicas"),
-            "add workers and rebalance, or give it a larger disk")
+            $"add workers and rebalance{(worker.Location.Zone.Length == 0 ? "" : $" (they may have to be in zone {QuotedText.Of(worker.Location.Zone)})")}, or give it a larger disk",
+            Degrades: worker.Load.DiskMilliPercent >= CriticalMilliPercent)
         : null;
 
     // Large replicas first, so that few have to move. But shards that would lose their last spare worker come last.
