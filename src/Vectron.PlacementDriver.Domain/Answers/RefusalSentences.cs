@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 internal static class RefusalSentences
 {
     /// <summary>Explains a wait for a target.</summary>
-    public static string Of(PlacementSnapshot snapshot, Wait wait) => Find(snapshot, wait) ?? "Other planned moves take the room that it needs.";
+    public static string Of(PlacementSnapshot snapshot, Wait wait) => Find(snapshot, wait) ?? "A worker may take it, but other moves come first.";
 
     /// <summary>Explains why no worker may take the replica; null if one may.</summary>
     public static string? Find(PlacementSnapshot snapshot, Wait wait)

@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
@@ -25,7 +26,8 @@ internal static class WaitSentences
             WaitReason.CutOff => Sentence.Of(
                 $"Worker {id} sends no heartbeats, but worker {MoveObstacle.FindWitness(snapshot, id)} still sees it as a leader. Restore its connection to the driver, or stop it."),
             WaitReason.GracePeriod => Sentence.Of(
-                $"It has only just regained its majority, so worker {id} gets time to return. Repair starts in {TimeUntil(snapshot, GracePeriod.FindEnd(snapshot, shard, id))}."),
+                $"It has only just regained its majority, so worker {id} gets time to return. ")
+                + (FindHold(snapshot, SchedulingKind.Repair) ?? $"Repair starts in {TimeUntil(snapshot, GracePeriod.FindEnd(snapshot, shard, id))}."),
             WaitReason.NotIntact when id != 0 => Sentence.Of($"The dead replica on worker {id} must be replaced first."),
             WaitReason.NotIntact => $"It must have exactly {Wording.Count(shard.ReplicationFactor, "replica")} first.",
             WaitReason.NeedsOperator => "A replica hangs or may lack vectors, and the driver does not replace running replicas.",
@@ -40,6 +42,12 @@ internal static class WaitSentences
         "Its members cannot change before it has elected a leader. "
         + Wording.AsSentence(ShardFounding.FindObstacle(snapshot, shard) ?? "most initial members are dead or never started it, so a new shard will replace it");
 
+    /// <summary>Says that a freeze or a pause stops a kind of move; null if neither does.</summary>
+    public static string? FindHold(PlacementSnapshot snapshot, SchedulingKind kind) =>
+        snapshot.Freeze is not null ? "Nothing moves while the cluster is frozen."
+        : snapshot.MaySchedule(kind) ? null
+        : $"No move starts while an operator has paused {SchedulingName.Of(kind)}.";
+
     private static string OfMissingReplica(PlacementSnapshot snapshot, Shard shard, Worker worker)
     {
         var cause = Sentence.Of($"Worker {worker.Id} {(worker.IsServing ? "does not run it" : worker.Healthy ? "is restarting" : "is silent")}. ");
@@ -51,6 +59,11 @@ internal static class WaitSentences
         if (RefusalSentences.Find(snapshot, new Wait(WaitReason.NoTarget, shard, worker.Id)) is { } noTarget)
         {
             return $"{cause}If it stays away, its replica cannot be replaced. {noTarget}";
+        }
+
+        if (FindHold(snapshot, SchedulingKind.Repair) is { } hold)
+        {
+            return cause + hold;
         }
 
         var due = HealthOf.DeadFromUnixMs(snapshot, shard, worker);

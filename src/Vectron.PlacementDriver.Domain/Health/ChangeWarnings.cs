@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Health.Checkers;
 using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
@@ -26,10 +27,11 @@ public static class ChangeWarnings
     [
         .. command switch
         {
-            DrainWorker drain => OfMoves(before, after, finding => finding.Check == new DrainChecker().Name && finding.WorkerIds.Contains(drain.WorkerId)),
+            DrainWorker drain => OfMoves(
+                before, after, SchedulingKind.Drain, planning => new FindingBuilder(planning).Build(new DrainChecker(), [planning.Snapshot.Workers[drain.WorkerId]])),
             UndrainWorker undrain => OfUndrain(after, undrain.WorkerId),
-            SetCollectionPlacement rule when after.FindCollection(rule.Name) is { } collection => OfRules(after, collection).Concat(OfMoves(
-                before, after, finding => finding.ShardIds.Any(id => after.Shards[id].Collection == rule.Name))),
+            SetCollectionPlacement rule when after.FindCollection(rule.Name) is { } collection =>
+                OfRules(after, collection).Concat(OfMoves(before, after, SchedulingKind.Rebalance, planning => FindUnmended(planning, collection))),
             CreateCollection creation when after.FindCollection(creation.Name) is { } collection => OfCreation(after, collection),
             _ => [],
         },
@@ -79,7 +81,7 @@ public static class ChangeWarnings
 
     // Compares both states as they will be after all planned moves, so that moves that were due anyway are not blamed
     // on the change.
-    private static IEnumerable<string> OfMoves(PlacementSnapshot before, PlacementSnapshot after, Func<Finding, bool> isRelated)
+    private static IEnumerable<string> OfMoves(PlacementSnapshot before, PlacementSnapshot after, SchedulingKind kind, Func<MovePlanning, IEnumerable<Finding>> findUnmended)
     {
         var (was, will) = (new HealthContext(PlacementForecast.Settle(before)), new HealthContext(PlacementForecast.Settle(after)));
         (Shard Old, Shard New)[] shards = [.. will.Shards.Select(shard => (Old: was.Snapshot.FindShard(shard.Id) ?? shard, New: shard))];
@@ -89,14 +91,23 @@ public static class ChangeWarnings
                 && Topology.CountMostTogether(will.Snapshot, one.New).CompareTo(Topology.CountMostTogether(was.Snapshot, one.Old)) > 0 ? Spread.Crowded
             : Spread.Unchanged,
             one => one.New);
-        var stuck = HealthReport.Of(will.Snapshot, checker => checker.MendedBy is not null).Findings.Where(isRelated);
+        var stuck = findUnmended(new MovePlanning(will.Snapshot, isLimited: false));
+        var hold = shards.Any(one => !one.New.Replicas.SequenceEqual(one.Old.Replicas)) ? WaitSentences.FindHold(after, kind) : null;
         return Describe(
                 shards.Where(one => one.New.Replicas.Length < one.Old.Replicas.Length).Select(one => one.New),
                 closer[Spread.Exposed],
                 closer[Spread.Crowded],
                 shards.Where(one => one.New.ReplicationFactor > 1 && !will.WorkersFor(one.New).HasSpare(one.New) && was.WorkersFor(one.Old).HasSpare(one.Old))
                     .Select(one => one.New))
-            .Concat(stuck.Select(finding => $"Moves cannot mend this yet: {finding.Problem}. {finding.Outlook}".TrimEnd()));
+            .Concat(stuck.Select(finding => $"Moves cannot mend this yet: {finding.Problem}. {finding.Outlook}".TrimEnd()))
+            .Concat(hold is null ? [] : [hold]);
+    }
+
+    private static IEnumerable<Finding> FindUnmended(MovePlanning planning, Collection collection)
+    {
+        ShardTally[] shards = [.. collection.Routes.ShardIds.Order().Select(id => ShardTally.Of(planning.Snapshot, planning.Snapshot.Shards[id]))];
+        return CheckerList.All.OfType<ShardChecker>().Where(checker => checker.MendedBy is not null).SelectMany(checker => new FindingBuilder(planning).Build(
+            checker, [.. shards.Where(tally => checker.IsViolated(planning.Health, tally)).Select(tally => tally.Shard.Id)]));
     }
 
     private static IEnumerable<string> Describe(IEnumerable<Shard> fewer, IEnumerable<Shard> exposed, IEnumerable<Shard> crowded, IEnumerable<Shard> withoutSpare)

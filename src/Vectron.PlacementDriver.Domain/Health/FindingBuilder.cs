@@ -27,11 +27,11 @@ internal sealed class FindingBuilder(MovePlanning planning)
         return found.Length <= MaxFindingsPerChecker ? findings : findings.Append(SummarizeRest(checker, found, "case"));
     }
 
-    public IEnumerable<Finding> Build(WorkerChecker checker)
+    public IEnumerable<Finding> Build(WorkerChecker checker, IEnumerable<Worker> workers)
     {
         (Worker Worker, Violation Violation)[] found =
         [
-            .. planning.Snapshot.Workers.Values.Select(worker => (Worker: worker, Violation: checker.Check(planning.Health, worker)!))
+            .. workers.Select(worker => (Worker: worker, Violation: checker.Check(planning.Health, worker)!))
                 .Where(one => one.Violation is not null)
                 .OrderByDescending(one => one.Violation.Severity),
         ];
@@ -111,8 +111,7 @@ internal sealed class FindingBuilder(MovePlanning planning)
         [
             moving == 0 ? null : $"{Wording.Count(moving, "move")} {(moving == 1 ? "is" : "are")} in progress.",
             !isPlanned ? null
-            : snapshot.Freeze is not null ? "Nothing moves while the cluster is frozen."
-            : !snapshot.MaySchedule(kind) ? $"Moves are due, but an operator has paused {SchedulingName.Of(kind)}."
+            : WaitSentences.FindHold(snapshot, kind) is { } hold ? hold
             : snapshot.MovingShards.IsEmpty ? "The moves are about to start."
             : "Further moves start as the limits on concurrent moves allow.",
 

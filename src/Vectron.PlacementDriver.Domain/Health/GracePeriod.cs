@@ -20,13 +20,17 @@ internal static class GracePeriod
     /// </returns>
     public static long FindEnd(IPlacementState state, Shard shard, ulong deadId)
     {
-        if (state.FeatureLevel < FeatureLevels.ReturningWorkers || state.FindWorker(deadId) is not { IsRetired: false })
+        if (state.FeatureLevel < FeatureLevels.ReturningWorkers || state.FindWorker(deadId) is not { IsRetired: false } dead)
         {
             return 0;
         }
 
+        // A replica that was already dead when an outage began gets no extra time. Otherwise a flapping member could delay repair forever.
+        var diedUnixMs = HealthOf.DeadFromUnixMs(state, shard, dead);
         var end = shard.Replicas
-            .Select(id => state.IsLive(shard, id) ? state.FindWorker(id)!.LastReturn?.GraceUntilUnixMs ?? 0 : long.MaxValue)
+            .Select(id => !state.IsLive(shard, id) ? long.MaxValue
+                : state.FindWorker(id)!.LastReturn is { } last && last.SilentFromUnixMs < diedUnixMs ? last.GraceUntilUnixMs
+                : 0)
             .Order()
             .ElementAt(shard.Replicas.Length / 2);
         return end > state.ClockUnixMs ? end : 0;

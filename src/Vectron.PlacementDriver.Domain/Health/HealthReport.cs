@@ -31,7 +31,7 @@ public sealed class HealthReport
         Findings = [.. checkers.SelectMany(checker => checker switch
         {
             ShardChecker ofShards => builder.Build(ofShards, Array.Find(violations, one => one.Checker == checker).ShardIds),
-            WorkerChecker ofWorkers => builder.Build(ofWorkers),
+            WorkerChecker ofWorkers => builder.Build(ofWorkers, snapshot.Workers.Values),
             _ => builder.Build((ClusterChecker)checker),
         }).OrderByDescending(finding => finding.Severity)];
     }

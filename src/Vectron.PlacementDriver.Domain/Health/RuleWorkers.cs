@@ -1,7 +1,9 @@
 using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Health;
 
@@ -10,6 +12,8 @@ internal sealed class RuleWorkers(PlacementContext context, CollectionPlacement 
 {
     private Topology? known;
     private Topology? eligible;
+    private Topology? steady;
+    private Topology? roomy;
 
     public CollectionPlacement Rules => rules;
 
@@ -21,6 +25,11 @@ internal sealed class RuleWorkers(PlacementContext context, CollectionPlacement 
     /// <summary>The matching workers that may get replicas now.</summary>
     public Topology Eligible => eligible ??= new(rules.Filter(context.Eligible));
 
+    /// <summary>The eligible workers, without those that would be rejected for a kind of move whatever the shard.</summary>
+    public Topology TargetsFor(MoveKind kind) => kind == MoveKind.Rebalance
+        ? roomy ??= Without(TargetsFor(MoveKind.Repair), worker => DiskSpaceDecider.IsTooFullToBalance(context, worker))
+        : steady ??= Without(Eligible, worker => worker.IsUnsteadyAt(context.State.ClockUnixMs));
+
     /// <summary>
     /// Whether some eligible worker was never a member of the shard, and so could replace a dead replica.
     /// </summary>
@@ -29,4 +38,7 @@ internal sealed class RuleWorkers(PlacementContext context, CollectionPlacement 
     public bool HasSpare(Shard shard, ulong exceptId = 0) =>
         Eligible.Count > shard.Replicas.Length + shard.FormerHosts.Length + 2
         || Eligible.Workers.Any(worker => worker.Id != exceptId && !shard.IsHost(worker.Id) && shard.Move?.TargetId != worker.Id && !shard.WasMember(worker.Id));
+
+    private static Topology Without(Topology all, Predicate<Worker> isExcluded) =>
+        all.Workers.RemoveAll(isExcluded) is var rest && rest.Length == all.Count ? all : new Topology(rest);
 }

@@ -21,6 +21,7 @@ internal sealed class MovePlanning
         Snapshot = snapshot;
         Context = new PlacementContext(snapshot, isLimited);
         Health = new HealthContext(snapshot, Context);
+        Targets = new TargetSearch(this);
     }
 
     public PlacementSnapshot Snapshot { get; }
@@ -28,6 +29,8 @@ internal sealed class MovePlanning
     public PlacementContext Context { get; }
 
     public HealthContext Health { get; }
+
+    public TargetSearch Targets { get; }
 
     /// <summary>The moves planned so far, most urgent first.</summary>
     public List<MoveStart> Moves { get; } = [];
@@ -42,7 +45,10 @@ internal sealed class MovePlanning
     /// Whether a concurrency limit delays a necessary move. Balancing then has to wait, because that move will change
     /// the balance.
     /// </summary>
-    public bool IsHeldBack { get; private set; }
+    public bool IsHeldBack => HeldBack > 0;
+
+    /// <summary>The number of wanted moves that limits hold back.</summary>
+    public int HeldBack { get; private set; }
 
     /// <summary>Whether no further balancing move may start. Balancing leaves room for moves that are necessary.</summary>
     public bool IsFullForBalance => Context.IsLimited && Context.InFlight.Total >= (Snapshot.Settings.MaxMoves + 1) / 2;
@@ -106,20 +112,12 @@ internal sealed class MovePlanning
             return wait;
         }
 
-        var noTarget = new Wait(WaitReason.NoTarget, shard, sourceId, kind) { NeighbourLimit = neighbourLimit };
-
-        // Without this check, every shard that has nowhere to go would ask the deciders about every worker.
-        if ((neighbourLimit is not null || Health.HasRules)
-            && !Health.WorkersFor(shard).Eligible.HasPlaceBelow(Snapshot, shard, sourceId, neighbourLimit))
-        {
-            return noTarget;
-        }
-
         var isThrottled = false;
         var closest = neighbourLimit == (1, 0) ? Apart.Zone : Apart.Worker;
-        if (Pool.FindBest(OthersOf(shard, sourceId), closest, donor: null, MayTake) is not { } target)
+        if (Targets.Find(shard, kind, sourceId, neighbourLimit, MayTake, accepts => Pool.FindBest(OthersOf(shard, sourceId), closest, donor: null, accepts))
+            is not { } target)
         {
-            return isThrottled ? HoldBack(shard) : noTarget;
+            return isThrottled ? HoldBack(shard) : new Wait(WaitReason.NoTarget, shard, sourceId, kind) { NeighbourLimit = neighbourLimit };
         }
 
         Add(shard, kind, sourceId, target, why);
@@ -209,7 +207,7 @@ internal sealed class MovePlanning
 
     private Wait HoldBack(Shard shard)
     {
-        IsHeldBack = true;
+        HeldBack++;
         return new Wait(WaitReason.Limit, shard);
     }
 

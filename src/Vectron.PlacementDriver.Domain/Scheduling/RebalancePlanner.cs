@@ -134,21 +134,28 @@ internal static class RebalancePlanner
 
     private static Candidate? FindTarget(MovePlanning planning, Shard shard, Candidate donor, ref bool isThrottled)
     {
-        var others = planning.OthersOf(shard, donor.Id);
-        var closest = others.Exists(other => other.Rack == donor.Rack) ? Apart.Worker
-            : others.Exists(other => other.Rack.Zone == donor.Rack.Zone) ? Apart.Rack
-            : Apart.Zone;
         Candidate? throttled = null;
-        var target = planning.Pool.FindBest(others, closest, donor, candidate =>
-        {
-            var verdict = planning.Judge(candidate.Worker, shard, MoveKind.Rebalance, donor.Id);
-            throttled ??= verdict == Verdict.Throttle ? candidate : null;
-            return verdict == Verdict.Yes;
-        });
+        var target = planning.Targets.Find(shard, MoveKind.Rebalance, donor.Id, neighbourLimit: null, MayTake, Search);
 
         // Wait for the best target instead of using a worse target now.
         var isTooEarly = throttled is not null && (target is null || throttled.CompareLoad(target) < 0);
         isThrottled |= isTooEarly;
         return isTooEarly ? null : target;
+
+        bool MayTake(Candidate candidate)
+        {
+            var verdict = donor.IsRelievedBy(candidate) ? planning.Judge(candidate.Worker, shard, MoveKind.Rebalance, donor.Id) : Verdict.No;
+            throttled ??= verdict == Verdict.Throttle ? candidate : null;
+            return verdict == Verdict.Yes;
+        }
+
+        Candidate? Search(Func<Candidate, bool> accepts)
+        {
+            var others = planning.OthersOf(shard, donor.Id);
+            var closest = others.Exists(other => other.Rack == donor.Rack) ? Apart.Worker
+                : others.Exists(other => other.Rack.Zone == donor.Rack.Zone) ? Apart.Rack
+                : Apart.Zone;
+            return planning.Pool.FindBest(others, closest, donor, accepts);
+        }
     }
 }

@@ -14,12 +14,13 @@ namespace Vectron.PlacementDriver.Domain.Workers;
 /// <param name="GraceUntilUnixMs">
 /// After a silence, repairs do not rely on the worker until this time. See <see cref="GracePeriod"/>.
 /// </param>
-public sealed record WorkerReturn(int Restarts, long UnsteadyUntilUnixMs, long GraceUntilUnixMs)
+/// <param name="SilentFromUnixMs">When that silence began.</param>
+public sealed record WorkerReturn(int Restarts, long UnsteadyUntilUnixMs, long GraceUntilUnixMs, long SilentFromUnixMs)
 {
     private const int UnsteadyRestarts = 3;
     private const long RestartWindowMs = 600_000;
 
-    private static readonly WorkerReturn None = new(0, 0, 0);
+    private static readonly WorkerReturn None = new(0, 0, 0, 0);
 
     /// <summary>Returns the updated record after a registration.</summary>
     /// <param name="state">The state.</param>
@@ -61,7 +62,10 @@ public sealed record WorkerReturn(int Restarts, long UnsteadyUntilUnixMs, long G
             return before.LastReturn;
         }
 
-        var last = before.LastReturn ?? None;
-        return last with { GraceUntilUnixMs = Math.Max(last.GraceUntilUnixMs, state.ClockUnixMs + Math.Min(silenceMs, state.Settings.SilenceUntilDownMs)) };
+        return (before.LastReturn ?? None) with
+        {
+            GraceUntilUnixMs = state.ClockUnixMs + Math.Min(silenceMs, state.Settings.SilenceUntilDownMs),
+            SilentFromUnixMs = before.LastHeartbeatUnixMs,
+        };
     }
 }

@@ -29,6 +29,8 @@ internal sealed class Planning() : Scenario("plan", "planning for 10,000 workers
             Measure(run, "100 draining workers", states.HundredDraining, MovePlanner.PlanWhole),
             Measure(run, "100 new workers", states.HundredNew, MovePlanner.PlanWhole),
             Measure(run, "a new zone", states.ZoneAdded, state => MovePlanner.Plan(state)),
+            Measure(run, "a new zone with one worker", states.TinyZoneAdded, state => MovePlanner.Plan(state)),
+            Measure(run, "full disks without a target", states.DisksFull, state => MovePlanner.Plan(state)),
             Measure(run, "new replicas might be empty", states.ZoneAddedWithoutProof, state => MovePlanner.Plan(state)),
             Measure(run, "`plan` command", states.Balanced, state => MovePlan.Next(state).Describe(state)),
             Measure(run, "`plan` command, 100 dead workers", states.HundredDead, state => MovePlan.Next(state).Describe(state)),

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Benchmarks.States;
@@ -19,9 +20,16 @@ internal sealed class PlannedStates
 
         // Otherwise no replica could be proven complete, and nothing would move.
         Balanced = Balanced with { Settings = Balanced.Settings with { TrustReplicas = 1 } };
-        OneDead = With(1, worker => worker with { Healthy = false, DownSinceUnixMs = 1 });
-        HundredDead = With(100, worker => worker with { Healthy = false, DownSinceUnixMs = 1 });
-        HundredDraining = With(100, worker => worker with { DrainingSinceUnixMs = 1 });
+        OneDead = MovePlan.Suppose(Balanced, [], Spread(1));
+        HundredDead = MovePlan.Suppose(Balanced, [], Spread(100));
+        HundredDraining = MovePlan.Suppose(Balanced, Spread(100), []);
+        DisksFull = Balanced with
+        {
+            Workers = Balanced.Workers.SetItems(Balanced.Workers.Values.Select(worker => KeyValuePair.Create(worker.Id, worker with
+            {
+                Load = worker.Load with { DiskMilliPercent = worker.Id % 5 == 0 ? 90_000 : 82_000 },
+            }))),
+        };
         HundredNew = Balanced with
         {
             Workers = Balanced.Workers.SetItems(Enumerable.Range(workers + 1, 100).Select(id => KeyValuePair.Create(
@@ -41,6 +49,7 @@ internal sealed class PlannedStates
             }))),
         };
         ZoneAddedWithoutProof = ZoneAdded with { Settings = ZoneAdded.Settings with { TrustReplicas = null } };
+        TinyZoneAdded = ZoneAdded with { Workers = ZoneAdded.Workers.Keys.Skip(workers + 1).Aggregate(ZoneAdded.Workers, (all, id) => all.Remove(id)) };
         Weighed = Weigh(_ => 1_000_000);
         HundredHeavy = Weigh(shard => shard % 100 == 0 ? 10_000_000 : 1_000_000);
     }
@@ -57,6 +66,9 @@ internal sealed class PlannedStates
     /// <summary>A hundred workers drain, 3,000 replicas.</summary>
     public PlacementSnapshot HundredDraining { get; }
 
+    /// <summary>Every fifth disk is full, and the other disks are too full to relieve it.</summary>
+    public PlacementSnapshot DisksFull { get; }
+
     /// <summary>A hundred workers joined and need 2,970 replicas.</summary>
     public PlacementSnapshot HundredNew { get; }
 
@@ -66,6 +78,9 @@ internal sealed class PlannedStates
     /// <summary>The same, but no shard may move, because new replicas might be empty.</summary>
     public PlacementSnapshot ZoneAddedWithoutProof { get; }
 
+    /// <summary>The third zone has one worker, so its limit on moves holds up all other shards.</summary>
+    public PlacementSnapshot TinyZoneAdded { get; }
+
     /// <summary>Every worker reports its replicas' loads, which are balanced.</summary>
     public PlacementSnapshot Weighed { get; }
 
@@ -73,12 +88,7 @@ internal sealed class PlannedStates
     public PlacementSnapshot HundredHeavy { get; }
 
     // Spread over the cluster, so that hardly any shard loses two replicas.
-    private PlacementSnapshot With(int count, Func<Worker, Worker> change) => Balanced with
-    {
-        Workers = Balanced.Workers.SetItems(Enumerable.Range(0, count)
-            .Select(i => Balanced.Workers[(ulong)((i * (workers / count)) + 1)])
-            .Select(worker => KeyValuePair.Create(worker.Id, change(worker)))),
-    };
+    private ulong[] Spread(int count) => [.. Enumerable.Range(0, count).Select(i => (ulong)((i * (workers / count)) + 1))];
 
     private PlacementSnapshot Weigh(Func<ulong, long> vectorsOf) => Balanced with
     {

@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
@@ -9,6 +10,15 @@ public sealed class ChangeWarningsTests
 {
     [Fact]
     public void Drain_ThatDoesNoHarm_HasNoWarning() => new Fleet("a b c a b c").Create().Change(new DrainWorker(1)).Should().BeEmpty();
+
+    [Fact]
+    public void Drain_WhileDrainsArePaused_SaysSo()
+    {
+        var fleet = new Fleet("a b c a b c").Create();
+        fleet.Cluster.Do(new PauseScheduling(SchedulingKind.Drain, ""));
+
+        fleet.Change(new DrainWorker(1)).Should().Equal("No move starts while an operator has paused drain.");
+    }
 
     [Fact]
     public void Drain_OfTheLastWorkerOfAZone_WarnsOfTheZone()

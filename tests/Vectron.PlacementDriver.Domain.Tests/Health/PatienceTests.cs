@@ -44,6 +44,33 @@ public sealed class PatienceTests
     }
 
     [Fact]
+    public void MemberThatFlaps_DoesNotDelayTheRepairOfAReplicaThatWasAlreadyDead()
+    {
+        var fleet = new Fleet("a a a").Create();
+        fleet.Stop(3);
+        fleet.Run(2);
+        fleet.Stop(2);
+        fleet.Run(2);
+
+        fleet.Start(2);
+        fleet.Add("a").Workers.Run(15_000);
+
+        fleet.State.MovingShards.Should().NotBeEmpty();
+    }
+
+    [Fact]
+    public void PausedRepair_IsNotPromised()
+    {
+        var fleet = new Fleet("a a a a").Create();
+        fleet.Cluster.Do(new PauseScheduling(SchedulingKind.Repair, ""));
+
+        fleet.Stop(1);
+        fleet.Workers.Run(40_000);
+
+        fleet.Progress().Should().Contain("Worker 1 is silent. No move starts while an operator has paused repair.").And.NotContain("disk-lost");
+    }
+
+    [Fact]
     public void LostDisk_IsReplacedWithoutAGracePeriod()
     {
         var fleet = new Fleet("a a a a").Create();

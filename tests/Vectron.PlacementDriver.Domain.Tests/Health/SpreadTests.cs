@@ -96,7 +96,7 @@ public sealed class SpreadTests
 
     [Theory]
     [InlineData(FeatureLevels.MendedPlacement - 1, "Shard 1 waits. Such moves start once all driver nodes are upgraded.")]
-    [InlineData(FeatureLevels.MendedPlacement, "Moves are due, but an operator has paused rebalance.")]
+    [InlineData(FeatureLevels.MendedPlacement, "No move starts while an operator has paused rebalance.")]
     public void MovesThatMayNotStart_AreExplained(int level, string outlook)
     {
         var fleet = new Fleet("a a b b", level).Create();

@@ -14,5 +14,7 @@ internal sealed class AtRiskChecker : ShardChecker
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Error,
         $"{Wording.Shards(shardIds, "loses its", "lose their")} majority if one more worker fails",
-        "bring the missing workers back before you stop another");
+        shardIds.All(id => context.Snapshot.Shards[id].ReplicationFactor == 2)
+            ? "a group of two needs both members: raise the replication factor to 3 with placement set"
+            : "bring the missing workers back before you stop another");
 }

@@ -17,6 +17,9 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// </remarks>
 internal abstract class SpreadChecker : ShardChecker
 {
+    // When limits hold back this many moves, the targets are busy, and the remaining shards can wait for a later plan.
+    private const int MaxHeldBack = 1_000;
+
     public override SchedulingKind? MendedBy => SchedulingKind.Rebalance;
 
     public override bool IsViolated(HealthContext context, in ShardTally tally) => IsCrowded(context, tally.Shard) && FindCrowded(context, tally.Shard).Any();
@@ -41,7 +44,7 @@ internal abstract class SpreadChecker : ShardChecker
 
     protected override IEnumerable<Shard> FindShardsToMend(MovePlanning planning) =>
         planning.Snapshot.FeatureLevel >= FeatureLevels.MendedPlacement && HasChoice(planning.Health.WorkersFor(CollectionPlacement.Anywhere).Eligible)
-            ? planning.Health.Shards.TakeWhile(_ => !planning.IsFullForBalance)
+            ? planning.Health.Shards.TakeWhile(_ => !planning.IsFullForBalance && planning.HeldBack < MaxHeldBack)
                 .Where(shard => IsCrowded(planning.Health, shard) && !CopyRule.NewReplicaMayBeEmpty(planning.Snapshot, shard))
                 .Where(shard => FindCrowded(planning.Health, shard).Any())
             : [];

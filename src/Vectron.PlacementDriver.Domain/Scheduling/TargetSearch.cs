@@ -1,0 +1,61 @@
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Shards;
+
+namespace Vectron.PlacementDriver.Domain.Scheduling;
+
+/// <summary>
+/// Finds the targets of one plan at a bounded cost. A search that fails asks the deciders about every worker, and in a large cluster
+/// thousands of shards can fail for the same reason.
+/// </summary>
+/// <remarks>
+/// After many rejections, a search first tries a small sample of the workers, and gives up if the deciders reject all of them. The sample
+/// changes with the clock, so a later plan finds a target that this plan missed.
+/// </remarks>
+internal sealed class TargetSearch(MovePlanning planning)
+{
+    private const int MaxRejections = 30_000;
+    private const int SampleSize = 4;
+
+    private int rejections;
+
+    /// <summary>Finds the best worker for a replica; null if there is none.</summary>
+    /// <param name="shard">The shard.</param>
+    /// <param name="kind">The kind of move.</param>
+    /// <param name="sourceId">The worker whose replica leaves; 0 for none.</param>
+    /// <param name="neighbourLimit">The target must have fewer other replicas in its zone and rack than this; null for any number.</param>
+    /// <param name="accepts">Whether a worker is acceptable.</param>
+    /// <param name="search">Runs the full search with the given test.</param>
+    public Candidate? Find(
+        Shard shard,
+        MoveKind kind,
+        ulong sourceId,
+        (int InZone, int InRack)? neighbourLimit,
+        Func<Candidate, bool> accepts,
+        Func<Func<Candidate, bool>, Candidate?> search)
+    {
+        var open = planning.Health.WorkersFor(shard).TargetsFor(kind);
+        return !open.HasPlaceBelow(planning.Snapshot, shard, sourceId, neighbourLimit) || (rejections >= MaxRejections && !AcceptsSample(shard, open, accepts))
+            ? null
+            : search(candidate =>
+            {
+                var isAccepted = accepts(candidate);
+                rejections += isAccepted || rejections >= MaxRejections ? 0 : 1;
+                return isAccepted;
+            });
+    }
+
+    private bool AcceptsSample(Shard shard, Topology open, Func<Candidate, bool> accepts)
+    {
+        var first = (shard.Id + (ulong)(planning.Snapshot.ClockUnixMs / 1000)) * SampleSize;
+        for (var i = 0u; i < Math.Min(SampleSize, open.Count); i++)
+        {
+            if (accepts(planning.Pool.Find(open.Workers[(int)((first + i) % (ulong)open.Count)].Id)!))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+}
