@@ -40,8 +40,13 @@ public static class ChangeWarnings
     /// <summary>
     /// Returns a warning if the rules allow fewer workers than the replication factor; otherwise null.
     /// </summary>
-    public static string? FindTooFewWorkers(PlacementSnapshot snapshot, CollectionPlacement rules, int factor) =>
-        NarrowRuleChecker.Describe(new HealthContext(snapshot), rules, factor);
+    public static string? FindTooFewWorkers(PlacementSnapshot snapshot, CollectionPlacement rules, int factor)
+    {
+        var context = new HealthContext(snapshot);
+        return NarrowRuleChecker.Describe(context, rules, factor) is { } problem
+            ? string.Join("; ", UnknownNameChecker.Describe(rules, UnknownNameChecker.FindNames(context)).Prepend(problem))
+            : null;
+    }
 
     private static IEnumerable<string> OfRules(PlacementSnapshot snapshot, Collection collection)
     {

@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
@@ -38,6 +39,7 @@ internal sealed class Planning() : Scenario("plan", "planning for 10,000 workers
             Measure(run, "health report", states.HundredDead, HealthReport.Of),
         ];
         var slowest = cases.MaxBy(figure => figure.Value)!;
+        _ = Measure(run, "warnings for a drain (no goal)", states.HundredDraining, state => ChangeWarnings.Of(new DrainWorker(1), states.Balanced, state));
         run.Keep(slowest with { Name = $"{Description}, slowest case ({slowest.Name})" });
         return Task.CompletedTask;
     }

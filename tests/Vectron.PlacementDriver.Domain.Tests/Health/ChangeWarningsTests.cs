@@ -81,6 +81,20 @@ public sealed class ChangeWarningsTests
     }
 
     [Fact]
+    public void Refusal_OfAMisspeltZone_NamesTheKnownZones() =>
+        ChangeWarnings.FindTooFewWorkers(new Fleet("a b c").State, new CollectionPlacement([], ["A"], []), factor: 3).Should().Be(
+            "no worker satisfies the rules, but each shard needs 3 replicas; no worker is in zone 'A' (known zones: 'a', 'b', 'c')");
+
+    [Fact]
+    public void Drain_OfAWorkerWithOnlyDeletedShards_HasNoWarning()
+    {
+        var fleet = new Fleet("a b c").Create();
+        fleet.Cluster.Delete("docs");
+
+        fleet.Change(new DrainWorker(1)).Should().BeEmpty();
+    }
+
+    [Fact]
     public void MoreReplicas_ThatStillSurviveAZone_HaveNoWarning() => new Fleet("a b c a b c").Create()
         .Change(new SetCollectionPlacement("docs", 5, CollectionPlacement.Anywhere, Forced: false)).Should().BeEmpty();
 

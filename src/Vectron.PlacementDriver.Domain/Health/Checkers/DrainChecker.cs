@@ -16,10 +16,10 @@ internal sealed class DrainChecker : WorkerChecker
 
     public override SchedulingKind? MendedBy => SchedulingKind.Drain;
 
-    public override Violation? Check(HealthContext context, Worker worker) => IsDraining(worker) && !worker.Shards.IsEmpty
+    public override Violation? Check(HealthContext context, Worker worker) => IsDraining(worker) && worker.Shards.Count - worker.RetiringShards.Count is > 0 and var replicas
         ? new Violation(
             Severity.Warning,
-            $"{NameOf(worker)} is draining and still holds {Wording.Count(worker.Shards.Count, "replica")}",
+            $"{NameOf(worker)} is draining and still holds {Wording.Count(replicas, "replica")}",
             Sentence.Of($"keep it running until it is empty; worker undrain {worker.Id} stops the drain"))
         : null;
 
