@@ -60,13 +60,13 @@ internal sealed class PlannedStates
     /// <summary>One worker died.</summary>
     public PlacementSnapshot OneDead { get; }
 
-    /// <summary>A hundred workers died, 3,000 replicas.</summary>
+    /// <summary>100 workers with 3,000 replicas have died.</summary>
     public PlacementSnapshot HundredDead { get; }
 
-    /// <summary>A hundred workers drain, 3,000 replicas.</summary>
+    /// <summary>100 workers with 3,000 replicas are draining.</summary>
     public PlacementSnapshot HundredDraining { get; }
 
-    /// <summary>Every fifth disk is full, and the other disks are too full to relieve it.</summary>
+    /// <summary>Every fifth disk is full, and the other disks are too full to take replicas from those disks.</summary>
     public PlacementSnapshot DisksFull { get; }
 
     /// <summary>A hundred workers joined and need 2,970 replicas.</summary>
@@ -75,10 +75,10 @@ internal sealed class PlannedStates
     /// <summary>A hundred workers joined in a third zone, so every shard has to move a replica.</summary>
     public PlacementSnapshot ZoneAdded { get; }
 
-    /// <summary>The same, but no shard may move, because new replicas might be empty.</summary>
+    /// <summary>Like <see cref="ZoneAdded"/>, but no shard may move, because new replicas might be empty.</summary>
     public PlacementSnapshot ZoneAddedWithoutProof { get; }
 
-    /// <summary>The third zone has one worker, so its limit on moves holds up all other shards.</summary>
+    /// <summary>The third zone has one worker, so the move limit of that worker blocks all other shards.</summary>
     public PlacementSnapshot TinyZoneAdded { get; }
 
     /// <summary>Every worker reports its replicas' loads, which are balanced.</summary>
@@ -87,7 +87,7 @@ internal sealed class PlannedStates
     /// <summary>Every hundredth shard is ten times as heavy as the others.</summary>
     public PlacementSnapshot HundredHeavy { get; }
 
-    // Spread over the cluster, so that hardly any shard loses two replicas.
+    // Changes workers that are spread over the cluster, so that hardly any shard loses two replicas.
     private ulong[] Spread(int count) => [.. Enumerable.Range(0, count).Select(i => (ulong)((i * (workers / count)) + 1))];
 
     private PlacementSnapshot Weigh(Func<ulong, long> vectorsOf) => Balanced with

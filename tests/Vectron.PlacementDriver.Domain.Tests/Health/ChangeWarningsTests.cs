@@ -5,14 +5,16 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
 
-/// <summary>The warnings for drains, undrains, rules and creations.</summary>
+/// <summary>
+/// Tests the warnings for draining or undraining a worker, changing placement rules and creating a collection.
+/// </summary>
 public sealed class ChangeWarningsTests
 {
     [Fact]
-    public void Drain_ThatDoesNoHarm_HasNoWarning() => new Fleet("a b c a b c").Create().Change(new DrainWorker(1)).Should().BeEmpty();
+    public void Drain_WithoutRisk_HasNoWarning() => new Fleet("a b c a b c").Create().Change(new DrainWorker(1)).Should().BeEmpty();
 
     [Fact]
-    public void Drain_WhileDrainsArePaused_SaysSo()
+    public void Drain_WhileDrainsArePaused_ReportsThePause()
     {
         var fleet = new Fleet("a b c a b c").Create();
         fleet.Cluster.Do(new PauseScheduling(SchedulingKind.Drain, ""));
@@ -21,7 +23,7 @@ public sealed class ChangeWarningsTests
     }
 
     [Fact]
-    public void Drain_OfTheLastWorkerOfAZone_WarnsOfTheZone()
+    public void Drain_OfTheLastWorkerOfAZone_WarnsOfPoorZoneSpread()
     {
         var fleet = new Fleet("a b c a b").Create();
 
@@ -29,11 +31,11 @@ public sealed class ChangeWarningsTests
             "8 shards (1, 2, 3, 4, 5 and 3 more) will have so many replicas in one zone that its failure stops writes.");
 
         fleet.Run(20);
-        fleet.Shards.Should().OnlyContain(shard => fleet.CountZones(shard) == 2, "the warning comes true");
+        fleet.Shards.Should().OnlyContain(shard => fleet.CountZones(shard) == 2, "the shards end up in two zones, as the warning predicted");
     }
 
     [Fact]
-    public void DrainAndUndrain_ThatUseTheLastSpare_Warn_AndTheClusterStaysHealthy()
+    public void DrainAndUndrain_ThatUseTheLastSpareWorker_WarnButKeepTheClusterHealthy()
     {
         var fleet = new Fleet("a a a a").Create();
 
@@ -55,7 +57,7 @@ public sealed class ChangeWarningsTests
     [InlineData("", "", "east-3", 3, "8 shards * will have so many replicas in one zone that its failure stops writes.")]
     [InlineData("", "", "", 7, "Only 6 workers satisfy the rules, but each shard needs 7 replicas.")]
     [InlineData("", "", "", 1, "8 shards * will have only 1 replica.")]
-    public void Rule_ThatLeavesShardsWorseOff_Warns(string require, string use, string avoid, int factor, string expected)
+    public void Rule_ThatReducesFaultTolerance_Warns(string require, string use, string avoid, int factor, string expected)
     {
         var fleet = new Fleet("east-1 east-2 east-3 east-1 east-2 east-3").Create();
 
@@ -67,7 +69,7 @@ public sealed class ChangeWarningsTests
     }
 
     [Fact]
-    public void Rule_ThatNoWorkerSatisfies_StaysInTheReport_AndExplainsTheMissingRepair()
+    public void Rule_ThatNoWorkerSatisfies_IsReportedAsTheReasonForTheBlockedRepair()
     {
         var fleet = new Fleet("a b c a b c").Create();
         fleet.Change(new SetCollectionPlacement("docs", 3, new CollectionPlacement([], ["A"], []), Forced: false));
@@ -95,7 +97,7 @@ public sealed class ChangeWarningsTests
     }
 
     [Fact]
-    public void MoreReplicas_ThatStillSurviveAZone_HaveNoWarning() => new Fleet("a b c a b c").Create()
+    public void MoreReplicas_ThatStillSurviveAZoneFailure_HaveNoWarning() => new Fleet("a b c a b c").Create()
         .Change(new SetCollectionPlacement("docs", 5, CollectionPlacement.Anywhere, Forced: false)).Should().BeEmpty();
 
     [Theory]
@@ -103,7 +105,7 @@ public sealed class ChangeWarningsTests
     [InlineData("a a a", "8 shards * will have no spare worker*")]
     [InlineData("a a", "8 shards * will have only 2 replicas.")]
     [InlineData("a a b b", "8 shards * will have so many replicas in one zone*")]
-    public void Creation_WarnsOfWhatTheClusterCannotOffer(string places, string? expected)
+    public void Creation_WithTooFewWorkersOrZones_Warns(string places, string? expected)
     {
         var warnings = new Fleet(places).Change(new CreateCollection("docs", 4, Distance.Cosine));
 

@@ -5,11 +5,11 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
 
-/// <summary>Full disks, and the disk space that moves need.</summary>
+/// <summary>Tests how placement handles full disks and the disk space that moves need.</summary>
 public sealed class DiskTests
 {
     [Fact]
-    public void FullWorker_GivesAwayJustEnough_AndIsNotRefilled()
+    public void FullWorker_MovesOutJustEnoughReplicasAndIsNotRefilled()
     {
         var fleet = new Fleet("a a a a a a").Create().Create("more");
         fleet.Cluster.Worker(1).Shards.Should().HaveCount(8);
@@ -39,7 +39,7 @@ public sealed class DiskTests
     }
 
     [Fact]
-    public void FullWorker_IsNotPromisedTheMovesOfADrain()
+    public void FullWorker_OutlookIgnoresTheMovesOfAnotherWorkersDrain()
     {
         var fleet = new Fleet("a b c a b c").Create();
         fleet.Workers.DiskOf = (id, _) => id is 1 or 4 ? 90_000 : 10_000;
@@ -71,7 +71,7 @@ public sealed class DiskTests
     }
 
     [Fact]
-    public void Repair_IsOnlyDelayedByASizeThatIsEstimated()
+    public void Repair_WithAnEstimatedReplicaSize_IsDelayedButNotBlocked()
     {
         // Other files use most of each disk, so every replica looks huge.
         var fleet = new Fleet("a a a a").Create();

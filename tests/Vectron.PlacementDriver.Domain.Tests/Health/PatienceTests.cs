@@ -6,13 +6,13 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
 
-/// <summary>Workers that return or keep restarting, and the waits that they cause.</summary>
+/// <summary>Tests how long the driver waits for workers that return after an outage or keep restarting.</summary>
 public sealed class PatienceTests
 {
     [Theory]
     [InlineData(FeatureLevels.ReturningWorkers, false)]
     [InlineData(FeatureLevels.ReturningWorkers - 1, true)]
-    public void WorkersThatBootALittleLater_KeepTheirReplicas(int level, bool losesReplicas)
+    public void WorkersThatStartSlightlyLateAfterAnOutage_KeepTheirReplicas(int level, bool losesReplicas)
     {
         var fleet = new Fleet("a a a a a a", level).Create();
         fleet.Stop(1, 2, 3, 4, 5, 6);
@@ -59,7 +59,7 @@ public sealed class PatienceTests
     }
 
     [Fact]
-    public void PausedRepair_IsNotPromised()
+    public void PausedRepair_IsNotReportedAsUpcoming()
     {
         var fleet = new Fleet("a a a a").Create();
         fleet.Cluster.Do(new PauseScheduling(SchedulingKind.Repair, ""));
@@ -101,7 +101,7 @@ public sealed class PatienceTests
     }
 
     [Fact]
-    public void WorkerThatKeepsRestarting_GetsNoReplicasUntilItHasSettled()
+    public void WorkerThatKeepsRestarting_GetsNoReplicasUntilItIsStable()
     {
         var fleet = new Fleet("a a a a").Create();
         fleet.Cluster.Do(new PauseScheduling(SchedulingKind.Rebalance, ""));
@@ -134,7 +134,7 @@ public sealed class PatienceTests
     }
 
     [Fact]
-    public void RestartsInMaintenance_AndRetriedRegistrations_DoNotCount()
+    public void RestartsInMaintenanceAndRetriedRegistrations_DoNotMakeAWorkerUnsteady()
     {
         var fleet = new Fleet("a a a");
         fleet.Cluster.Do(new SetWorkerMaintenance(1, fleet.Cluster.UnixMs + (30 * Fleet.Minute)));
@@ -146,7 +146,7 @@ public sealed class PatienceTests
     }
 
     [Fact]
-    public void Progress_IsEstimatedFromTheTimeThatTheMovesHaveTaken()
+    public void Progress_IsEstimatedFromTheDurationOfCompletedMoves()
     {
         var fleet = new Fleet("a a a a a a").Create().Create("more");
         fleet.Cluster.Do(new UpdateSettings([new SettingValue("max_moves", 1)]));
@@ -173,7 +173,8 @@ public sealed class PatienceTests
         }
     }
 
-    // Each run lasts longer than the down time, so a fixed waiting time would end between two restarts.
+    // The worker stays up for longer than the down timeout between restarts, so a fixed waiting time would expire
+    // before the next restart.
     private static void RestartOften(Fleet fleet, ulong id)
     {
         for (var i = 0; i < 3; i++)

@@ -6,11 +6,11 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
 
-/// <summary>Shards with too many replicas in one zone or rack.</summary>
+/// <summary>Tests shards that have too many replicas in one zone or rack.</summary>
 public sealed class SpreadTests
 {
     [Fact]
-    public void ZoneThatReturns_IsReportedWhileOnlyFormerMembersAreThere_AndMendedWithNewWorkers()
+    public void ZoneThatReturnsWithOnlyFormerMembers_IsReportedUntilNewWorkersFixTheSpread()
     {
         var fleet = new Fleet("a b c a b").Create();
         fleet.Stop(3);
@@ -35,7 +35,7 @@ public sealed class SpreadTests
     public void NewZone_GetsOneReplicaOfEachShard_EvenIfThatIsUnbalanced()
     {
         var fleet = new Fleet("a a a b b b").Create();
-        fleet.State.FindingOf("zone-spread").Should().BeNull("two zones allow nothing better");
+        fleet.State.FindingOf("zone-spread").Should().BeNull("no better spread is possible with two zones");
 
         fleet.Add("c").Run(20);
 
@@ -57,7 +57,7 @@ public sealed class SpreadTests
     }
 
     [Fact]
-    public void NewRacks_TakeReplicasThatSharedARack()
+    public void NewRacks_ReceiveReplicasThatSharedARack()
     {
         var fleet = new Fleet("a/1 a/1 a/1 a/1 a/1 a/1").Create();
 
@@ -70,7 +70,7 @@ public sealed class SpreadTests
     }
 
     [Fact]
-    public void ZoneThatTheRulesExclude_IsNoReasonToMove()
+    public void ZoneThatTheRulesExclude_CausesNoMoves()
     {
         var fleet = new Fleet("a a b b").Create();
         fleet.Change(new SetCollectionPlacement("docs", 3, new CollectionPlacement([], [], ["c"]), Forced: false));
@@ -82,7 +82,7 @@ public sealed class SpreadTests
     }
 
     [Fact]
-    public void ShardWhoseNewReplicaMightBeEmpty_IsReportedAndStays()
+    public void ShardWhoseNewReplicaMightBeEmpty_IsReportedAndNotMoved()
     {
         var fleet = new Fleet("a a b b").Create();
         fleet.Cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));

@@ -4,13 +4,13 @@ using Vectron.PlacementDriver.Domain.Scheduling;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
 
-/// <summary>The cost of searches that find no target.</summary>
+/// <summary>Tests the cost of searches that find no target.</summary>
 public sealed class TargetSearchTests
 {
     private readonly PlacementSnapshot state = new Fleet(string.Join(' ', Enumerable.Repeat("a", 100))).Create().State;
 
     [Fact]
-    public void ManyFailingSearches_AskAboutFewWorkers()
+    public void ManyFailingSearches_EvaluateFewWorkers()
     {
         var planning = new MovePlanning(state, isLimited: true);
         var questions = 0;
