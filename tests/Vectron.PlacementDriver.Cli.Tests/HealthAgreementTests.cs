@@ -99,8 +99,8 @@ public sealed partial class HealthAgreementTests : IAsyncLifetime, IDisposable
         status.GetProperty("leaderlessShards").GetInt32().Should().Be(leaderless.Length);
         status.GetProperty("shardHealth").EnumerateArray().ToDictionary(one => Text(one, "status"), one => one.GetProperty("count").GetInt32())
             .Should().Equal(ShardCounts);
-        status.GetProperty("problems").EnumerateArray().Concat(status.GetProperty("warnings").EnumerateArray()).Select(text => WithoutAge(text.GetString()!))
-            .Should().BeEquivalentTo(findings.Select(finding => WithoutAge(Text(finding, "what"))));
+        status.GetProperty("findings").EnumerateArray().Select(finding => Describe(finding, "what"))
+            .Should().Equal(findings.Select(finding => Describe(finding, "what")));
         (await scene.RunAsync("status")).Output.Should().Contain("6 (5 up, 1 down)").And.Contain($"{Damaged.Length} with too few replicas");
     }
 
@@ -137,8 +137,8 @@ public sealed partial class HealthAgreementTests : IAsyncLifetime, IDisposable
         var health = page.GetProperty("health");
 
         health.GetProperty("shards").EnumerateObject().ToDictionary(one => one.Name, one => one.Value.GetInt32()).Should().Equal(ShardCounts);
-        health.GetProperty("findings").EnumerateArray().Select(finding => WithoutAge(Text(finding, "problem")))
-            .Should().Equal(findings.Select(finding => WithoutAge(Text(finding, "what"))));
+        health.GetProperty("findings").EnumerateArray().Select(finding => Describe(finding, "problem"))
+            .Should().Equal(findings.Select(finding => Describe(finding, "what")));
         page.GetProperty("shards").EnumerateArray().Select(shard => Text(shard, "h")).Should().Equal(expected.Values.Select(shard => shard.Status));
         page.GetProperty("workers").EnumerateArray().Select(worker => Text(worker, "health")).Should().Equal("up", "up", "up", "up", "up", "down");
 
@@ -166,8 +166,8 @@ public sealed partial class HealthAgreementTests : IAsyncLifetime, IDisposable
             CultureInfo.InvariantCulture);
     }
 
-    // The cluster's clock may advance between two views.
-    private static string WithoutAge(string text) => Age().Replace(text, "");
+    // Leaves out the age, because the cluster's clock may advance between two views.
+    private static string Describe(JsonElement finding, string text) => $"{Text(finding, "severity")}: {Age().Replace(Text(finding, text), "")}";
 
     [GeneratedRegex("(?<=no heartbeat for ).*(?= and holds)")]
     private static partial Regex Age();

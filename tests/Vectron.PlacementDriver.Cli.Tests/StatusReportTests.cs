@@ -6,17 +6,21 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 public sealed class StatusReportTests
 {
     [Fact]
-    public void Of_Findings_ListsDegradingFindingsAsProblemsAndTheRestAsWarnings()
+    public void Of_Findings_KeepsTheirSeveritiesAndListsDegradingOnesAsProblems()
     {
         var report = StatusReport.Of(Answer(new ClusterHealth
         {
             Degraded = true,
-            Findings = { new HealthFinding { Problem = "worker 4 is silent", Degrades = true }, new HealthFinding { Problem = "no spare worker" } },
+            Findings =
+            {
+                new HealthFinding { Severity = "error", Problem = "shard 1 is at risk" },
+                new HealthFinding { Severity = "warning", Problem = "shard 1 has too few replicas", Degrades = true },
+            },
         }));
 
         report.Health.Should().Be("degraded");
-        report.Problems.Should().Equal("worker 4 is silent");
-        report.Warnings.Should().Equal("no spare worker");
+        report.Problems.Should().Equal("shard 1 has too few replicas");
+        report.Findings.Select(finding => finding.Severity).Should().Equal("error", "warning");
     }
 
     [Fact]
@@ -24,7 +28,7 @@ public sealed class StatusReportTests
     {
         var report = StatusReport.Of(Answer(new ClusterHealth { Findings = { new HealthFinding { Problem = "no spare worker" } } }));
 
-        (report.Health, report.Problems.Length, report.Warnings.Length).Should().Be(("healthy", 0, 1));
+        (report.Health, report.Problems.Length, report.Findings.Length).Should().Be(("healthy", 0, 1));
     }
 
     [Fact]
@@ -33,7 +37,7 @@ public sealed class StatusReportTests
         var report = StatusReport.Of(Answer(health: null));
 
         (report.Health, report.ExitCode).Should().Be(("unknown", ExitCode.Done));
-        report.Warnings.Should().ContainSingle().Which.Should().Contain("too old");
+        report.Findings.Should().ContainSingle().Which.What.Should().Contain("too old");
     }
 
     [Fact]

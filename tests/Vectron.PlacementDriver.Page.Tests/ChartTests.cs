@@ -21,7 +21,7 @@ public sealed class ChartTests(Browser browser)
 
         await scene.GoAsync("overview");
 
-        await Assertions.Expect(scene.Page.GetByRole(AriaRole.Img, new() { Name = "Queries of the fleet: now 72 per second" })).ToBeVisibleAsync();
+        await Assertions.Expect(scene.Page.GetByRole(AriaRole.Img, new() { Name = "Queries on all workers: now 72 per second" })).ToBeVisibleAsync();
         (await RatesAsync(scene)).Should().HaveCount(180).And.OnlyContain(rate => rate >= 5);
 
         // Both charts fill the area under their line. Check the pixels at a quarter of the width, about two minutes

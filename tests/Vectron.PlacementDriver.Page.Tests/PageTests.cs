@@ -114,7 +114,7 @@ public sealed class PageTests(Browser browser, StillScenes scenes, ITestOutputHe
         var rows = scene.Page.Locator(".row");
         await Assertions.Expect(rows.First).ToContainTextAsync("drain");
         await Assertions.Expect(rows.First).ToContainTextAsync("starting");
-        await Assertions.Expect(scene.Page.GetByLabel("Progress")).ToContainTextAsync("on the way");
+        await Assertions.Expect(scene.Page.GetByLabel("Progress")).ToContainTextAsync("in progress");
         await Assertions.Expect(scene.Page.GetByRole(AriaRole.Progressbar)).ToBeVisibleAsync();
         var moving = scene.Replica.Current.Shards.Values.First(shard => shard.Move is not null);
         await rows.First.ClickAsync();

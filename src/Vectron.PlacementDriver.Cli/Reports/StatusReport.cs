@@ -31,10 +31,11 @@ internal sealed record StatusReport(
 {
     private const string Healthy = "healthy";
     private const string Unavailable = "unavailable";
+    private const string Error = "error";
     private const int MaxShown = 10;
 
-    /// <summary>Risks that do not degrade the cluster.</summary>
-    public ImmutableArray<string> Warnings { get; init; } = [];
+    /// <summary>The problems, and the risks that do not degrade the cluster, with the same severities as in <c>doctor</c>.</summary>
+    public ImmutableArray<StatusFinding> Findings { get; init; } = [];
 
     /// <summary>The number of workers with each status, best first; empty if the node reports no health.</summary>
     public ImmutableArray<StatusCount> WorkerHealth { get; init; } = [];
@@ -55,7 +56,8 @@ internal sealed record StatusReport(
     public static StatusReport Of(GetClusterStatusResponse status, string? unproven = null)
     {
         var members = status.Nodes.Where(node => node.Member).ToArray();
-        var problems = ProblemsOf(status, members, unproven).ToImmutableArray();
+        ImmutableArray<StatusFinding> findings = [.. FindingsOf(status, members, unproven)];
+        ImmutableArray<string> problems = [.. findings.Where(finding => finding.Degrades).Select(finding => finding.What)];
         return new StatusReport(
             status.ClusterNumber,
             status.ClusterUid,
@@ -80,9 +82,7 @@ internal sealed record StatusReport(
             status.Counts.RetiringShards,
             Math.Max(1, status.FeatureLevel)) // Nodes of the first release do not report a feature level.
         {
-            Warnings = status.Health is { } health
-                ? [.. health.Findings.Where(finding => !finding.Degrades).Select(finding => finding.Problem)]
-                : [$"{ReportedHealth.TooOld}: {ReportedHealth.Upgrade}"],
+            Findings = findings,
             WorkerHealth = CountsOf(status.Health?.Workers),
             ShardHealth = CountsOf(status.Health?.Shards),
         };
@@ -99,19 +99,14 @@ internal sealed record StatusReport(
         console.MarkupLineInterpolated(
             $"shards       {Shards}{Breakdown(ShardHealth)}; {LeaderlessShards} without leader, {UnderReplicatedShards} with too few replicas, {RetiringShards} retiring");
         console.MarkupLineInterpolated($"revision     {Revision} at log index {Index}, assignments epoch {AssignmentsEpoch}, feature level {FeatureLevel}");
-        RenderList(console, "[red]problem[/]", Problems);
-        RenderList(console, "[yellow]warning[/]", Warnings);
-        if (!WorkerHealth.IsEmpty && Problems.Length + Warnings.Length > 0)
+        foreach (var finding in Findings.Take(MaxShown))
         {
-            console.WriteLine("For details and advice, run vectron-pd doctor.");
+            console.MarkupLine($"[{(finding.Severity == Error ? "red" : "yellow")}]{Markup.Escape(finding.Severity),-12}[/] {Markup.Escape(finding.What)}");
         }
-    }
 
-    private static void RenderList(IAnsiConsole console, string label, ImmutableArray<string> texts)
-    {
-        foreach (var text in texts.Length > MaxShown ? texts.Take(MaxShown).Append($"and {texts.Length - MaxShown} more") : texts)
+        if (!WorkerHealth.IsEmpty && !Findings.IsEmpty)
         {
-            console.MarkupLine($"{label}      {Markup.Escape(text)}");
+            console.WriteLine($"For {(Findings.Length > MaxShown ? $"{Findings.Length - MaxShown} more findings, " : "")}details and advice, run vectron-pd doctor.");
         }
     }
 
@@ -123,29 +118,37 @@ internal sealed record StatusReport(
     private static ImmutableArray<StatusCount> CountsOf(IEnumerable<HealthCount>? counts) =>
         [.. (counts ?? []).Select(count => new StatusCount(count.Status, count.Count))];
 
-    private static IEnumerable<string> ProblemsOf(GetClusterStatusResponse status, NodeStatus[] members, string? unproven)
+    private static IEnumerable<StatusFinding> FindingsOf(GetClusterStatusResponse status, NodeStatus[] members, string? unproven)
     {
         if (unproven is not null)
         {
-            yield return $"the cluster does not answer; this is the state of one node, which may be outdated: {unproven}";
+            yield return new(Error, $"the cluster does not answer; this is the state of one node, which may be outdated: {unproven}", Degrades: true);
         }
 
         // Newer nodes report a freeze as a finding.
         if (status is { Health: null, Frozen.Length: > 0 })
         {
-            yield return $"the cluster is frozen, and nothing is placed, moved or removed: {status.Frozen}; see scheduling";
+            yield return new(Error, $"the cluster is frozen, and nothing is placed, moved or removed: {status.Frozen}; see scheduling", Degrades: true);
         }
 
         foreach (var node in members.Where(node => node.Problem.Length > 0 || node.WaitingFor.Length > 0))
         {
-            yield return $"node {node.NodeId} at {node.RaftAddress}: {(node.Problem.Length > 0 ? node.Problem : node.WaitingFor)}";
+            yield return new(Error, $"node {node.NodeId} at {node.RaftAddress}: {(node.Problem.Length > 0 ? node.Problem : node.WaitingFor)}", Degrades: true);
         }
 
-        foreach (var finding in status.Health?.Findings.Where(finding => finding.Degrades) ?? [])
+        if (status.Health is null)
         {
-            yield return finding.Problem;
+            yield return new("warning", $"{ReportedHealth.TooOld}: {ReportedHealth.Upgrade}", Degrades: false);
+        }
+
+        foreach (var finding in status.Health?.Findings ?? [])
+        {
+            yield return new(finding.Severity, finding.Problem, finding.Degrades);
         }
     }
+
+    /// <summary>One problem or risk.</summary>
+    internal sealed record StatusFinding(string Severity, string What, bool Degrades);
 
     /// <summary>The number of workers or shards with one status.</summary>
     internal sealed record StatusCount(string Status, int Count);

@@ -57,7 +57,7 @@ function Header() {
   const { problems } = store.loaded ? model() : { problems: [] };
   const degrading = problems.filter(problem => problem.degrades);
   const worst = degrading.some(problem => problem.severity === "critical") ? "critical" : degrading.length ? "warning" : "good";
-  const text = degrading.length ? `Degraded: ${count(degrading.length, "problem")}` : problems.length ? `Healthy, ${count(problems.length, "warning")}` : "Healthy";
+  const text = degrading.length ? `Degraded: ${count(degrading.length, "problem")}` : problems.length ? `Healthy, ${count(problems.length, "risk")}` : "Healthy";
   return html`
     <header>
       <a class="brand" href="#/overview"><img src="icon.svg" alt="" width="28" height="28" /><span>Vectron <b>placement driver</b></span></a>
