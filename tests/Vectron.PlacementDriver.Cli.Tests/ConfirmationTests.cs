@@ -16,7 +16,7 @@ public sealed class ConfirmationTests
         using var answers = new StringReader(typed);
         using var questions = new StringWriter();
 
-        Confirmation.IsAgreed("docs will be gone.", answers, questions).Should().Be(expected);
+        Confirmation.Prompt("docs will be gone.", answers, questions).Should().Be(expected);
 
         questions.ToString().Should().StartWith("docs will be gone. Go on? [y/n] (n): ");
     }

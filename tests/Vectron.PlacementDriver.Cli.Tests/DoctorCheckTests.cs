@@ -55,7 +55,7 @@ public sealed class DoctorCheckTests
         await using var authority = TestAuthority.Create();
         var (file, _) = authority.Issue("anna", "vectron://1/operator/anna", DateTimeOffset.UtcNow.AddDays(8));
 
-        var findings = CertificateChecks.OfCaller(file, DateTimeOffset.UtcNow.AddDays(8).AddHours(-hours).ToUnixTimeMilliseconds());
+        var findings = CertificateChecks.CheckCaller(file, DateTimeOffset.UtcNow.AddDays(8).AddHours(-hours).ToUnixTimeMilliseconds());
 
         var finding = findings.Should().ContainSingle().Which;
         finding.Severity.ToString().Should().Be(severity);
@@ -69,9 +69,9 @@ public sealed class DoctorCheckTests
         var (file, _) = authority.Issue("anna", "vectron://1/operator/anna", DateTimeOffset.UtcNow.AddDays(8));
         var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
 
-        CertificateChecks.OfCaller(file, now).Should().BeEmpty();
-        CertificateChecks.OfCaller(null, now).Should().BeEmpty();
-        CertificateChecks.OfCaller(file + ".gone", now).Should().BeEmpty();
+        CertificateChecks.CheckCaller(file, now).Should().BeEmpty();
+        CertificateChecks.CheckCaller(null, now).Should().BeEmpty();
+        CertificateChecks.CheckCaller(file + ".gone", now).Should().BeEmpty();
     }
 
     [Theory]

@@ -18,13 +18,13 @@ public sealed class DrainCommandTests
             Move = new MoveView { Kind = "drain", Phase = "removing", SourceWorkerId = 1, TargetWorkerId = 4 },
         };
 
-        DrainCommand.HeldBy(Picture(shard, held: 1), 1).Should().Be(1, "removing the worker would still be refused");
+        DrainCommand.CountHeldReplicas(Picture(shard, held: 1), 1).Should().Be(1, "removing the worker would still be refused");
         shard.Move = null;
-        DrainCommand.HeldBy(Picture(shard, held: 0), 1).Should().Be(0);
+        DrainCommand.CountHeldReplicas(Picture(shard, held: 0), 1).Should().Be(0);
     }
 
     [Fact]
-    public void HeldBy_AWorkerThatIsGone_IsZero() => DrainCommand.HeldBy(ClusterPicture.Empty, 1).Should().Be(0);
+    public void HeldBy_AWorkerThatIsGone_IsZero() => DrainCommand.CountHeldReplicas(ClusterPicture.Empty, 1).Should().Be(0);
 
     [Fact]
     public void DetectUndrain_OnceTheWorkerStopsDraining_ReportsTheUndrain()

@@ -18,13 +18,13 @@ internal static class BackupCommand
         var file = new Argument<string>("file") { Description = "File to write, which must not exist yet; '-' is standard output" };
         return new Command("backup", "Saves the whole state to a file") { file, Check() }.Runs(async (session, cancellationToken) =>
         {
-            if (session.Need(file) == BackupFile.Standard)
+            if (session.GetRequired(file) == BackupFile.StandardStream)
             {
-                CommandOutput.ShowAside(await WriteToStandardOutputAsync(session, cancellationToken), session.Json);
+                CommandOutput.ShowOnStandardError(await WriteToStandardOutputAsync(session, cancellationToken), session.Json);
             }
             else
             {
-                CommandOutput.Show(await TakeAsync(session, session.Need(file), cancellationToken), session.Json);
+                CommandOutput.Show(await TakeAsync(session, session.GetRequired(file), cancellationToken), session.Json);
             }
 
             return ExitCode.Done;
@@ -35,7 +35,7 @@ internal static class BackupCommand
     {
         var file = new Argument<string>("file") { Description = "A backup" };
         return new Command("check", "Checks a backup without a cluster, and shows what it contains") { file }.Reports(
-            (session, _) => Task.FromResult<Report>(new BackupReport(BackupFile.Check(session.Need(file)))));
+            (session, _) => Task.FromResult<Report>(new BackupReport(BackupFile.Check(session.GetRequired(file)))));
     }
 
     private static async Task<Report> TakeAsync(Session session, string path, CancellationToken cancellationToken)

@@ -12,7 +12,7 @@ internal static class BackupFile
     private const int Version = 3;
 
     /// <summary>The file name that means standard input or output.</summary>
-    public const string Standard = "-";
+    public const string StandardStream = "-";
 
     /// <summary>Checks a whole file.</summary>
     /// <exception cref="InvalidDataException">The file is damaged, truncated or not a backup.</exception>
@@ -58,7 +58,7 @@ internal static class BackupFile
 
                 hash.AppendData(line);
                 summary = number == 1 ? summary : summary.Count(json.RootElement);
-                RequireSound(json.RootElement, seen);
+                RequireConsistentIds(json.RootElement, seen);
             }
             catch (Exception damage) when (damage is InvalidOperationException or KeyNotFoundException or FormatException)
             {
@@ -95,13 +95,13 @@ internal static class BackupFile
     }
 
     // Finds duplicate ids and missing shards. The cluster would detect these only after the whole upload.
-    private static void RequireSound(JsonElement line, HashSet<(string Kind, ulong Id)> seen)
+    private static void RequireConsistentIds(JsonElement line, HashSet<(string Kind, ulong Id)> seen)
     {
         foreach (var kind in (string[])["worker", "shard"])
         {
-            if (line.TryGetProperty(kind, out var thing) && !seen.Add((kind, thing.GetProperty("id").GetUInt64())))
+            if (line.TryGetProperty(kind, out var item) && !seen.Add((kind, item.GetProperty("id").GetUInt64())))
             {
-                throw new FormatException($"{kind} {thing.GetProperty("id").GetUInt64()} occurs twice");
+                throw new FormatException($"{kind} {item.GetProperty("id").GetUInt64()} occurs twice");
             }
         }
 

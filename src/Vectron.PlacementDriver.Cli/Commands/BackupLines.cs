@@ -18,16 +18,16 @@ internal static class BackupLines
     {
         var start = new byte[2];
         start = start[..source.ReadAtLeast(start, start.Length, throwOnEndOfStream: false)];
-        var wide = start switch
+        var utf16 = start switch
         {
             [0x1F, 0x8B] => throw new InvalidDataException($"{name} is compressed with gzip: decompress it first"),
             [0xFF, 0xFE] => Encoding.Unicode,
             [0xFE, 0xFF] => Encoding.BigEndianUnicode,
             _ => null,
         };
-        using var input = new BufferedStream(wide is null ? source : Encoding.CreateTranscodingStream(source, wide, Encoding.UTF8), BufferBytes);
+        using var input = new BufferedStream(utf16 is null ? source : Encoding.CreateTranscodingStream(source, utf16, Encoding.UTF8), BufferBytes);
         using var line = new MemoryStream();
-        line.Write(wide is null ? start : []);
+        line.Write(utf16 is null ? start : []);
         for (var next = 0; next >= 0;)
         {
             next = input.ReadByte();

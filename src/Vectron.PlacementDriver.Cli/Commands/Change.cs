@@ -22,24 +22,24 @@ internal sealed record Change
     };
 
     /// <summary>Builds the requests, in order. A dry run simulates the requests instead of executing them.</summary>
-    public required Func<Session, CancellationToken, Task<ImmutableArray<DryRunRequest>>> Wanted { get; init; }
+    public required Func<Session, CancellationToken, Task<ImmutableArray<DryRunRequest>>> BuildRequests { get; init; }
 
     /// <summary>Executes one request.</summary>
-    public required Func<Session, DryRunRequest, CancellationToken, Task<Done>> Carry { get; init; }
+    public required Func<Session, DryRunRequest, CancellationToken, Task<Done>> Execute { get; init; }
 
     /// <summary>
     /// Describes what the change destroys, for the confirmation prompt. If the function returns null, no confirmation
     /// is needed. Leave this unset if the change can be undone.
     /// </summary>
-    public Func<Session, CancellationToken, Task<string?>>? Destroys { get; init; }
+    public Func<Session, CancellationToken, Task<string?>>? DescribeDestruction { get; init; }
 
     /// <summary>Returns a warning to show before the change, or null. See <see cref="Confirmation.Warn"/>.</summary>
-    public Func<Session, CancellationToken, Task<string?>>? Warns { get; init; }
+    public Func<Session, CancellationToken, Task<string?>>? DescribeRisk { get; init; }
 
     /// <summary>
     /// Returns extra notes for a dry run: the risks of the change, and any steps that could not be simulated.
     /// </summary>
-    public Func<Session, CancellationToken, Task<ImmutableArray<string>>>? Dangers { get; init; }
+    public Func<Session, CancellationToken, Task<ImmutableArray<string>>>? DryRunNotes { get; init; }
 
     /// <summary>Whether to make a dry run first and print the driver's warnings.</summary>
     public bool ShowsWarnings { get; init; }
@@ -47,25 +47,25 @@ internal sealed record Change
     /// <summary>
     /// Whether the change continues after the driver has responded. If so, the command accepts <c>--wait</c>.
     /// </summary>
-    public bool TakesTime { get; init; }
+    public bool IsLongRunning { get; init; }
 
     /// <summary>The message if there is nothing to do.</summary>
-    public string Nothing { get; init; } = "";
+    public string NoChangeMessage { get; init; } = "";
 
     /// <summary>Wraps a single request.</summary>
-    public static Func<Session, CancellationToken, Task<ImmutableArray<DryRunRequest>>> One(Func<Session, DryRunRequest> wanted) =>
-        (session, _) => Task.FromResult<ImmutableArray<DryRunRequest>>([wanted(session)]);
+    public static Func<Session, CancellationToken, Task<ImmutableArray<DryRunRequest>>> SingleRequest(Func<Session, DryRunRequest> buildRequest) =>
+        (session, _) => Task.FromResult<ImmutableArray<DryRunRequest>>([buildRequest(session)]);
 
     /// <summary>Adds the shared options to a command, and makes the command execute this change.</summary>
-    public Command By(Command command)
+    public Command AttachTo(Command command)
     {
         command.Options.Add(DryRun);
-        if (Destroys is not null || Warns is not null)
+        if (DescribeDestruction is not null || DescribeRisk is not null)
         {
             command.Options.Add(Confirmation.Yes);
         }
 
-        if (TakesTime)
+        if (IsLongRunning)
         {
             command.Options.Add(Waiting.Wait);
             command.Options.Add(Waiting.Limit);
@@ -87,30 +87,30 @@ internal sealed record Change
             return Show(session, await TryAsync(session, cancellationToken), ExitCode.Done);
         }
 
-        if (Destroys is not null && await Destroys(session, cancellationToken) is { } cost)
+        if (DescribeDestruction is not null && await DescribeDestruction(session, cancellationToken) is { } cost)
         {
             Confirmation.Require(session, cost);
         }
 
-        if (Warns is not null && await Warns(session, cancellationToken) is { } risk)
+        if (DescribeRisk is not null && await DescribeRisk(session, cancellationToken) is { } risk)
         {
             Confirmation.Warn(session, risk + ".", asks: true);
         }
 
         var messages = new List<string>();
-        foreach (var request in await Wanted(session, cancellationToken))
+        foreach (var request in await BuildRequests(session, cancellationToken))
         {
             if (ShowsWarnings)
             {
                 await ShowWarningsAsync(session, request, cancellationToken);
             }
 
-            var done = await Carry(session, request, cancellationToken);
-            if (done is { Left: null, Poll: null } || !session.Get(Waiting.Wait))
+            var done = await Execute(session, request, cancellationToken);
+            if (done is { CountRemaining: null, Poll: null } || !session.Get(Waiting.Wait))
             {
                 messages.Add(done.Message);
             }
-            else if (await Waiting.UntilNothingIsLeftAsync(session, done, cancellationToken) is var end && end.Code != ExitCode.Done)
+            else if (await Waiting.WaitForCompletionAsync(session, done, cancellationToken) is var end && end.Code != ExitCode.Done)
             {
                 return Show(session, new MessageReport(end.Message), end.Code);
             }
@@ -120,18 +120,18 @@ internal sealed record Change
             }
         }
 
-        return Show(session, new MessageReport(messages.Count == 0 ? Nothing : string.Join("; ", messages)), ExitCode.Done);
+        return Show(session, new MessageReport(messages.Count == 0 ? NoChangeMessage : string.Join("; ", messages)), ExitCode.Done);
     }
 
     private async Task<DryRunReport> TryAsync(Session session, CancellationToken cancellationToken)
     {
         var answers = new List<DryRunResponse>();
-        foreach (var request in await Wanted(session, cancellationToken))
+        foreach (var request in await BuildRequests(session, cancellationToken))
         {
             answers.Add(await TryAsync(session, request, cancellationToken));
         }
 
-        return DryRunReport.Of(answers, Dangers is null ? [] : await Dangers(session, cancellationToken));
+        return DryRunReport.Of(answers, DryRunNotes is null ? [] : await DryRunNotes(session, cancellationToken));
     }
 
     // The responses of PlacementService have no field for warnings, so a dry run provides them.
@@ -141,7 +141,7 @@ internal sealed record Change
         {
             foreach (var warning in (await TryAsync(session, new DryRunRequest(request) { SkipPlan = true }, cancellationToken)).Warnings)
             {
-                CommandOutput.Complain($"warning: {warning}");
+                CommandOutput.WriteError($"warning: {warning}");
             }
         }
         catch (PlacementDriverException refused) when (refused.StatusCode is not (StatusCode.Unavailable or StatusCode.DeadlineExceeded))
@@ -159,14 +159,14 @@ internal sealed record Change
 
     /// <summary>The result of executing one request, and how to wait for the change to finish.</summary>
     /// <param name="Message">The message to print.</param>
-    /// <param name="Of">The label of the progress display, for example "replicas on worker 3".</param>
-    /// <param name="Left">Counts the remaining items in a cluster state; null if the change completes
+    /// <param name="Label">The label of the progress display, for example "replicas on worker 3".</param>
+    /// <param name="CountRemaining">Counts the remaining items in a cluster state; null if the change completes
     /// immediately.</param>
-    /// <param name="AtLast">The message to print when no items remain.</param>
-    internal sealed record Done(string Message, string Of = "", Func<ClusterPicture, int>? Left = null, string AtLast = "")
+    /// <param name="FinalMessage">The message to print when no items remain.</param>
+    internal sealed record Done(string Message, string Label = "", Func<ClusterPicture, int>? CountRemaining = null, string FinalMessage = "")
     {
         /// <summary>
-        /// Polls the driver until the change is complete, as an alternative to <see cref="Left"/>. The first argument
+        /// Polls the driver until the change is complete, as an alternative to <see cref="CountRemaining"/>. The first argument
         /// is a callback that receives the number of remaining items.
         /// </summary>
         public Func<Action<int>, CancellationToken, Task<(ExitCode Code, string Message)>>? Poll { get; init; }
@@ -174,14 +174,14 @@ internal sealed record Change
         /// <summary>
         /// Returns true if more work is planned although no items remain right now. Called on each update; may be null.
         /// </summary>
-        public Func<CancellationToken, Task<bool>>? WillGoOn { get; init; }
+        public Func<CancellationToken, Task<bool>>? HasMoreWork { get; init; }
 
         /// <summary>
         /// Returns the reason if a cluster state shows that the change was aborted, or null while the change continues.
         /// </summary>
-        public Func<ClusterPicture, string?>? Ended { get; init; }
+        public Func<ClusterPicture, string?>? FindAbortReason { get; init; }
 
         /// <summary>Asks the driver why the change makes no progress; may be null.</summary>
-        public Func<CancellationToken, Task<IEnumerable<string>>>? WaitsFor { get; init; }
+        public Func<CancellationToken, Task<IEnumerable<string>>>? ExplainStall { get; init; }
     }
 }

@@ -24,16 +24,16 @@ internal static class CollectionsCommand
         var name = new Argument<string>("name") { Description = "Name of the collection" };
         return new Change
         {
-            Wanted = Change.One(session => new DryRunRequest
+            BuildRequests = Change.SingleRequest(session => new DryRunRequest
             {
-                SetDeleteProtection = new SetDeleteProtectionRequest { Collection = session.Need(name), DeleteProtected = isProtected },
+                SetDeleteProtection = new SetDeleteProtectionRequest { Collection = session.GetRequired(name), DeleteProtected = isProtected },
             }),
-            Carry = async (session, change, cancellationToken) =>
+            Execute = async (session, change, cancellationToken) =>
             {
                 await session.Admin.SetDeleteProtectionAsync(change.SetDeleteProtection, null, cancellationToken);
-                return new Change.Done($"{session.Need(name)} {(isProtected ? "is protected from deletion" : "can be deleted")}");
+                return new Change.Done($"{session.GetRequired(name)} {(isProtected ? "is protected from deletion" : "can be deleted")}");
             },
-        }.By(new Command(verb, description) { name });
+        }.AttachTo(new Command(verb, description) { name });
     }
 
     private static Command Delete()
@@ -41,15 +41,15 @@ internal static class CollectionsCommand
         var name = new Argument<string>("name") { Description = "Name of the collection" };
         return new Change
         {
-            Wanted = Change.One(session => new DryRunRequest { DeleteCollection = new DeleteCollectionRequest { Name = session.Need(name) } }),
-            Destroys = async (session, cancellationToken) =>
+            BuildRequests = Change.SingleRequest(session => new DryRunRequest { DeleteCollection = new DeleteCollectionRequest { Name = session.GetRequired(name) } }),
+            DescribeDestruction = async (session, cancellationToken) =>
             {
                 // Check that the collection exists before asking for confirmation.
-                var question = new GetCollectionStatusRequest { Name = session.Need(name) };
+                var question = new GetCollectionStatusRequest { Name = session.GetRequired(name) };
                 await session.Client.GetCollectionStatusAsync(question, null, cancellationToken);
                 return $"{question.Name} and all its vectors will be deleted for good.";
             },
-            Carry = async (session, change, cancellationToken) =>
+            Execute = async (session, change, cancellationToken) =>
             {
                 var deleted = change.DeleteCollection.Name;
                 await session.Client.DeleteCollectionAsync(change.DeleteCollection, null, cancellationToken);
@@ -59,7 +59,7 @@ internal static class CollectionsCommand
                     picture => picture.Shards.Values.Count(shard => shard.Collection == deleted && shard.Retiring),
                     $"{deleted} is deleted, and its workers have removed its shards");
             },
-            TakesTime = true,
-        }.By(new Command("delete", "Deletes a collection and all its vectors") { name });
+            IsLongRunning = true,
+        }.AttachTo(new Command("delete", "Deletes a collection and all its vectors") { name });
     }
 }

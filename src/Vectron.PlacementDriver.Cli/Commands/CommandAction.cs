@@ -43,15 +43,15 @@ internal static class CommandAction
         catch (Exception failure) when (Explain(failure) is not null)
         {
             var (code, message) = Explain(failure)!.Value;
-            var hint = HintIn(failure);
-            CommandOutput.Complain(hint.Length > 0 && GlobalOptions.SecurityOf(parsed) is null ? message + hint : message);
+            var hint = FindTlsHint(failure);
+            CommandOutput.WriteError(hint.Length > 0 && GlobalOptions.SecurityOf(parsed) is null ? message + hint : message);
             return code;
         }
     }
 
     // Suggests --ca if the driver seems to require TLS. A TLS listener closes a plain-text connection with the error
     // INADEQUATE_SECURITY. Nodes of the first release close the connection without an error code.
-    private static string HintIn(Exception failure) => failure.InnerException is not RpcException { Status.DebugException: HttpRequestException http } ? ""
+    private static string FindTlsHint(Exception failure) => failure.InnerException is not RpcException { Status.DebugException: HttpRequestException http } ? ""
         : http.InnerException is HttpProtocolException { ErrorCode: InadequateSecurity } ? ": give --ca"
         : http.HttpRequestError is HttpRequestError.InvalidResponse or HttpRequestError.ResponseEnded ? "; if the driver runs with TLS, give --ca"
         : "";

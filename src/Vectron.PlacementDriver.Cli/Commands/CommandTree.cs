@@ -59,7 +59,7 @@ internal static class CommandTree
         }
 
         Numbers.Use(root);
-        Confirmation.AcceptEverywhere(root);
+        Confirmation.AddYesToAllChanges(root);
 
         return root;
     }

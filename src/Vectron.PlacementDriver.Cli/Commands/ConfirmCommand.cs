@@ -22,7 +22,7 @@ internal static class ConfirmCommand
         return new Command("confirm", "Scrubs a worker's shards, then declares its present copies complete")
         {
             id, ScrubOptions.SearchesOption, ScrubOptions.RateOption, Change.DryRun, Confirmation.Yes,
-        }.Runs((session, cancellationToken) => RunAsync(session, session.Need(id), cancellationToken));
+        }.Runs((session, cancellationToken) => RunAsync(session, session.GetRequired(id), cancellationToken));
     }
 
     private static async Task<ExitCode> RunAsync(Session session, string id, CancellationToken cancellationToken)
@@ -40,13 +40,13 @@ internal static class ConfirmCommand
         if (scrub.Copies.FirstOrDefault(copy => copy.Failure is not null || (copy.WorkerId == worker && copy.Status != CopyStatus.Ok)) is { } obstacle)
         {
             CommandOutput.Show(scrub, session.Json);
-            CommandOutput.Complain($"worker {worker} is not confirmed: {obstacle.Describe()}");
+            CommandOutput.WriteError($"worker {worker} is not confirmed: {obstacle.Describe()}");
             return ExitCode.Refused;
         }
 
         foreach (var other in scrub.Copies.Where(copy => copy.Status != CopyStatus.Ok).DistinctBy(copy => copy.WorkerId))
         {
-            CommandOutput.Complain($"warning: {other.Describe()}");
+            CommandOutput.WriteError($"warning: {other.Describe()}");
         }
 
         var request = new ConfirmCopiesRequest

@@ -14,16 +14,16 @@ internal static class Confirmation
     /// Adds a hidden <c>--yes</c> option to every command that changes the cluster, so that scripts need not know which
     /// commands ask for confirmation.
     /// </summary>
-    public static void AcceptEverywhere(Command command)
+    public static void AddYesToAllChanges(Command command)
     {
         if (command.Options.Contains(Change.DryRun) && !command.Options.Contains(Yes))
         {
             command.Options.Add(new Option<bool>(Yes.Name, [.. Yes.Aliases]) { Hidden = true });
         }
 
-        foreach (var below in command.Subcommands)
+        foreach (var subcommand in command.Subcommands)
         {
-            AcceptEverywhere(below);
+            AddYesToAllChanges(subcommand);
         }
     }
 
@@ -43,7 +43,7 @@ internal static class Confirmation
             throw new NotConfirmedException($"{what} To confirm, add --yes");
         }
 
-        if (!IsAgreed(what, Console.In, Console.Error))
+        if (!Prompt(what, Console.In, Console.Error))
         {
             throw new NotConfirmedException("nothing was done");
         }
@@ -64,12 +64,12 @@ internal static class Confirmation
         }
         else
         {
-            CommandOutput.Complain($"warning: {risk}");
+            CommandOutput.WriteError($"warning: {risk}");
         }
     }
 
     /// <summary>Prompts the operator. Only y or yes counts as agreement; the end of input (Ctrl-D) does not.</summary>
-    internal static bool IsAgreed(string what, TextReader answers, TextWriter questions)
+    internal static bool Prompt(string what, TextReader answers, TextWriter questions)
     {
         questions.Write($"{VisibleText.OfLines(what)} Go on? [y/n] (n): ");
         var answer = answers.ReadLine();

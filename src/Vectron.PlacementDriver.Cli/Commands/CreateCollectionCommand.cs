@@ -27,17 +27,17 @@ internal static class CreateCollectionCommand
             command.Options.Add(option);
         }
 
-        return new Change { Wanted = Change.One(ToRequest), Carry = CarryAsync, ShowsWarnings = true, TakesTime = true }.By(command);
+        return new Change { BuildRequests = Change.SingleRequest(ToRequest), Execute = ExecuteAsync, ShowsWarnings = true, IsLongRunning = true }.AttachTo(command);
     }
 
     // Without custom options, use the call that every version of the driver supports.
     private static DryRunRequest ToRequest(Session session) => Custom.All(option => session.Parsed.GetResult(option) is null or { Implicit: true })
-        ? new() { CreateCollection = new CreateCollectionRequest { Name = session.Need(Name), Dimension = session.Get(Dimension), Distance = session.Get(Distance) } }
+        ? new() { CreateCollection = new CreateCollectionRequest { Name = session.GetRequired(Name), Dimension = session.Get(Dimension), Distance = session.Get(Distance) } }
         : new()
         {
             CreateCustomCollection = new CreateCustomCollectionRequest
             {
-                Name = session.Need(Name),
+                Name = session.GetRequired(Name),
                 Dimension = session.Get(Dimension),
                 Distance = session.Get(Distance),
                 Shards = ReadCount(session, Shards),
@@ -57,12 +57,12 @@ internal static class CreateCollectionCommand
     private static int ReadCount(Session session, Option<int?> option) =>
         session.Get(option) is 0 ? throw new UsageException($"{option.Name} is 0, must be at least 1") : session.Get(option) ?? 0;
 
-    private static async Task<Change.Done> CarryAsync(Session session, DryRunRequest change, CancellationToken cancellationToken)
+    private static async Task<Change.Done> ExecuteAsync(Session session, DryRunRequest change, CancellationToken cancellationToken)
     {
         await (change.CreateCustomCollection is { } custom
             ? (Task)session.Admin.CreateCustomCollectionAsync(custom, null, cancellationToken)
             : session.Client.CreateCollectionAsync(change.CreateCollection, null, cancellationToken));
-        var created = session.Need(Name);
+        var created = session.GetRequired(Name);
         return new Change.Done(
             $"{created} is created; to see its shards: vectron-pd shards {created}",
             $"shards of {created} without a leader",

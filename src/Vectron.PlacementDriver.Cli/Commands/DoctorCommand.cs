@@ -17,7 +17,7 @@ internal static class DoctorCommand
         {
             // Without a leader the cluster state cannot be read, but the nodes still report their own status.
             var status = (await session.Admin.GetClusterStatusAsync(Local, cancellationToken)).Value;
-            var findings = NodeChecks.Run(status).Concat(CertificateChecks.OfCaller(
+            var findings = NodeChecks.Run(status).Concat(CertificateChecks.CheckCaller(
                 GlobalOptions.SecurityOf(session.Parsed)?.CertificateFile, status.ClockUnixMs));
             if (status.LeaderNodeId != 0)
             {

@@ -18,12 +18,12 @@ internal static class DrainCommand
         var worker = new Argument<string>("worker") { Description = "The worker's id" };
         return new Change
         {
-            Wanted = Change.One(session => new DryRunRequest { DrainWorker = new DrainWorkerRequest { WorkerId = session.Need(worker) } }),
-            Carry = async (session, change, cancellationToken) =>
+            BuildRequests = Change.SingleRequest(session => new DryRunRequest { DrainWorker = new DrainWorkerRequest { WorkerId = session.GetRequired(worker) } }),
+            Execute = async (session, change, cancellationToken) =>
             {
                 var id = change.DrainWorker.WorkerId;
                 await session.Client.DrainWorkerAsync(change.DrainWorker, null, cancellationToken);
-                var replicas = ReplicasOn(await Pictures.TakeAsync(session, cancellationToken), id);
+                var replicas = CountReplicas(await Pictures.TakeAsync(session, cancellationToken), id);
                 if (session.Get(Waiting.Wait))
                 {
                     await ReportPauseAsync(session, cancellationToken);
@@ -33,16 +33,16 @@ internal static class DrainCommand
                 return new Change.Done(
                     $"worker {id} is draining, {replicas} replicas to move",
                     $"replicas on worker {id}",
-                    picture => HeldBy(picture, worker),
+                    picture => CountHeldReplicas(picture, worker),
                     $"worker {id} no longer holds replicas: it may be stopped and removed")
                 {
-                    Ended = DetectUndrain(worker),
-                    WaitsFor = token => ExplainWaitAsync(session, worker, token),
+                    FindAbortReason = DetectUndrain(worker),
+                    ExplainStall = token => ExplainWaitAsync(session, worker, token),
                 };
             },
             ShowsWarnings = true,
-            TakesTime = true,
-        }.By(new Command(
+            IsLongRunning = true,
+        }.AttachTo(new Command(
             "drain", "Moves every replica off a worker, which serves them until then. It can never hold these shards again under its id") { worker });
     }
 
@@ -97,13 +97,13 @@ internal static class DrainCommand
     /// Counts the replicas that a worker must drop before it can be removed. This includes replicas that have already
     /// left their shard's member list.
     /// </summary>
-    internal static int HeldBy(ClusterPicture picture, ulong worker) =>
+    internal static int CountHeldReplicas(ClusterPicture picture, ulong worker) =>
         picture.Workers.TryGetValue(worker, out var view) ? view.Replicas : 0;
 
     /// <summary>Counts a worker's replicas, excluding the replicas of deleted collections.</summary>
     /// <param name="picture">The cluster.</param>
     /// <param name="worker">The id of a current or former worker.</param>
-    public static int ReplicasOn(ClusterPicture picture, string worker)
+    public static int CountReplicas(ClusterPicture picture, string worker)
     {
         var id = ulong.Parse(worker, CultureInfo.InvariantCulture);
         return picture.Shards.Values.Count(shard => !shard.Retiring && shard.Replicas.Contains(id));

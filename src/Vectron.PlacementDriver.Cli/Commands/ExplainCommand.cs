@@ -20,7 +20,7 @@ internal static class ExplainCommand
             async (session, cancellationToken) => SentencesReport.Of((await session.Admin.ExplainShardAsync(
                 new ExplainShardRequest
                 {
-                    ShardId = session.Need(shard),
+                    ShardId = session.GetRequired(shard),
                     WorkerId = session.Get(worker) ?? "",
                     Revision = session.Get(revision),
                 },

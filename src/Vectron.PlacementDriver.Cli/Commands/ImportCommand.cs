@@ -38,24 +38,24 @@ internal static class ImportCommand
 
     private static async Task<Report> ImportAsync(Session session, CancellationToken cancellationToken)
     {
-        var source = session.Need(From);
-        var wanted = session.Get(ReplicationFactor) ?? await WantedAsync(session, cancellationToken);
+        var source = session.GetRequired(From);
+        var replicationFactor = session.Get(ReplicationFactor) ?? await GetReplicationFactorAsync(session, cancellationToken);
         var (cluster, differences) = await ReadAsync(session, source, cancellationToken);
-        var (found, notes) = TakeoverChecks.Run(cluster, wanted);
+        var (found, notes) = TakeoverChecks.Run(cluster, replicationFactor);
         var report = ImportReport.Of(cluster, source, session.Get(Change.DryRun), differences.AddRange(found), notes);
         if (!report.Obstacles.IsEmpty)
         {
             return report;
         }
 
-        var parts = ImportParts.Of(cluster, wanted, source);
-        var refusal = await RefusalAsync(session, parts[0], cancellationToken);
+        var parts = ImportParts.Of(cluster, replicationFactor, source);
+        var refusal = await FindRefusalAsync(session, parts[0], cancellationToken);
         return session.Get(Change.DryRun) || refusal is not null
             ? report with { Obstacles = refusal is null ? [] : [refusal] }
             : report with { Done = true, Revision = await SendAsync(session, parts, cancellationToken) };
     }
 
-    private static async Task<int> WantedAsync(Session session, CancellationToken cancellationToken)
+    private static async Task<int> GetReplicationFactorAsync(Session session, CancellationToken cancellationToken)
     {
         var settings = await session.Admin.GetSettingsAsync(null, cancellationToken);
         return (int)settings.Value.Settings.Single(setting => setting.Name == "replication_factor").Value;
@@ -73,7 +73,7 @@ internal static class ImportCommand
             throw new UsageException("from is empty: give the addresses of the old driver");
         }
 
-        await RequireAnotherAsync(session, addresses[0], timeout, cancellationToken);
+        await RequireDifferentClusterAsync(session, addresses[0], timeout, cancellationToken);
         var first = await FormerDriver.ReadAsync(addresses[0], timeout, cancellationToken);
         var differences = ImmutableArray.CreateBuilder<string>();
         foreach (var address in addresses.Skip(1).Append(addresses[0]))
@@ -91,7 +91,7 @@ internal static class ImportCommand
     }
 
     // Refuses an import from the new cluster itself. No other check would catch this mistake.
-    private static async Task RequireAnotherAsync(Session session, string source, TimeSpan timeout, CancellationToken cancellationToken)
+    private static async Task RequireDifferentClusterAsync(Session session, string source, TimeSpan timeout, CancellationToken cancellationToken)
     {
         if (await FormerDriver.ClusterUidAsync(source, timeout, cancellationToken) is { Length: > 0 } uid)
         {
@@ -104,13 +104,13 @@ internal static class ImportCommand
         }
     }
 
-    private static async Task<string?> RefusalAsync(Session session, ImportClusterRequest first, CancellationToken cancellationToken)
+    private static async Task<string?> FindRefusalAsync(Session session, ImportClusterRequest first, CancellationToken cancellationToken)
     {
-        var question = first.Clone();
-        question.DryRun = true;
+        var dryRun = first.Clone();
+        dryRun.DryRun = true;
         try
         {
-            await session.Admin.ImportClusterAsync(question, null, cancellationToken);
+            await session.Admin.ImportClusterAsync(dryRun, null, cancellationToken);
             return null;
         }
         catch (PlacementDriverException refused) when (refused.StatusCode

@@ -22,7 +22,7 @@ internal static class LeaderCommand
 
     private static Command Transfer() => new Change
     {
-        Wanted = Change.One(_ => new DryRunRequest { TransferLeadership = new TransferLeadershipRequest() }),
-        Carry = TransferAsync,
-    }.By(new Command("transfer", "Transfers leadership to another node, for example before maintenance of this one"));
+        BuildRequests = Change.SingleRequest(_ => new DryRunRequest { TransferLeadership = new TransferLeadershipRequest() }),
+        Execute = TransferAsync,
+    }.AttachTo(new Command("transfer", "Transfers leadership to another node, for example before maintenance of this one"));
 }

@@ -27,15 +27,15 @@ internal static class MaintenanceCommand
         routeTtl.Validators.Add(result => Durations.Check("--route-ttl", result));
         return new Change
         {
-            Wanted = Change.One(session => new DryRunRequest
+            BuildRequests = Change.SingleRequest(session => new DryRunRequest
             {
                 SetMaintenance = new SetMaintenanceRequest
                 {
-                    WorkerId = session.Need(id),
-                    UntilUnixMs = UntilUnixMs(session.Need(duration), session.Get(Waiting.Wait) ? RouteTtl(session) : TimeSpan.Zero),
+                    WorkerId = session.GetRequired(id),
+                    UntilUnixMs = UntilUnixMs(session.GetRequired(duration), session.Get(Waiting.Wait) ? RouteTtl(session) : TimeSpan.Zero),
                 },
             }),
-            Carry = async (session, change, cancellationToken) =>
+            Execute = async (session, change, cancellationToken) =>
             {
                 var (worker, until) = (change.SetMaintenance.WorkerId, change.SetMaintenance.UntilUnixMs);
                 await session.Admin.SetMaintenanceAsync(change.SetMaintenance, null, cancellationToken);
@@ -43,18 +43,18 @@ internal static class MaintenanceCommand
                 return until == 0
                     ? new Change.Done($"worker {worker} is no longer in maintenance", $"copies on worker {worker} that do not serve")
                     {
-                        Poll = wait.UntilItServesAsync,
+                        Poll = wait.WaitUntilServingAsync,
                     }
                     : new Change.Done($"worker {worker} is in maintenance until {Sheet.Time(until)}", "seconds until cached routes expire")
                     {
-                        Poll = (report, token) => wait.UntilItMayStopAsync(RouteTtl(session), until, report, token),
+                        Poll = (report, token) => wait.WaitUntilSafeToStopAsync(RouteTtl(session), until, report, token),
                     };
             },
-            Dangers = (session, cancellationToken) => session.Need(duration) == "0"
+            DryRunNotes = (session, cancellationToken) => session.GetRequired(duration) == "0"
                 ? Task.FromResult<ImmutableArray<string>>([])
-                : WorkerCommand.IfItStopsAsync(session, session.Need(id), cancellationToken),
-            TakesTime = true,
-        }.By(new Command("maintenance", "Takes a worker out of the routes, and keeps its replicas in place while it is away") { id, duration, routeTtl });
+                : WorkerCommand.DescribeStopImpactAsync(session, session.GetRequired(id), cancellationToken),
+            IsLongRunning = true,
+        }.AttachTo(new Command("maintenance", "Takes a worker out of the routes, and keeps its replicas in place while it is away") { id, duration, routeTtl });
 
         TimeSpan RouteTtl(Session session) => Durations.Parse(session.Get(routeTtl))!.Value;
     }

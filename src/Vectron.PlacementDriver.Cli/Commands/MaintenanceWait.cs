@@ -22,7 +22,7 @@ internal sealed class MaintenanceWait(PlacementDriverAdmin admin, string workerI
     /// <param name="untilUnixMs">The end of the maintenance.</param>
     /// <param name="report">Receives the number of seconds left.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    public async Task<(ExitCode Code, string Message)> UntilItMayStopAsync(
+    public async Task<(ExitCode Code, string Message)> WaitUntilSafeToStopAsync(
         TimeSpan routeTtl, long untilUnixMs, Action<int> report, CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
@@ -52,7 +52,7 @@ internal sealed class MaintenanceWait(PlacementDriverAdmin admin, string workerI
     /// <summary>Waits until the worker has sent a heartbeat since its maintenance ended, and runs all its shards.</summary>
     /// <param name="report">Receives the number of copies that do not serve yet.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    public async Task<(ExitCode Code, string Message)> UntilItServesAsync(Action<int> report, CancellationToken cancellationToken)
+    public async Task<(ExitCode Code, string Message)> WaitUntilServingAsync(Action<int> report, CancellationToken cancellationToken)
     {
         while (true)
         {

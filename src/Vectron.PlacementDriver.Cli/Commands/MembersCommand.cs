@@ -21,7 +21,7 @@ internal static class MembersCommand
     private static Command Add()
     {
         var (id, address) = (NodeId("node", "The new node's -node-id"), RaftAddress());
-        return new Change { Wanted = Change.One(session => ToAdd(session.Need(id), session.Need(address))), Carry = CarryAsync }.By(
+        return new Change { BuildRequests = Change.SingleRequest(session => AddRequest(session.GetRequired(id), session.GetRequired(address))), Execute = ExecuteAsync }.AttachTo(
             new Command("add", "Adds a running node with an empty data directory; it votes once it is up to date") { id, address });
     }
 
@@ -30,11 +30,11 @@ internal static class MembersCommand
         var id = NodeId("node", "The node to remove");
         return new Change
         {
-            Wanted = Change.One(session => ToRemove(session.Need(id))),
-            Destroys = (session, _) => Task.FromResult<string?>(
-                $"Node {session.Need(id)} will no longer be a member, and its data directory will be unusable."),
-            Carry = CarryAsync,
-        }.By(new Command("remove", "Removes a node, running or dead; refused when the others would have no majority") { id });
+            BuildRequests = Change.SingleRequest(session => RemoveRequest(session.GetRequired(id))),
+            DescribeDestruction = (session, _) => Task.FromResult<string?>(
+                $"Node {session.GetRequired(id)} will no longer be a member, and its data directory will be unusable."),
+            Execute = ExecuteAsync,
+        }.AttachTo(new Command("remove", "Removes a node, running or dead; refused when the others would have no majority") { id });
     }
 
     private static Command Replace()
@@ -42,37 +42,37 @@ internal static class MembersCommand
         var (old, id, address) = (NodeId("old", "The node to replace, running or dead"), NodeId("new", "The new node's -node-id"), RaftAddress());
         return new Change
         {
-            Wanted = async (session, cancellationToken) =>
+            BuildRequests = async (session, cancellationToken) =>
             {
-                var (leaving, coming) = (session.Need(old), session.Need(id));
+                var (oldId, newId) = (session.GetRequired(old), session.GetRequired(id));
                 var status = (await session.Admin.GetClusterStatusAsync(null, cancellationToken)).Value;
-                RequireBoth(status, leaving, coming, session.Need(address));
-                var (add, remove) = (ToAdd(coming, session.Need(address)), ToRemove(leaving));
+                ValidateReplacement(status, oldId, newId, session.GetRequired(address));
+                var (add, remove) = (AddRequest(newId, session.GetRequired(address)), RemoveRequest(oldId));
                 var transfer = new DryRunRequest { TransferLeadership = new TransferLeadershipRequest() };
 
                 // The leader cannot remove itself, so it must transfer leadership first. A dry run therefore skips the
                 // leader's removal. It also skips the transfer if the leader is the only member.
-                return status.LeaderNodeId != leaving ? [add, remove]
+                return status.LeaderNodeId != oldId ? [add, remove]
                     : !session.Get(Change.DryRun) ? [add, transfer, remove]
                     : status.Nodes.Count(node => node.Member) == 1 ? [add]
                     : [add, transfer];
             },
-            Destroys = (session, _) => Task.FromResult<string?>(
-                $"Node {session.Need(old)} will no longer be a member once node {session.Need(id)} is up to date."),
-            Dangers = async (session, cancellationToken) => await LeadsAsync(session, session.Need(old), cancellationToken)
-                ? [$"node {session.Need(old)} leads: it would transfer leadership and then be removed, which a dry run can check only once another node leads"]
+            DescribeDestruction = (session, _) => Task.FromResult<string?>(
+                $"Node {session.GetRequired(old)} will no longer be a member once node {session.GetRequired(id)} is up to date."),
+            DryRunNotes = async (session, cancellationToken) => await IsLeaderAsync(session, session.GetRequired(old), cancellationToken)
+                ? [$"node {session.GetRequired(old)} leads: it would transfer leadership and then be removed, which a dry run can check only once another node leads"]
                 : [],
-            Carry = CarryAsync,
-        }.By(new Command("replace", "Adds a node and then removes another one, which first transfers leadership if it leads") { old, id, address });
+            Execute = ExecuteAsync,
+        }.AttachTo(new Command("replace", "Adds a node and then removes another one, which first transfers leadership if it leads") { old, id, address });
     }
 
-    private static async Task<bool> LeadsAsync(Session session, ulong nodeId, CancellationToken cancellationToken) =>
+    private static async Task<bool> IsLeaderAsync(Session session, ulong nodeId, CancellationToken cancellationToken) =>
         (await session.Admin.GetClusterStatusAsync(null, cancellationToken)).Value.LeaderNodeId == nodeId;
 
     // Validates both node ids before changing anything. Otherwise a typo in the old id would be found only after the
     // new node had been added. The new node may already be a member if an earlier replacement was interrupted, which
     // leaves an even number of members. That replacement is resumed.
-    private static void RequireBoth(GetClusterStatusResponse status, ulong old, ulong id, string address)
+    private static void ValidateReplacement(GetClusterStatusResponse status, ulong old, ulong id, string address)
     {
         var members = status.Nodes.Where(node => node.Member).ToArray();
         if (!members.Any(member => member.NodeId == old))
@@ -97,22 +97,22 @@ internal static class MembersCommand
         var incarnation = new Argument<string>("incarnation") { Description = "Incarnation of its new directory, from its log" };
         return new Change
         {
-            Wanted = Change.One(session => new DryRunRequest
+            BuildRequests = Change.SingleRequest(session => new DryRunRequest
             {
-                ReadmitMember = new ReadmitMemberRequest { NodeId = session.Need(id), Incarnation = session.Need(incarnation) },
+                ReadmitMember = new ReadmitMemberRequest { NodeId = session.GetRequired(id), Incarnation = session.GetRequired(incarnation) },
             }),
-            Carry = CarryAsync,
-        }.By(new Command("readmit", "Readmits a node that lost its data directory") { id, incarnation });
+            Execute = ExecuteAsync,
+        }.AttachTo(new Command("readmit", "Readmits a node that lost its data directory") { id, incarnation });
     }
 
-    private static async Task<Change.Done> CarryAsync(Session session, DryRunRequest change, CancellationToken cancellationToken)
+    private static async Task<Change.Done> ExecuteAsync(Session session, DryRunRequest change, CancellationToken cancellationToken)
     {
         var limit = await LongCallOptionsAsync(session, cancellationToken);
         switch (change.ChangeCase)
         {
             case DryRunRequest.ChangeOneofCase.AddMember:
                 var added = await session.Admin.AddMemberAsync(change.AddMember, limit, cancellationToken);
-                await WaitUntilItServesAsync(session, change.AddMember.NodeId, cancellationToken);
+                await WaitUntilServingAsync(session, change.AddMember.NodeId, cancellationToken);
                 return new Change.Done(added.Value.Message);
             case DryRunRequest.ChangeOneofCase.RemoveMember:
                 var removed = await session.Admin.RemoveMemberAsync(change.RemoveMember, limit, cancellationToken);
@@ -122,14 +122,14 @@ internal static class MembersCommand
             default:
                 var request = change.ReadmitMember;
                 await session.Admin.ReadmitMemberAsync(request, limit, cancellationToken);
-                await WaitUntilItServesAsync(session, request.NodeId, cancellationToken);
+                await WaitUntilServingAsync(session, request.NodeId, cancellationToken);
                 return new Change.Done($"node {request.NodeId} is a member with incarnation {request.Incarnation}");
         }
     }
 
     // A node learns of its admission shortly after the commit, and reports "not a member" until then. The change has
     // already succeeded, so a timeout here is not an error.
-    private static async Task WaitUntilItServesAsync(Session session, ulong nodeId, CancellationToken cancellationToken)
+    private static async Task WaitUntilServingAsync(Session session, ulong nodeId, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(session.Timeout);
@@ -147,10 +147,10 @@ internal static class MembersCommand
         }
     }
 
-    private static DryRunRequest ToAdd(ulong id, string address) =>
+    private static DryRunRequest AddRequest(ulong id, string address) =>
         new() { AddMember = new AddMemberRequest { NodeId = id, RaftAddress = address } };
 
-    private static DryRunRequest ToRemove(ulong id) => new() { RemoveMember = new RemoveMemberRequest { NodeId = id } };
+    private static DryRunRequest RemoveRequest(ulong id) => new() { RemoveMember = new RemoveMemberRequest { NodeId = id } };
 
     // A new node may need a while to catch up, so use a single long attempt unless the operator sets --timeout. If
     // there is no leader, keep the normal timeout, so that the error is reported quickly.

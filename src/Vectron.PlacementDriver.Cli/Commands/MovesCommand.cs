@@ -21,18 +21,18 @@ internal static class MovesCommand
         var to = new Option<ulong>("--to") { Description = "The target worker", Required = true };
         return new Change
         {
-            Wanted = Change.One(session => new DryRunRequest
+            BuildRequests = Change.SingleRequest(session => new DryRunRequest
             {
                 MoveReplica = new MoveReplicaRequest
                 {
-                    ShardId = session.Need(shard),
+                    ShardId = session.GetRequired(shard),
                     SourceWorkerId = Sheet.Of(session.Get(from)),
                     TargetWorkerId = Sheet.Of(session.Get(to)),
                 },
             }),
-            Carry = async (session, change, cancellationToken) =>
+            Execute = async (session, change, cancellationToken) =>
             {
-                var (id, source, target) = (session.Need(shard), session.Get(from), session.Get(to));
+                var (id, source, target) = (session.GetRequired(shard), session.Get(from), session.Get(to));
                 var warning = AsSuffix((await session.Admin.MoveReplicaAsync(change.MoveReplica, null, cancellationToken)).Value.Warning);
                 return new Change.Done(
                     $"shard {id} is moving from worker {source} to worker {target}{warning}",
@@ -40,24 +40,24 @@ internal static class MovesCommand
                     picture => HasMoved(picture.Shards.GetValueOrDefault(id), source, target) ? 0 : 1,
                     $"shard {id} has moved from worker {source} to worker {target}{warning}")
                 {
-                    Ended = picture => MoveOf(picture, id) is null ? $"the move of shard {id} ended without moving the replica: see history --shard {id}" : null,
+                    FindAbortReason = picture => MoveOf(picture, id) is null ? $"the move of shard {id} ended without moving the replica: see history --shard {id}" : null,
                 };
             },
-            TakesTime = true,
-        }.By(new Command("start", "Moves one replica, under the same safety rules as balancing") { shard, from, to });
+            IsLongRunning = true,
+        }.AttachTo(new Command("start", "Moves one replica, under the same safety rules as balancing") { shard, from, to });
     }
 
     private static Command Cancel()
     {
         var shard = Shard();
-        DryRunRequest Request(Session session) => new() { CancelMove = new CancelMoveRequest { ShardId = session.Need(shard) } };
+        DryRunRequest Request(Session session) => new() { CancelMove = new CancelMoveRequest { ShardId = session.GetRequired(shard) } };
         return new Change
         {
-            Wanted = Change.One(Request),
-            Warns = async (session, cancellationToken) => (await Change.TryAsync(session, Request(session), cancellationToken)).Notes.FirstOrDefault(),
-            Carry = async (session, change, cancellationToken) =>
+            BuildRequests = Change.SingleRequest(Request),
+            DescribeRisk = async (session, cancellationToken) => (await Change.TryAsync(session, Request(session), cancellationToken)).Notes.FirstOrDefault(),
+            Execute = async (session, change, cancellationToken) =>
             {
-                var id = session.Need(shard);
+                var id = session.GetRequired(shard);
                 var warning = (await session.Admin.CancelMoveAsync(change.CancelMove, null, cancellationToken)).Value.Warning;
                 return warning.Length == 0
                     ? new Change.Done($"the move of shard {id} is cancelled")
@@ -67,8 +67,8 @@ internal static class MovesCommand
                         picture => MoveOf(picture, id) is { TargetWorkerId: 0 } ? 1 : 0,
                         $"the move of shard {id} is rolled back");
             },
-            TakesTime = true,
-        }.By(new Command("cancel", "Cancels the move of a shard; refused once its old replica is being removed") { shard });
+            IsLongRunning = true,
+        }.AttachTo(new Command("cancel", "Cancels the move of a shard; refused once its old replica is being removed") { shard });
     }
 
     private static bool HasMoved(ShardView? shard, ulong source, ulong target) =>

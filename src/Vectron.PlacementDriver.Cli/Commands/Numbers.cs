@@ -21,9 +21,9 @@ internal static class Numbers
             Use(option);
         }
 
-        foreach (var below in command.Subcommands)
+        foreach (var subcommand in command.Subcommands)
         {
-            Use(below);
+            Use(subcommand);
         }
     }
 

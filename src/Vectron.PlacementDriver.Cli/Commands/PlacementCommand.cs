@@ -24,7 +24,7 @@ internal static class PlacementCommand
             Set(),
             new Command("show", "Shows the rules of a collection") { collection }.Reports(async (session, cancellationToken) =>
             {
-                var name = session.Need(collection);
+                var name = session.GetRequired(collection);
                 return PlacementReport.Of(name, "", await GetAsync(session, name, cancellationToken));
             }),
         };
@@ -49,7 +49,7 @@ internal static class PlacementCommand
             collection, factor, required, used, avoided, clear, force, Change.DryRun,
         }.Reports(async (session, cancellationToken) =>
         {
-            var name = session.Need(collection);
+            var name = session.GetRequired(collection);
             var rules = await GetAsync(session, name, cancellationToken);
             var dropped = session.Get(clear) ?? [];
             rules.ReplicationFactor = session.Get(factor) ?? rules.ReplicationFactor;

@@ -31,8 +31,8 @@ internal static class PlanCommand
         var hash = new Argument<string>("hash") { Description = "Hash of the plan, from plan" };
         return new Change
         {
-            Wanted = Change.One(session => new DryRunRequest { ApplyPlan = new ApplyPlanRequest { Hash = session.Need(hash) } }),
-            Carry = async (session, change, cancellationToken) =>
+            BuildRequests = Change.SingleRequest(session => new DryRunRequest { ApplyPlan = new ApplyPlanRequest { Hash = session.GetRequired(hash) } }),
+            Execute = async (session, change, cancellationToken) =>
             {
                 // Fetch the plan before applying it, because a plan omits moves that have already started. The hash
                 // guarantees that the fetched plan is the plan being applied.
@@ -53,7 +53,7 @@ internal static class PlanCommand
                     picture => picture.Shards.Values.Count(shard => shard.Move is not null && planned.Contains(shard.ShardId)),
                     $"{begun}, and all have finished");
             },
-            TakesTime = true,
-        }.By(new Command("apply", "Starts the moves of a plan, if it is still the current one") { hash });
+            IsLongRunning = true,
+        }.AttachTo(new Command("apply", "Starts the moves of a plan, if it is still the current one") { hash });
     }
 }

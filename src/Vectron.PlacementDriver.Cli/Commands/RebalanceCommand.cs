@@ -13,21 +13,21 @@ internal static class RebalanceCommand
     /// <summary>Builds the command.</summary>
     public static Command Build() => new Change
     {
-        Wanted = Change.One(_ => new DryRunRequest { Rebalance = new RebalanceRequest() }),
-        Carry = async (session, change, cancellationToken) =>
+        BuildRequests = Change.SingleRequest(_ => new DryRunRequest { Rebalance = new RebalanceRequest() }),
+        Execute = async (session, change, cancellationToken) =>
         {
             var answer = await session.Client.RebalanceAsync(change.Rebalance, null, cancellationToken);
-            var spare = answer.Value is { Started: true, Message.Length: > 0 } ? $". {answer.Value.Message}" : "";
+            var suffix = answer.Value is { Started: true, Message.Length: > 0 } ? $". {answer.Value.Message}" : "";
             return DescribeRound(answer.Value.Started, await Pictures.TakeAsync(session, cancellationToken)) is { } round
-                ? new Change.Done(round + spare, "balancing moves", CountMoves, $"{round}, and nothing is left to balance{spare}")
+                ? new Change.Done(round + suffix, "balancing moves", CountMoves, $"{round}, and nothing is left to balance{suffix}")
                 {
-                    WillGoOn = async cancellationToken => IsPlanned((await session.Admin.PlanMovesAsync(
+                    HasMoreWork = async cancellationToken => IsPlanned((await session.Admin.PlanMovesAsync(
                         new PlanMovesRequest(), null, cancellationToken)).Value),
                 }
                 : new Change.Done(Explain(answer.Value));
         },
-        TakesTime = true,
-    }.By(new Command(Kind, "Starts a round of balancing that makes only safe moves"));
+        IsLongRunning = true,
+    }.AttachTo(new Command(Kind, "Starts a round of balancing that makes only safe moves"));
 
     /// <summary>
     /// Describes the round of balancing in progress; null if no round is running. The driver also starts rounds by

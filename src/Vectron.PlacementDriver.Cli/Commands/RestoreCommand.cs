@@ -24,7 +24,7 @@ internal static class RestoreCommand
     private static async Task<Report> RestoreAsync(Session session, CancellationToken cancellationToken)
     {
         // Check the backup and the cluster before sending anything.
-        var (backup, file) = Open(session.Need(Source));
+        var (backup, file) = Open(session.GetRequired(Source));
         await using var fileScope = file;
         var target = (await session.Admin.CanRestoreAsync(backup.Version, null, cancellationToken)).Value;
         if (session.Get(Change.DryRun))
@@ -41,7 +41,7 @@ internal static class RestoreCommand
 
     private static (BackupSummary Backup, Stream File) Open(string path)
     {
-        var isStandard = path == BackupFile.Standard;
+        var isStandard = path == BackupFile.StandardStream;
         if (isStandard && !Console.IsInputRedirected)
         {
             throw new UsageException("standard input is a terminal: redirect it from a backup, or name one");

@@ -15,7 +15,7 @@ internal static class RouteCommand
         return new Command("route", "Shows which worker serves a vector") { collection, vector }.Reports(
             async (session, cancellationToken) =>
             {
-                var request = new GetWorkerRequest { Collection = session.Need(collection), VectorId = session.Need(vector) };
+                var request = new GetWorkerRequest { Collection = session.GetRequired(collection), VectorId = session.GetRequired(vector) };
                 var answer = await session.Client.GetWorkerAsync(request, null, cancellationToken);
                 return new RouteReport(
                     request.Collection, request.VectorId, answer.Value.ShardId, answer.Value.ShardEpoch, answer.Value.GrpcAddress);

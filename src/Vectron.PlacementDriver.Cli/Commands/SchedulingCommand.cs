@@ -19,16 +19,16 @@ internal static class SchedulingCommand
         var (kind, reason) = (Kind(), Reason());
         return new Change
         {
-            Wanted = Change.One(session => new DryRunRequest
+            BuildRequests = Change.SingleRequest(session => new DryRunRequest
             {
-                PauseScheduling = new PauseSchedulingRequest { Kind = session.Need(kind), Reason = session.Get(reason) ?? "" },
+                PauseScheduling = new PauseSchedulingRequest { Kind = session.GetRequired(kind), Reason = session.Get(reason) ?? "" },
             }),
-            Carry = async (session, change, cancellationToken) =>
+            Execute = async (session, change, cancellationToken) =>
             {
                 await session.Admin.PauseSchedulingAsync(change.PauseScheduling, null, cancellationToken);
                 return new Change.Done($"{change.PauseScheduling.Kind} is paused");
             },
-        }.By(new Command("pause", "Pauses one kind of move; moves in progress are finished") { kind, reason });
+        }.AttachTo(new Command("pause", "Pauses one kind of move; moves in progress are finished") { kind, reason });
     }
 
     private static Command Resume()
@@ -36,21 +36,21 @@ internal static class SchedulingCommand
         var kind = Kind("all");
         return new Change
         {
-            Wanted = async (session, cancellationToken) =>
+            BuildRequests = async (session, cancellationToken) =>
             {
-                var named = session.Need(kind);
+                var named = session.GetRequired(kind);
                 var kinds = named == "all"
                     ? (await AskAsync(session, cancellationToken)).Pauses.Select(pause => pause.Kind)
                     : [named];
                 return [.. kinds.Select(one => new DryRunRequest { ResumeScheduling = new ResumeSchedulingRequest { Kind = one } })];
             },
-            Carry = async (session, change, cancellationToken) =>
+            Execute = async (session, change, cancellationToken) =>
             {
                 await session.Admin.ResumeSchedulingAsync(change.ResumeScheduling, null, cancellationToken);
                 return new Change.Done($"{change.ResumeScheduling.Kind} is resumed");
             },
-            Nothing = "nothing was paused",
-        }.By(new Command("resume", "Ends a pause, or all of them") { kind });
+            NoChangeMessage = "nothing was paused",
+        }.AttachTo(new Command("resume", "Ends a pause, or all of them") { kind });
     }
 
     private static Command Declare()
@@ -58,16 +58,16 @@ internal static class SchedulingCommand
         var reason = Reason();
         return new Change
         {
-            Wanted = Change.One(session => new DryRunRequest
+            BuildRequests = Change.SingleRequest(session => new DryRunRequest
             {
                 DeclareRestore = new DeclareRestoreRequest { Reason = session.Get(reason) ?? "" },
             }),
-            Carry = async (session, change, cancellationToken) =>
+            Execute = async (session, change, cancellationToken) =>
             {
                 await session.Admin.DeclareRestoreAsync(change.DeclareRestore, null, cancellationToken);
                 return new Change.Done("the cluster is frozen");
             },
-        }.By(new Command("declare", "Declares that this driver was restored from a backup: workers get empty lists until the freeze ends") { reason });
+        }.AttachTo(new Command("declare", "Declares that this driver was restored from a backup: workers get empty lists until the freeze ends") { reason });
     }
 
     private static Command Leave()
@@ -75,23 +75,23 @@ internal static class SchedulingCommand
         var force = new Option<bool>("--force") { Description = "End it despite the obstacles; data that only lost or unknown members hold may be deleted" };
         return new Change
         {
-            Wanted = Change.One(session => new DryRunRequest { LeaveFreeze = new LeaveFreezeRequest { Force = session.Get(force) } }),
-            Destroys = (session, cancellationToken) => ConsequencesAsync(session, session.Get(force), cancellationToken),
-            Dangers = async (session, cancellationToken) =>
-                await ConsequencesAsync(session, session.Get(force), cancellationToken) is { } cost ? [cost] : [],
-            Carry = async (session, change, cancellationToken) =>
+            BuildRequests = Change.SingleRequest(session => new DryRunRequest { LeaveFreeze = new LeaveFreezeRequest { Force = session.Get(force) } }),
+            DescribeDestruction = (session, cancellationToken) => DescribeConsequencesAsync(session, session.Get(force), cancellationToken),
+            DryRunNotes = async (session, cancellationToken) =>
+                await DescribeConsequencesAsync(session, session.Get(force), cancellationToken) is { } cost ? [cost] : [],
+            Execute = async (session, change, cancellationToken) =>
             {
                 await session.Admin.LeaveFreezeAsync(change.LeaveFreeze, null, cancellationToken);
                 return new Change.Done("the cluster is no longer frozen");
             },
-        }.By(new Command("leave", "Ends a freeze; new ids and epochs begin above all that workers have reported") { force });
+        }.AttachTo(new Command("leave", "Ends a freeze; new ids and epochs begin above all that workers have reported") { force });
     }
 
     private static async Task<GetSchedulingResponse> AskAsync(Session session, CancellationToken cancellationToken) =>
         (await session.Admin.GetSchedulingAsync(new GetSchedulingRequest(), null, cancellationToken)).Value;
 
     // Returns null if the driver will refuse the request anyway, so that the operator is not asked to confirm.
-    private static async Task<string?> ConsequencesAsync(Session session, bool isForced, CancellationToken cancellationToken) =>
+    private static async Task<string?> DescribeConsequencesAsync(Session session, bool isForced, CancellationToken cancellationToken) =>
         (await AskAsync(session, cancellationToken)).Freeze is { } freeze && (freeze.Obstacles.Count == 0 || isForced)
             ? Consequences(freeze)
             : null;

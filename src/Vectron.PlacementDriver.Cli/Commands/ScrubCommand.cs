@@ -19,7 +19,7 @@ internal static class ScrubCommand
         }.Reports(async (session, cancellationToken) =>
         {
             var options = ScrubOptions.Of(session);
-            var listing = await CopyListing.ReadAsync(session.Admin, new DescribeCopiesRequest { Collection = session.Need(collection) }, cancellationToken);
+            var listing = await CopyListing.ReadAsync(session.Admin, new DescribeCopiesRequest { Collection = session.GetRequired(collection) }, cancellationToken);
             return await Scrubber.RunAsync(session.Admin, listing.Shards, options, session.Get(Change.DryRun), cancellationToken);
         });
     }

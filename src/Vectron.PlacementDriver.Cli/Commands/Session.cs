@@ -18,9 +18,9 @@ internal sealed record Session(ParseResult Parsed, PlacementDriverClient Client)
     public TimeSpan Timeout => TimeoutOf(Parsed);
 
     /// <summary><see cref="Timeout"/> if the command line sets it; otherwise the given default.</summary>
-    /// <param name="otherwise">The default timeout; must be positive.</param>
-    public TimeSpan TimeoutOr(TimeSpan otherwise) =>
-        Parsed.GetResult(GlobalOptions.Timeout) is { Implicit: false } ? Timeout : otherwise;
+    /// <param name="fallback">The default timeout; must be positive.</param>
+    public TimeSpan TimeoutOr(TimeSpan fallback) =>
+        Parsed.GetResult(GlobalOptions.Timeout) is { Implicit: false } ? Timeout : fallback;
 
     /// <summary>The current user and machine, for the history.</summary>
     public static string Operator => $"{Environment.UserName}@{Environment.MachineName}";
@@ -46,7 +46,7 @@ internal sealed record Session(ParseResult Parsed, PlacementDriverClient Client)
     public T? Get<T>(Argument<T> argument) => Parsed.GetValue(argument);
 
     /// <summary>The value of a required argument.</summary>
-    public T Need<T>(Argument<T> argument) => Parsed.GetRequiredValue(argument);
+    public T GetRequired<T>(Argument<T> argument) => Parsed.GetRequiredValue(argument);
 
     private static TimeSpan TimeoutOf(ParseResult parsed) => Durations.Parse(parsed.GetValue(GlobalOptions.Timeout))!.Value;
 }

@@ -42,7 +42,7 @@ internal static class SettingsCommand
         values.CompletionSources.Add(context => Names(context).Select(name => name + "="));
         return new Command("set", "Changes settings atomically") { values, Change.DryRun, Confirmation.Yes }.Reports(
             async (session, cancellationToken) => await SetAsync(
-                session, session.Need(values), session.Get(Change.DryRun), cancellationToken));
+                session, session.GetRequired(values), session.Get(Change.DryRun), cancellationToken));
     }
 
     private static Command History() => new Command("history", "Shows who changed which setting and when").Reports(
@@ -62,7 +62,7 @@ internal static class SettingsCommand
         {
             return Task.Run(() => NamesAsync(context.ParseResult)).GetAwaiter().GetResult();
         }
-        catch (Exception silent) when (silent is PlacementDriverException or UsageException or ArgumentException)
+        catch (Exception failure) when (failure is PlacementDriverException or UsageException or ArgumentException)
         {
             return [];
         }

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 /// <param name="time">The clock.</param>
 internal sealed class StallNotes(Func<CancellationToken, Task<IEnumerable<string>>> ask, TimeProvider time)
 {
-    private static readonly TimeSpan FirstAfter = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan InitialDelay = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
 
     private HashSet<string> shown = [];
@@ -41,7 +41,7 @@ internal sealed class StallNotes(Func<CancellationToken, Task<IEnumerable<string
             (lastLeft, changedAt) = (left, time.GetTimestamp());
         }
 
-        if (time.GetElapsedTime(changedAt) < FirstAfter || (askedAt is { } asked && time.GetElapsedTime(asked) < Interval))
+        if (time.GetElapsedTime(changedAt) < InitialDelay || (askedAt is { } asked && time.GetElapsedTime(asked) < Interval))
         {
             return [];
         }
@@ -50,9 +50,9 @@ internal sealed class StallNotes(Func<CancellationToken, Task<IEnumerable<string
         try
         {
             string[] reasons = [.. await ask(cancellationToken)];
-            string[] news = [.. reasons.Where(reason => !shown.Contains(reason))];
+            string[] newReasons = [.. reasons.Where(reason => !shown.Contains(reason))];
             shown = [.. reasons];
-            return news;
+            return newReasons;
         }
         catch (PlacementDriverException)
         {

@@ -29,7 +29,7 @@ internal static class StatusCommand
         }
         catch (PlacementDriverException failure) when (failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
         {
-            if (await FindKnownAsync(session, cancellationToken) is { } known)
+            if (await TryReadLocalStatusAsync(session, cancellationToken) is { } known)
             {
                 return StatusReport.Of(known, failure.Detail);
             }
@@ -38,7 +38,7 @@ internal static class StatusCommand
         }
     }
 
-    private static async Task<GetClusterStatusResponse?> FindKnownAsync(Session session, CancellationToken cancellationToken)
+    private static async Task<GetClusterStatusResponse?> TryReadLocalStatusAsync(Session session, CancellationToken cancellationToken)
     {
         try
         {

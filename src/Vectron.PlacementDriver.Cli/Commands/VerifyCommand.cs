@@ -21,28 +21,28 @@ internal static class VerifyCommand
         async (session, cancellationToken) =>
         {
             var status = (await session.Admin.GetClusterStatusAsync(null, cancellationToken)).Value;
-            var (pictures, silent) = await TakeAllAsync(session, status, cancellationToken);
+            var (pictures, skipped) = await TakeAllAsync(session, status, cancellationToken);
             if (pictures.Count == 0)
             {
-                throw new InvalidDataException("no node can be reached at the address that it advertises to clients: " + string.Join("; ", silent.Select(finding => finding.What)));
+                throw new InvalidDataException("no node can be reached at the address that it advertises to clients: " + string.Join("; ", skipped.Select(finding => finding.What)));
             }
 
-            var newest = pictures.MaxBy(one => one.Picture.Revision).Picture;
+            var newest = pictures.MaxBy(item => item.Picture.Revision).Picture;
             var (first, reference) = pictures[0];
-            var findings = silent
-                .Concat(pictures.Skip(1).SelectMany(one => SoundnessChecks.Compare(NameOf(one.Node), one.Picture, NameOf(first), reference)))
+            var findings = skipped
+                .Concat(pictures.Skip(1).SelectMany(item => SoundnessChecks.Compare(NameOf(item.Node), item.Picture, NameOf(first), reference)))
                 .Concat(SoundnessChecks.Run(newest));
             return new VerifyReport(
                 newest.Revision,
-                [.. pictures.Select(one => one.Node.NodeId)],
-                IsOne(pictures),
+                [.. pictures.Select(item => item.Node.NodeId)],
+                HaveSameRevision(pictures),
                 newest.Collections.Count,
                 newest.Shards.Count,
                 newest.Workers.Count,
                 [.. findings.OrderByDescending(finding => finding.Severity)]);
         });
 
-    private static async Task<(List<(NodeStatus Node, ClusterPicture Picture)> Pictures, List<DoctorFinding> Silent)> TakeAllAsync(
+    private static async Task<(List<(NodeStatus Node, ClusterPicture Picture)> Pictures, List<DoctorFinding> Skipped)> TakeAllAsync(
         Session session, GetClusterStatusResponse status, CancellationToken cancellationToken)
     {
         var clients = status.Nodes.Where(node => node.Member && node.GrpcAddress.Length > 0).Select(node => (node, session.ClientOf(node.GrpcAddress))).ToArray();
@@ -50,11 +50,11 @@ internal static class VerifyCommand
         {
             for (var attempt = 1; ; attempt++)
             {
-                var taken = await Task.WhenAll(clients.Select(one => TakeAsync(one.node, one.Item2, cancellationToken)));
-                var pictures = taken.Where(one => one.Picture is not null).Select(one => (one.Node, one.Picture!)).ToList();
-                if (attempt == Attempts || IsOne(pictures))
+                var taken = await Task.WhenAll(clients.Select(item => TakeAsync(item.node, item.Item2, cancellationToken)));
+                var pictures = taken.Where(item => item.Picture is not null).Select(item => (item.Node, item.Picture!)).ToList();
+                if (attempt == Attempts || HaveSameRevision(pictures))
                 {
-                    return (pictures, [.. taken.Where(one => one.Problem is not null).Select(one => one.Problem!)]);
+                    return (pictures, [.. taken.Where(item => item.Problem is not null).Select(item => item.Problem!)]);
                 }
             }
         }
@@ -90,8 +90,8 @@ internal static class VerifyCommand
         }
     }
 
-    private static bool IsOne(List<(NodeStatus Node, ClusterPicture Picture)> pictures) =>
-        pictures.Select(one => one.Picture.Revision).Distinct().Count() <= 1;
+    private static bool HaveSameRevision(List<(NodeStatus Node, ClusterPicture Picture)> pictures) =>
+        pictures.Select(item => item.Picture.Revision).Distinct().Count() <= 1;
 
     private static string NameOf(NodeStatus node) => $"node {node.NodeId} at {node.GrpcAddress}";
 }

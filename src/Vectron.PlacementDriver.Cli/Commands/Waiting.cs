@@ -22,7 +22,7 @@ internal static class Waiting
     /// <param name="done">Defines how to measure progress and how to detect an abort.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>The exit code and the final message.</returns>
-    public static async Task<(ExitCode Code, string Message)> UntilNothingIsLeftAsync(
+    public static async Task<(ExitCode Code, string Message)> WaitForCompletionAsync(
         Session session, Change.Done done, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -30,18 +30,18 @@ internal static class Waiting
         var left = -1;
         try
         {
-            return await ProgressDisplay.RunAsync(done.Of, FollowAsync);
+            return await ProgressDisplay.RunAsync(done.Label, FollowAsync);
         }
         catch (OperationCanceledException)
         {
             var end = string.Create(
-                CultureInfo.InvariantCulture, $"{done.Message}; {(left < 0 ? "the progress is not known" : $"{done.Of}: {left} left")}; the change continues");
+                CultureInfo.InvariantCulture, $"{done.Message}; {(left < 0 ? "the progress is not known" : $"{done.Label}: {left} left")}; the change continues");
             if (!cancellationToken.IsCancellationRequested)
             {
                 return (ExitCode.WaitTimedOut, end);
             }
 
-            CommandOutput.Complain(end);
+            CommandOutput.WriteError(end);
             throw;
         }
 
@@ -62,17 +62,17 @@ internal static class Waiting
     private static async Task<(ExitCode Code, string Message)> WatchAsync(
         Session session, Change.Done done, Action<int> report, CancellationToken cancellationToken)
     {
-        var notes = done.WaitsFor is null ? null : new StallNotes(done.WaitsFor, TimeProvider.System);
+        var notes = done.ExplainStall is null ? null : new StallNotes(done.ExplainStall, TimeProvider.System);
         await foreach (var update in session.Client.WatchPicturesAsync(new WatchRequest(), cancellationToken))
         {
-            var left = done.Left!(update.Picture);
+            var left = done.CountRemaining!(update.Picture);
             report(left);
-            if (left == 0 && (done.WillGoOn is null || !await done.WillGoOn(cancellationToken)))
+            if (left == 0 && (done.HasMoreWork is null || !await done.HasMoreWork(cancellationToken)))
             {
-                return (ExitCode.Done, done.AtLast);
+                return (ExitCode.Done, done.FinalMessage);
             }
 
-            if (done.Ended?.Invoke(update.Picture) is { } why)
+            if (done.FindAbortReason?.Invoke(update.Picture) is { } why)
             {
                 return (ExitCode.Refused, why);
             }

@@ -14,7 +14,7 @@ internal static class WorkerCommand
     private const int MaxNamed = 5;
 
     // A worker cannot start under a new id while it still has its old data.
-    private const string Restart = "start it with an empty data directory to get a new id";
+    private const string RestartAdvice = "start it with an empty data directory to get a new id";
 
     /// <summary>Builds the command and its subcommands.</summary>
     public static Command Build() => new("worker", "Drains, removes or replaces one worker")
@@ -27,14 +27,14 @@ internal static class WorkerCommand
         var id = Id();
         return new Change
         {
-            Wanted = Change.One(session => new DryRunRequest { UndrainWorker = new UndrainWorkerRequest { WorkerId = session.Need(id) } }),
-            Carry = async (session, change, cancellationToken) =>
+            BuildRequests = Change.SingleRequest(session => new DryRunRequest { UndrainWorker = new UndrainWorkerRequest { WorkerId = session.GetRequired(id) } }),
+            Execute = async (session, change, cancellationToken) =>
             {
                 await session.Admin.UndrainWorkerAsync(change.UndrainWorker, null, cancellationToken);
                 return new Change.Done($"worker {change.UndrainWorker.WorkerId} is no longer draining");
             },
             ShowsWarnings = true,
-        }.By(new Command("undrain", "Stops a drain. Replicas that have moved do not return: a shard never takes a former member back") { id });
+        }.AttachTo(new Command("undrain", "Stops a drain. Replicas that have moved do not return: a shard never takes a former member back") { id });
     }
 
     private static Command Remove()
@@ -42,13 +42,13 @@ internal static class WorkerCommand
         var id = Id();
         return new Change
         {
-            Wanted = Change.One(session => new DryRunRequest { RemoveWorker = new RemoveWorkerRequest { WorkerId = session.Need(id) } }),
-            Carry = async (session, change, cancellationToken) =>
+            BuildRequests = Change.SingleRequest(session => new DryRunRequest { RemoveWorker = new RemoveWorkerRequest { WorkerId = session.GetRequired(id) } }),
+            Execute = async (session, change, cancellationToken) =>
             {
                 await session.Client.RemoveWorkerAsync(change.RemoveWorker, null, cancellationToken);
                 return new Change.Done($"worker {change.RemoveWorker.WorkerId} is removed");
             },
-        }.By(new Command("remove", "Removes a worker from the list; refused while it holds replicas") { id });
+        }.AttachTo(new Command("remove", "Removes a worker from the list; refused while it holds replicas") { id });
     }
 
     private static Command DiskLost()
@@ -56,22 +56,22 @@ internal static class WorkerCommand
         var id = Id();
         return new Change
         {
-            Wanted = Change.One(session => new DryRunRequest { DeclareDiskLost = new DeclareDiskLostRequest { WorkerId = session.Need(id) } }),
-            Destroys = async (session, cancellationToken) =>
-                $"This retires worker {session.Need(id)} for good, and any data that exists only on its disk is lost.{await DescribeLastHeartbeatAsync(session, session.Need(id), cancellationToken)}",
-            Carry = async (session, change, cancellationToken) =>
+            BuildRequests = Change.SingleRequest(session => new DryRunRequest { DeclareDiskLost = new DeclareDiskLostRequest { WorkerId = session.GetRequired(id) } }),
+            DescribeDestruction = async (session, cancellationToken) =>
+                $"This retires worker {session.GetRequired(id)} for good, and any data that exists only on its disk is lost.{await DescribeLastHeartbeatAsync(session, session.GetRequired(id), cancellationToken)}",
+            Execute = async (session, change, cancellationToken) =>
             {
                 var worker = change.DeclareDiskLost.WorkerId;
                 await session.Admin.DeclareDiskLostAsync(change.DeclareDiskLost, null, cancellationToken);
                 return new Change.Done(
-                    $"worker {worker} is retired; {Restart}",
+                    $"worker {worker} is retired; {RestartAdvice}",
                     $"replicas on worker {worker}",
-                    picture => DrainCommand.ReplicasOn(picture, worker),
-                    $"worker {worker} is retired and its replicas are replaced; {Restart}");
+                    picture => DrainCommand.CountReplicas(picture, worker),
+                    $"worker {worker} is retired and its replicas are replaced; {RestartAdvice}");
             },
-            Dangers = (session, cancellationToken) => IfItStopsAsync(session, session.Need(id), cancellationToken),
-            TakesTime = true,
-        }.By(new Command("disk-lost", "Declares that a worker's data disk is lost for good: its replicas are replaced") { id });
+            DryRunNotes = (session, cancellationToken) => DescribeStopImpactAsync(session, session.GetRequired(id), cancellationToken),
+            IsLongRunning = true,
+        }.AttachTo(new Command("disk-lost", "Declares that a worker's data disk is lost for good: its replicas are replaced") { id });
     }
 
     // A worker that lost its disk rarely sends heartbeats. If this worker is still healthy, the operator may have given
@@ -89,7 +89,7 @@ internal static class WorkerCommand
     /// Describes what the shards lose while a worker is away. Returns nothing for an unknown worker, because a worker
     /// that the driver has forgotten holds no replicas.
     /// </summary>
-    public static async Task<ImmutableArray<string>> IfItStopsAsync(Session session, string id, CancellationToken cancellationToken)
+    public static async Task<ImmutableArray<string>> DescribeStopImpactAsync(Session session, string id, CancellationToken cancellationToken)
     {
         try
         {

@@ -23,8 +23,8 @@ internal static class AddressName
 
     /// <summary>Finds the items that have the same address after normalization.</summary>
     /// <returns>Each group of two or more items, with a text that lists the spellings of their address.</returns>
-    public static IEnumerable<(T[] Sharers, string Address)> FindShared<T>(IEnumerable<T> things, Func<T, string> addressOf) => things
-        .GroupBy(thing => (HostOf(addressOf(thing)), addressOf(thing).Split(':')[^1].TrimStart('0')))
+    public static IEnumerable<(T[] Items, string Address)> FindShared<T>(IEnumerable<T> items, Func<T, string> addressOf) => items
+        .GroupBy(item => (HostOf(addressOf(item)), addressOf(item).Split(':')[^1].TrimStart('0')))
         .Where(group => group.Count() > 1)
         .Select(group => (group.ToArray(), string.Join(", also spelt ", group.Select(addressOf).Distinct(StringComparer.Ordinal))));
 }

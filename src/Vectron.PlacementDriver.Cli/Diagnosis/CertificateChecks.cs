@@ -8,33 +8,33 @@ namespace Vectron.PlacementDriver.Cli.Diagnosis;
 internal static class CertificateChecks
 {
     /// <summary>The advice for a node whose certificate is invalid or about to expire.</summary>
-    public const string ReplaceOfNode =
+    public const string NodeRemedy =
         "replace its files now, and the authority's if that one expires: the node uses the new ones within a second, without a restart";
 
     // The nodes use the same threshold for their own log warning.
-    private static readonly TimeSpan Soon = TimeSpan.FromDays(7);
-    private static readonly TimeSpan Now = TimeSpan.FromDays(1);
+    private static readonly TimeSpan WarningPeriod = TimeSpan.FromDays(7);
+    private static readonly TimeSpan ErrorPeriod = TimeSpan.FromDays(1);
 
     /// <summary>
     /// Checks when a node's certificate chain expires. The expiry time is 0 if the node has no certificate.
     /// </summary>
-    public static DoctorFinding? OfNode(string name, long endUnixMs, long nowUnixMs) => endUnixMs == 0 ? null : Find(
-        $"the certificate of {name}", endUnixMs, nowUnixMs, "without a valid one, clients and other nodes refuse it", ReplaceOfNode);
+    public static DoctorFinding? CheckNode(string name, long endUnixMs, long nowUnixMs) => endUnixMs == 0 ? null : Find(
+        $"the certificate of {name}", endUnixMs, nowUnixMs, "without a valid one, clients and other nodes refuse it", NodeRemedy);
 
     /// <summary>
     /// Checks the operator's own certificate. The file name is null if the operator uses no certificate.
     /// </summary>
-    public static IEnumerable<DoctorFinding> OfCaller(string? certificateFile, long nowUnixMs) =>
+    public static IEnumerable<DoctorFinding> CheckCaller(string? certificateFile, long nowUnixMs) =>
         certificateFile is not null && TryReadEnd(certificateFile) is { } end
-        && Find($"your certificate {certificateFile}", end, nowUnixMs, "without a valid one, every node refuses you", "request a new one") is { } ends
-            ? [ends]
+        && Find($"your certificate {certificateFile}", end, nowUnixMs, "without a valid one, every node refuses you", "request a new one") is { } finding
+            ? [finding]
             : [];
 
     private static DoctorFinding? Find(string what, long endUnixMs, long nowUnixMs, string consequence, string remedy)
     {
         var left = TimeSpan.FromMilliseconds(endUnixMs - nowUnixMs);
-        return left >= Soon ? null : new DoctorFinding(
-            left < Now ? DoctorSeverity.Error : DoctorSeverity.Warning,
+        return left >= WarningPeriod ? null : new DoctorFinding(
+            left < ErrorPeriod ? DoctorSeverity.Error : DoctorSeverity.Warning,
             "certificate",
             string.Create(CultureInfo.InvariantCulture, $"{what} {(left > TimeSpan.Zero ? "expires" : "expired")} {DateTimeOffset.FromUnixTimeMilliseconds(endUnixMs):u}; {consequence}"),
             remedy);

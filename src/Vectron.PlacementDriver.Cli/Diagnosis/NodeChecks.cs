@@ -70,7 +70,7 @@ internal static class NodeChecks
                 NodeProblem.OtherDirectory => new DoctorFinding(
                     DoctorSeverity.Error, "node-directory", $"{name}: {node.Problem}", "mount the old data directory again, or readmit the node as it says"),
                 NodeProblem.Certificate => new DoctorFinding(
-                    DoctorSeverity.Error, "certificate", $"{name}: {node.Problem}", CertificateChecks.ReplaceOfNode),
+                    DoctorSeverity.Error, "certificate", $"{name}: {node.Problem}", CertificateChecks.NodeRemedy),
                 _ => new DoctorFinding(
                     DoctorSeverity.Error, "node-down", $"{name}: {node.Problem}", "start it, and check that the other nodes can reach this address"),
             };
@@ -114,7 +114,7 @@ internal static class NodeChecks
             yield return new DoctorFinding(DoctorSeverity.Error, "noticed", notice, $"see the log of {name}");
         }
 
-        if (CertificateChecks.OfNode(name, node.CertificateEndUnixMs, nowUnixMs) is { } ends)
+        if (CertificateChecks.CheckNode(name, node.CertificateEndUnixMs, nowUnixMs) is { } ends)
         {
             yield return ends;
         }

@@ -6,11 +6,11 @@ namespace Vectron.PlacementDriver.Cli.Diagnosis;
 /// <summary>Checks the invariants of the driver's state, as a client sees that state.</summary>
 internal static class SoundnessChecks
 {
-    private const string Report = "keep the nodes' data directories and report this";
+    private const string Remedy = "keep the nodes' data directories and report this";
 
     /// <summary>Checks a state.</summary>
     public static IEnumerable<DoctorFinding> Run(ClusterPicture picture) => picture.Collections.Values
-        .SelectMany(collection => Keys(collection, ServingOf(picture, collection.Name)))
+        .SelectMany(collection => Keys(collection, ServingShardsOf(picture, collection.Name)))
         .Concat(picture.Shards.Values.Where(shard => !shard.Retiring).SelectMany(shard => Replicas(picture, shard)));
 
     /// <summary>Compares the states of two nodes.</summary>
@@ -49,7 +49,7 @@ internal static class SoundnessChecks
         return shards.Concat(workers).Concat(counts);
     }
 
-    private static ShardView[] ServingOf(ClusterPicture picture, string collection) =>
+    private static ShardView[] ServingShardsOf(ClusterPicture picture, string collection) =>
     [
         .. picture.Shards.Values
             .Where(shard => shard.Collection == collection && !shard.Retiring && !shard.Forming)
@@ -65,7 +65,7 @@ internal static class SoundnessChecks
             if (isWhole || shard.KeyRangeStart != next || shard.KeyRangeEnd < shard.KeyRangeStart)
             {
                 yield return new DoctorFinding(
-                    DoctorSeverity.Error, "keys", $"shard {shard.ShardId} of {collection.Name} begins at {shard.KeyRangeStart:x16}, not at {next:x16}: a gap or an overlap", Report);
+                    DoctorSeverity.Error, "keys", $"shard {shard.ShardId} of {collection.Name} begins at {shard.KeyRangeStart:x16}, not at {next:x16}: a gap or an overlap", Remedy);
             }
 
             isWhole = shard.KeyRangeEnd == ulong.MaxValue;
@@ -75,7 +75,7 @@ internal static class SoundnessChecks
         if (!isWhole)
         {
             yield return new DoctorFinding(
-                DoctorSeverity.Error, "keys", $"the shards of {collection.Name} end before the last key", Report);
+                DoctorSeverity.Error, "keys", $"the shards of {collection.Name} end before the last key", Remedy);
         }
     }
 
@@ -84,21 +84,21 @@ internal static class SoundnessChecks
         if (shard.Replicas.Count == 0 || shard.Replicas.Distinct().Count() != shard.Replicas.Count)
         {
             yield return new DoctorFinding(
-                DoctorSeverity.Error, "replicas", $"shard {shard.ShardId} has no replicas, or two on one worker: [{string.Join(", ", shard.Replicas)}]", Report);
+                DoctorSeverity.Error, "replicas", $"shard {shard.ShardId} has no replicas, or two on one worker: [{string.Join(", ", shard.Replicas)}]", Remedy);
         }
 
         foreach (var worker in shard.Replicas.Where(worker => !picture.Workers.ContainsKey(worker)))
         {
             yield return new DoctorFinding(
-                DoctorSeverity.Error, "replicas", $"shard {shard.ShardId} is on worker {worker}, which does not exist", Report);
+                DoctorSeverity.Error, "replicas", $"shard {shard.ShardId} is on worker {worker}, which does not exist", Remedy);
         }
 
         if (shard.LeaderId != 0 && !shard.Replicas.Contains(shard.LeaderId) && shard.Move is null)
         {
             yield return new DoctorFinding(
-                DoctorSeverity.Error, "leader", $"shard {shard.ShardId} is led by worker {shard.LeaderId}, which is not one of its replicas", Report);
+                DoctorSeverity.Error, "leader", $"shard {shard.ShardId} is led by worker {shard.LeaderId}, which is not one of its replicas", Remedy);
         }
     }
 
-    private static DoctorFinding Differs(string what) => new(DoctorSeverity.Error, "nodes-differ", what, Report);
+    private static DoctorFinding Differs(string what) => new(DoctorSeverity.Error, "nodes-differ", what, Remedy);
 }

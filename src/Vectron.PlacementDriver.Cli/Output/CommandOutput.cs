@@ -34,13 +34,13 @@ internal static class CommandOutput
     public static void Show(Report report, bool json) => Show(report, json, Console.Out, Terminal.Results);
 
     /// <summary>Shows a report on standard error. Use this when standard output carries other data.</summary>
-    public static void ShowAside(Report report, bool json) => Show(report, json, Console.Error, Terminal.Errors);
+    public static void ShowOnStandardError(Report report, bool json) => Show(report, json, Console.Error, Terminal.Errors);
 
     /// <summary>
     /// Writes an error message. Control characters are escaped, because a terminal would interpret them and could hide
     /// part of the message.
     /// </summary>
-    public static void Complain(string message) => Note($"vectron-pd: {message}");
+    public static void WriteError(string message) => Note($"vectron-pd: {message}");
 
     /// <summary>Writes additional information to standard error.</summary>
     public static void Note(string message) => Console.Error.WriteLine(VisibleText.OfLines(message));

@@ -83,11 +83,11 @@ internal sealed record ScrubReport(bool DryRun, int Shards, ImmutableArray<CopyR
     private IEnumerable<string> FindRemedies()
     {
         var replicas = Copies.Where(copy => !copy.SearchOnly).ToArray();
-        var hopeless = replicas.GroupBy(copy => copy.ShardId)
+        var unrepairable = replicas.GroupBy(copy => copy.ShardId)
             .Where(shard => shard.All(copy => copy.Status == CopyStatus.Lacking)).Select(shard => shard.Key).ToArray();
-        if (hopeless.Length > 0)
+        if (unrepairable.Length > 0)
         {
-            yield return $"In {hopeless.Length} shards every replica lacks vectors, for example in shard {hopeless[0]}. Gateways are sent to all of them. Do not refill these: write the vectors again, or delete them again if they were deleted.";
+            yield return $"In {unrepairable.Length} shards every replica lacks vectors, for example in shard {unrepairable[0]}. Gateways are sent to all of them. Do not refill these: write the vectors again, or delete them again if they were deleted.";
         }
         else if (replicas.Any(copy => copy.Status is CopyStatus.Lacking or CopyStatus.Stale))
         {

@@ -47,21 +47,21 @@ internal sealed record StatusReport(
     [JsonIgnore]
     public override ExitCode ExitCode => Health == Unavailable ? ExitCode.Unreachable : ExitCode.Done;
 
-    private string Leading => LeaderNodeId == 0 ? "no leader" : $"node {LeaderNodeId} leads in term {Term}";
+    private string LeaderText => LeaderNodeId == 0 ? "no leader" : $"node {LeaderNodeId} leads in term {Term}";
 
     /// <summary>Creates the report from a response.</summary>
     /// <param name="status">The response.</param>
-    /// <param name="unproven">Why the linearizable read failed, if the response is only one node's local state;
+    /// <param name="readFailure">Why the linearizable read failed, if the response is only one node's local state;
     /// otherwise null.</param>
-    public static StatusReport Of(GetClusterStatusResponse status, string? unproven = null)
+    public static StatusReport Of(GetClusterStatusResponse status, string? readFailure = null)
     {
         var members = status.Nodes.Where(node => node.Member).ToArray();
-        ImmutableArray<StatusFinding> findings = [.. FindingsOf(status, members, unproven)];
+        ImmutableArray<StatusFinding> findings = [.. FindingsOf(status, members, readFailure)];
         ImmutableArray<string> problems = [.. findings.Where(finding => finding.Degrades).Select(finding => finding.What)];
         return new StatusReport(
             status.ClusterNumber,
             status.ClusterUid,
-            unproven is not null ? Unavailable
+            readFailure is not null ? Unavailable
                 : !problems.IsEmpty || status.Health is { Degraded: true } ? "degraded"
                 : status.Health is null ? ReportedHealth.Unknown
                 : Healthy,
@@ -93,7 +93,7 @@ internal sealed record StatusReport(
     {
         console.MarkupLineInterpolated($"cluster      {ClusterNumber} ({ClusterUid})");
         console.MarkupLine($"health       [{(Health == Healthy ? "green" : "yellow")}]{Health}[/]");
-        console.MarkupLineInterpolated($"nodes        {NodesAnswering} of {Nodes} answer, {Leading}");
+        console.MarkupLineInterpolated($"nodes        {NodesAnswering} of {Nodes} answer, {LeaderText}");
         console.MarkupLineInterpolated($"workers      {Workers}{(WorkerHealth.IsEmpty ? $", {HealthyWorkers} send heartbeats" : Breakdown(WorkerHealth))}");
         console.MarkupLineInterpolated($"collections  {Collections}");
         console.MarkupLineInterpolated(
@@ -118,11 +118,11 @@ internal sealed record StatusReport(
     private static ImmutableArray<StatusCount> CountsOf(IEnumerable<HealthCount>? counts) =>
         [.. (counts ?? []).Select(count => new StatusCount(count.Status, count.Count))];
 
-    private static IEnumerable<StatusFinding> FindingsOf(GetClusterStatusResponse status, NodeStatus[] members, string? unproven)
+    private static IEnumerable<StatusFinding> FindingsOf(GetClusterStatusResponse status, NodeStatus[] members, string? readFailure)
     {
-        if (unproven is not null)
+        if (readFailure is not null)
         {
-            yield return new(Error, $"the cluster does not answer; this is the state of one node, which may be outdated: {unproven}", Degrades: true);
+            yield return new(Error, $"the cluster does not answer; this is the state of one node, which may be outdated: {readFailure}", Degrades: true);
         }
 
         // Newer nodes report a freeze as a finding.

@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 /// <summary>The workers.</summary>
 internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport.WorkerRow> Workers) : Report
 {
-    private const int Named = 5;
+    private const int MaxShown = 5;
 
     private static readonly (string Name, bool IsWide, Func<WorkerRow, string> Cell)[] Columns =
     [
@@ -118,8 +118,8 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
 
         if (!worker.HungShards.IsEmpty)
         {
-            yield return $"does not serve {worker.HungShards.Length} of its shards: {string.Join(", ", worker.HungShards.Take(Named))}"
-                + (worker.HungShards.Length > Named ? ", …" : "");
+            yield return $"does not serve {worker.HungShards.Length} of its shards: {string.Join(", ", worker.HungShards.Take(MaxShown))}"
+                + (worker.HungShards.Length > MaxShown ? ", …" : "");
         }
 
         if (worker.ListTooLong)

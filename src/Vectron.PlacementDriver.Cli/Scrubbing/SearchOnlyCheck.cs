@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 internal static class SearchOnlyCheck
 {
     private const int Rounds = 9;
-    private const int NearestFew = 10;
+    private const int ReplicaTopK = 10;
     private const float Jitter = 0.01f;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
@@ -22,13 +22,13 @@ internal static class SearchOnlyCheck
     public static async Task RunAsync(
         CopyProbe copy, IReadOnlyList<CopyProbe> replicas, IReadOnlyList<Vector> sample, TimeProvider time, CancellationToken cancellationToken)
     {
-        if (replicas.Where(replica => replica.Failure is null).MinBy(replica => replica.Missing.Count + replica.Stale.Count) is not { } control)
+        if (replicas.Where(replica => replica.Failure is null).MinBy(replica => replica.Missing.Count + replica.Stale.Count) is not { } reference)
         {
             copy.Fail("no replica could be read to compare it with");
             return;
         }
 
-        var suspects = await ChooseTargetsAsync(control, sample, cancellationToken);
+        var suspects = await ChooseTargetsAsync(reference, sample, cancellationToken);
         copy.Sampled = suspects.Count;
         for (var round = 0; round < Rounds && suspects.Count > 0 && copy.Failure is null; round++)
         {
@@ -39,16 +39,16 @@ internal static class SearchOnlyCheck
                 // caches results.
                 float[] query = [.. vector.Select(value => value * (1 + (Jitter * (Random.Shared.NextSingle() - 0.5f))))];
                 var found = await copy.SearchAsync(query, ShardScrub.MaxResults - round, cancellationToken);
-                if (found.Contains(id) || !(await control.SearchAsync(query, NearestFew, cancellationToken)).Contains(id))
+                if (found.Contains(id) || !(await reference.SearchAsync(query, ReplicaTopK, cancellationToken)).Contains(id))
                 {
                     suspects.Remove(id);
                 }
             }
         }
 
-        if (control.Failure is not null)
+        if (reference.Failure is not null)
         {
-            copy.Fail($"the replica on worker {control.Copy.WorkerId} stopped answering during the comparison");
+            copy.Fail($"the replica on worker {reference.Copy.WorkerId} stopped answering during the comparison");
         }
 
         foreach (var id in suspects.Keys.Where(_ => copy.Failure is null))
@@ -60,12 +60,12 @@ internal static class SearchOnlyCheck
     // With the dot product, a search for a vector may not return that vector. In that case, look for the top result
     // instead.
     private static async Task<Dictionary<string, IEnumerable<float>>> ChooseTargetsAsync(
-        CopyProbe control, IReadOnlyList<Vector> sample, CancellationToken cancellationToken)
+        CopyProbe reference, IReadOnlyList<Vector> sample, CancellationToken cancellationToken)
     {
         var targets = new Dictionary<string, IEnumerable<float>>(StringComparer.Ordinal);
         foreach (var vector in sample)
         {
-            if (await control.SearchAsync(vector.Vector_, NearestFew, cancellationToken) is [var nearest, ..] found)
+            if (await reference.SearchAsync(vector.Vector_, ReplicaTopK, cancellationToken) is [var nearest, ..] found)
             {
                 targets.TryAdd(found.Contains(vector.Id) ? vector.Id : nearest, vector.Vector_);
             }

@@ -11,7 +11,7 @@ internal sealed class WorkerConnection : IDisposable
 
     // Higher than the number of shards that are scrubbed in parallel, so that one brief stall of a worker does not
     // abort the check of that worker.
-    private const int TimeoutsToGiveUp = 16;
+    private const int MaxTimeoutsInARow = 16;
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);
 
@@ -56,9 +56,9 @@ internal sealed class WorkerConnection : IDisposable
             throw new RpcException(new Status(StatusCode.InvalidArgument, "the worker's gRPC address cannot be dialed"));
         }
 
-        if (Volatile.Read(ref timeoutsInARow) >= TimeoutsToGiveUp)
+        if (Volatile.Read(ref timeoutsInARow) >= MaxTimeoutsInARow)
         {
-            throw new RpcException(new Status(StatusCode.DeadlineExceeded, $"the worker's last {TimeoutsToGiveUp} calls timed out"));
+            throw new RpcException(new Status(StatusCode.DeadlineExceeded, $"the worker's last {MaxTimeoutsInARow} calls timed out"));
         }
 
         for (var attempt = 1; ; attempt++)

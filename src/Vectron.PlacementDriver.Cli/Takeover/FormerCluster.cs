@@ -12,16 +12,16 @@ namespace Vectron.PlacementDriver.Cli.Takeover;
 /// <param name="Addresses">
 /// The result of ListWorkersForCollection for each name, in the same order; null if unsupported.
 /// </param>
-/// <param name="Unserved">Calls that the driver does not support.</param>
+/// <param name="UnsupportedCalls">Calls that the driver does not support.</param>
 internal sealed record FormerCluster(
     ImmutableArray<WorkerInfo> Workers,
     ImmutableArray<RerankerInfo> Rerankers,
     ImmutableArray<string> Names,
     ImmutableArray<GetCollectionStatusResponse> Collections,
     ImmutableArray<ImmutableArray<string>>? Addresses,
-    ImmutableArray<string> Unserved)
+    ImmutableArray<string> UnsupportedCalls)
 {
-    private const int FirstEnough = 1;
+    private const int MaxDifferences = 1;
 
     /// <summary>
     /// Finds a difference between two reads of the cluster, ignoring volatile data; null if the reads agree.
@@ -29,7 +29,7 @@ internal sealed record FormerCluster(
     public string? FindDifference(FormerCluster other)
     {
         var (here, there) = (Facts(), other.Facts());
-        var differing = here.Except(there).Concat(there.Except(here)).Take(FirstEnough).ToArray();
+        var differing = here.Except(there).Concat(there.Except(here)).Take(MaxDifferences).ToArray();
         return differing.Length == 0 ? null : differing[0];
     }
 

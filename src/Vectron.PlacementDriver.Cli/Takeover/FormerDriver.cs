@@ -25,7 +25,7 @@ internal static class FormerDriver
     {
         var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [address], CallTimeout = timeout });
         await using var scope = client;
-        var unserved = ImmutableArray.CreateBuilder<string>();
+        var unsupported = ImmutableArray.CreateBuilder<string>();
         var workers = await client.ListWorkersAsync(new ListWorkersRequest(), null, cancellationToken);
         var listed = await client.ListCollectionsAsync(new ListCollectionsRequest(), null, cancellationToken);
         ImmutableArray<string> names = [.. listed.Value.Collections.Order(StringComparer.Ordinal)];
@@ -33,20 +33,20 @@ internal static class FormerDriver
             new GetCollectionStatusRequest { Name = name }, null, cancellationToken), cancellationToken);
         var alive = FindLiveCollections(workers.Value.Workers, statuses.Select(status => status.Value));
         var rerankers = await IfSupportedAsync(
-            "ListRerankers", () => client.ListRerankersAsync(new ListRerankersRequest(), null, cancellationToken), unserved);
+            "ListRerankers", () => client.ListRerankersAsync(new ListRerankersRequest(), null, cancellationToken), unsupported);
         var addresses = await IfSupportedAsync(
             "ListWorkersForCollection",
             () => ForEachAsync(names, name => alive.Contains(name)
                 ? client.ListWorkersForCollectionAsync(new ListWorkersForCollectionRequest { Collection = name }, null, cancellationToken)
                 : Task.FromResult(NoWorkers), cancellationToken),
-            unserved);
+            unsupported);
         return new FormerCluster(
             [.. workers.Value.Workers],
             [.. rerankers?.Value.Rerankers ?? []],
             names,
             [.. statuses.Select(status => status.Value)],
             addresses?.Select(answer => answer.Value.GrpcAddresses.Order(StringComparer.Ordinal).ToImmutableArray()).ToImmutableArray(),
-            unserved.ToImmutable());
+            unsupported.ToImmutable());
     }
 
     /// <summary>The unique id of a node's cluster; null if the old driver does not support cluster ids.</summary>
@@ -60,7 +60,7 @@ internal static class FormerDriver
         await using var scope = client;
         var call = new PlacementCallOptions { Consistency = Consistency.Local };
         var status = await IfSupportedAsync(
-            "GetClusterStatus", () => client.Admin.GetClusterStatusAsync(call, cancellationToken), unserved: null);
+            "GetClusterStatus", () => client.Admin.GetClusterStatusAsync(call, cancellationToken), unsupported: null);
         return status?.Value.ClusterUid;
     }
 
@@ -81,7 +81,7 @@ internal static class FormerDriver
     }
 
     private static async Task<T?> IfSupportedAsync<T>(
-        string call, Func<Task<T>> ask, ImmutableArray<string>.Builder? unserved)
+        string call, Func<Task<T>> ask, ImmutableArray<string>.Builder? unsupported)
         where T : class
     {
         try
@@ -90,7 +90,7 @@ internal static class FormerDriver
         }
         catch (PlacementDriverException failure) when (failure.StatusCode == StatusCode.Unimplemented)
         {
-            unserved?.Add(call);
+            unsupported?.Add(call);
             return null;
         }
     }

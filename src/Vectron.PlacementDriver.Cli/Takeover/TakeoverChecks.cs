@@ -224,7 +224,7 @@ internal sealed class TakeoverChecks
 
     private void AddNotes()
     {
-        foreach (var call in cluster.Unserved)
+        foreach (var call in cluster.UnsupportedCalls)
         {
             notes.Add($"the driver does not support {call}, so that was not compared");
         }
