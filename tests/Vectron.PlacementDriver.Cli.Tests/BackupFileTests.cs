@@ -22,7 +22,7 @@ public sealed class BackupFileTests
     [InlineData("line 3*worker 1 occurs twice", """{"worker":{"id":1}}""", """{"worker":{"id":1}}""")]
     [InlineData("line 3*shard 7 occurs twice", """{"shard":{"id":7}}""", """{"shard":{"id":7}}""")]
     [InlineData("line 3*shard 8 of collection 'docs' is missing", """{"shard":{"id":7}}""", """{"collection":{"name":"docs","shardIds":[7,8]}}""")]
-    [InlineData("line 2*'tea' is not a kind of line", """{"tea":{}}""")]
+    [InlineData("line 2*'tea' is an unknown kind of line", """{"tea":{}}""")]
     [InlineData("line 2", """{}""")]
     [InlineData("line 2", """{"worker":{"id":1},"shard":{"id":1}}""")]
     [InlineData("line 2", """{"worker":{"id":-1}}""")]

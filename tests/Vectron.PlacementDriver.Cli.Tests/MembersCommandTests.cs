@@ -77,7 +77,7 @@ public sealed class MembersCommandTests(ClusterFixture cluster)
         var left = await InProcess.RunAsync("members", "--address", second.Addresses.Grpc, "--output", "json");
 
         tried.ExitCode.Should().Be(0, tried.ToString());
-        tried.Output.Should().Contain("node 2").And.Contain("would be a member").And.Contain("node 1 leads: it would transfer leadership");
+        tried.Output.Should().Contain("node 2").And.Contain("would be a member").And.Contain("node 1 is the leader: it would transfer leadership");
         replaced.ExitCode.Should().Be(0, "only the old node's address was given, and it points to the new leader: {0}", replaced);
         using var nodes = JsonDocument.Parse(left.Output);
         nodes.RootElement.GetProperty("nodes").EnumerateArray().Where(node => node.GetProperty("member").GetBoolean())

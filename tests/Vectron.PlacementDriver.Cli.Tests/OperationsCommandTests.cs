@@ -12,7 +12,7 @@ public sealed class OperationsCommandTests(ClusterFixture cluster)
     [InlineData(7, "Do not stop them together", "--zone", "zone-1", "2")]
     [InlineData(4, "worker '9' not found", "9")]
     [InlineData(4, "no worker is in zone 'moon'", "--zone", "moon")]
-    [InlineData(2, "name the workers: by their ids, or with --zone")]
+    [InlineData(2, "specify the workers by their ids, or with --zone")]
     public async Task CanStop_AnswersInTextAndByItsExitCode(int code, string expected, params string[] arguments)
     {
         var run = await cluster.RunAsync(["can-stop", .. arguments]);

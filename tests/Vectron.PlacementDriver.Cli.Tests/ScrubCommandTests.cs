@@ -47,7 +47,7 @@ public sealed class ScrubCommandTests
         foreach (var id in (string[])["3", "1"])
         {
             var confirmed = await scene.RunAsync("worker", "confirm", id, "--yes", "--rate", "100000");
-            confirmed.Output.Should().Contain($"the 2 copies on worker {id} count as complete", confirmed.ToString()).And.Contain("A sample is no proof");
+            confirmed.Output.Should().Contain($"the 2 copies on worker {id} count as complete", confirmed.ToString()).And.Contain("Sampling is not a proof");
         }
 
         (await scene.CopiesAsync()).Should().HaveCount(6).And.OnlyContain(copy => copy.Proven && !copy.Marked);

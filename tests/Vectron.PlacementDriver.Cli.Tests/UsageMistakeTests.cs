@@ -58,7 +58,7 @@ public sealed class UsageMistakeTests : IAsyncLifetime
     [InlineData("shard is 'abc', must be a whole number from 0 to 18446744073709551615", "explain", "abc")]
     [InlineData("--worker is '-1', must be a whole number from 0 to 18446744073709551615", "shards", "--worker", "-1")]
     [InlineData("--dimension is '3.5', must be a whole number from -2147483648 to 2147483647", "collections", "create", "docs", "--dimension", "3.5")]
-    [InlineData("name the workers: by their ids, or with --zone", "can-stop")]
+    [InlineData("specify the workers by their ids, or with --zone", "can-stop")]
     [InlineData("--limit is 0, must be at least 1", "history", "--limit", "0")]
     [InlineData("/nowhere/saved cannot be written: its folder does not exist", "backup", "/nowhere/saved")]
     [InlineData("'max_workers=5\\r' must be name=value", "settings", "set", "max_workers=5\r")]

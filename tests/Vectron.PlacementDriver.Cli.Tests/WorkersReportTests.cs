@@ -28,7 +28,7 @@ public sealed class WorkersReportTests
         lines.Count(line => line.Contains(" up, draining ", StringComparison.Ordinal)).Should().Be(1);
         lines.Where(line => line.Contains(" impaired ", StringComparison.Ordinal)).Should().HaveCount(2).And.OnlyContain(line => line.Length <= 100);
         lines.Should().ContainMatch("worker 2: does not serve 6 of its shards: 4, 5, 6, 7, 8, …")
-            .And.ContainMatch("worker 3: *longer than 4 MiB*")
+            .And.ContainMatch("worker 3: *larger than 4 MiB*")
             .And.ContainMatch("worker 4: *a newer state than the driver has, so it gets empty lists");
     }
 

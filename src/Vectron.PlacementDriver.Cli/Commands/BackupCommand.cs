@@ -90,7 +90,7 @@ internal static class BackupCommand
     {
         if (!Console.IsOutputRedirected)
         {
-            throw new UsageException("a backup cannot be shown on a terminal: redirect standard output to a file, or name one");
+            throw new UsageException("a backup cannot be shown on a terminal: redirect standard output, or give a file name");
         }
 
         var pipe = new Pipe();

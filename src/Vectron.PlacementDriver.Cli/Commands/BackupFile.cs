@@ -91,7 +91,7 @@ internal static class BackupFile
 
         return header.TryGetProperty("version", out var version) && version.GetInt32() is > 0 and <= Version
             ? version.GetInt32()
-            : throw new InvalidDataException($"{name} has an unsupported format version (this program reads up to {Version}): use the program that wrote it, or a newer one");
+            : throw new InvalidDataException($"{name} has an unsupported format version (this program reads up to {Version}): use the version that wrote it, or a newer version");
     }
 
     // Finds duplicate ids and missing shards. The cluster would detect these only after the whole upload.

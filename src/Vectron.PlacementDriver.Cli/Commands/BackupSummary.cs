@@ -48,7 +48,7 @@ internal sealed record BackupSummary(string File, long Bytes)
             "collection" => this with { Collections = Collections + 1 },
             "totals" => Read(content.Value),
             "settingsRevision" or "peer" or "absent" or "reranker" or "reshape" or "idempotency" or "history" or "restorePart" => this,
-            _ => throw new FormatException($"'{content.Name}' is not a kind of line in backups of this version"),
+            _ => throw new FormatException($"'{content.Name}' is an unknown kind of line for this backup version"),
         };
     }
 

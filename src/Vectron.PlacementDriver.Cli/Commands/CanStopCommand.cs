@@ -17,7 +17,7 @@ internal static class CanStopCommand
             {
                 var request = new CanStopRequest { WorkerIds = { session.Get(workers) ?? [] }, Zone = session.Get(zone) ?? "" };
                 return request.WorkerIds.Count == 0 && request.Zone.Length == 0
-                    ? throw new UsageException("name the workers: by their ids, or with --zone")
+                    ? throw new UsageException("specify the workers by their ids, or with --zone")
                     : SentencesReport.Of((await session.Admin.CanStopAsync(request, null, cancellationToken)).Value);
             });
     }

@@ -13,13 +13,13 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 /// </summary>
 internal static class ConfirmCommand
 {
-    private const string Caveat = "A sample is no proof: a few missing vectors can go unnoticed";
+    private const string Caveat = "Sampling is not a proof: a few missing vectors can go unnoticed";
 
     /// <summary>Builds the command.</summary>
     public static Command Build()
     {
         var id = WorkerCommand.Id();
-        return new Command("confirm", "Scrubs a worker's shards, then declares its present copies complete")
+        return new Command("confirm", "Scrubs a worker's shards, then marks its current copies as complete")
         {
             id, ScrubOptions.SearchesOption, ScrubOptions.RateOption, Change.DryRun, Confirmation.Yes,
         }.Runs((session, cancellationToken) => RunAsync(session, session.GetRequired(id), cancellationToken));

@@ -13,7 +13,7 @@ internal static class CreateCollectionCommand
     private static readonly Option<int> Dimension = new("--dimension") { Description = "Components of each vector, 1 to 65536", Required = true };
     private static readonly Option<string> Distance = new("--distance") { Description = "cosine, euclidean or dot", DefaultValueFactory = _ => "cosine" };
     private static readonly Option<int?> Shards = new("--shards") { Description = "Number of shards, 1 to 4096 (default: shards_per_collection)" };
-    private static readonly Option<bool> Protect = new("--protect") { Description = "Protect it from deletion" };
+    private static readonly Option<bool> Protect = new("--protect") { Description = "Protect the collection from deletion" };
     private static readonly Option<bool> Force = new("--force") { Description = "Allow an even replication factor, and fewer suitable workers than replicas" };
 
     private static readonly Option[] Custom = [Shards, RuleOptions.Factor, RuleOptions.Require, RuleOptions.UseZone, RuleOptions.AvoidZone, Protect];

@@ -43,7 +43,7 @@ internal static class DrainCommand
             ShowsWarnings = true,
             IsLongRunning = true,
         }.AttachTo(new Command(
-            "drain", "Moves every replica off a worker, which serves them until then. It can never hold these shards again under its id") { worker });
+            "drain", "Moves every replica off a worker, which keeps serving until the moves finish. The worker can never hold these shards again under its current id") { worker });
     }
 
     // Tells the operator if draining is paused.
@@ -88,7 +88,7 @@ internal static class DrainCommand
 
             seen |= view.Draining || view.State == "draining";
             return seen && (view.Health.Length > 0 ? !view.Draining : view.State is "ready" or "joining")
-                ? $"worker {worker} is no longer draining: somebody cancelled it, and {view.Replicas} replicas stay"
+                ? $"worker {worker} is no longer draining: the drain was cancelled, and {view.Replicas} replicas stay"
                 : null;
         };
     }

@@ -70,7 +70,7 @@ internal static class ImportCommand
         var addresses = source.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         if (addresses.Length == 0)
         {
-            throw new UsageException("from is empty: give the addresses of the old driver");
+            throw new UsageException("the argument 'from' is empty: give the addresses of the old driver");
         }
 
         await RequireDifferentClusterAsync(session, addresses[0], timeout, cancellationToken);
@@ -83,7 +83,7 @@ internal static class ImportCommand
             {
                 differences.Add(address == addresses[0]
                     ? $"{address} changed while it was read, so a move or a creation is in progress: {difference}"
-                    : $"{addresses[0]} and {address} return different states, so name only the leader: {difference}");
+                    : $"{addresses[0]} and {address} return different states, so give only the leader's address: {difference}");
             }
         }
 
@@ -99,7 +99,7 @@ internal static class ImportCommand
             var here = await session.Admin.GetClusterStatusAsync(call, cancellationToken);
             if (here.Value.ClusterUid == uid)
             {
-                throw new UsageException($"{source} is a node of the new cluster: from must be the old driver");
+                throw new UsageException($"{source} is a node of the new cluster: give the address of the old driver");
             }
         }
     }

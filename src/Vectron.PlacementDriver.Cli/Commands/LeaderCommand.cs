@@ -24,5 +24,5 @@ internal static class LeaderCommand
     {
         BuildRequests = Change.SingleRequest(_ => new DryRunRequest { TransferLeadership = new TransferLeadershipRequest() }),
         Execute = TransferAsync,
-    }.AttachTo(new Command("transfer", "Transfers leadership to another node, for example before maintenance of this one"));
+    }.AttachTo(new Command("transfer", "Transfers leadership to another node, for example before maintenance of the current leader"));
 }

@@ -17,10 +17,10 @@ internal static class MaintenanceCommand
     public static Command Build()
     {
         var id = WorkerCommand.Id();
-        var duration = new Argument<string>("time") { Description = "How long it may be away, such as 15m; 0 ends the maintenance" };
+        var duration = new Argument<string>("time") { Description = "How long the worker may be away, such as 15m; 0 ends the maintenance" };
         var routeTtl = new Option<string>("--route-ttl")
         {
-            Description = "How long gateways cache routes; --wait waits that long after the worker has left them",
+            Description = "How long gateways cache routes; --wait waits that long after the worker has left the routes",
             DefaultValueFactory = _ => "30s",
             HelpName = "time",
         };

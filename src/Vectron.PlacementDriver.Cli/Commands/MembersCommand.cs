@@ -60,10 +60,10 @@ internal static class MembersCommand
             DescribeDestruction = (session, _) => Task.FromResult<string?>(
                 $"Node {session.GetRequired(old)} will no longer be a member once node {session.GetRequired(id)} is up to date."),
             DryRunNotes = async (session, cancellationToken) => await IsLeaderAsync(session, session.GetRequired(old), cancellationToken)
-                ? [$"node {session.GetRequired(old)} leads: it would transfer leadership and then be removed, which a dry run can check only once another node leads"]
+                ? [$"node {session.GetRequired(old)} is the leader: it would transfer leadership and then be removed. A dry run can check the removal only after another node has become the leader"]
                 : [],
             Execute = ExecuteAsync,
-        }.AttachTo(new Command("replace", "Adds a node and then removes another one, which first transfers leadership if it leads") { old, id, address });
+        }.AttachTo(new Command("replace", "Adds a new node and then removes the old node. If the old node is the leader, it transfers leadership first") { old, id, address });
     }
 
     private static async Task<bool> IsLeaderAsync(Session session, ulong nodeId, CancellationToken cancellationToken) =>
@@ -87,14 +87,14 @@ internal static class MembersCommand
         if (present is not null && !isHalfDone)
         {
             throw new UsageException(
-                $"node {id} is already a member, and nothing was changed: a replacement needs a new id; to readmit a node that lost its directory, use members readmit, and to remove one, members remove");
+                $"node {id} is already a member, and nothing was changed: a replacement needs a new id. To readmit a node that lost its directory, use members readmit. To remove a node, use members remove");
         }
     }
 
     private static Command Readmit()
     {
         var id = NodeId("node", "The node that lost its data directory");
-        var incarnation = new Argument<string>("incarnation") { Description = "Incarnation of its new directory, from its log" };
+        var incarnation = new Argument<string>("incarnation") { Description = "Incarnation of the node's new directory, as shown in the node's log" };
         return new Change
         {
             BuildRequests = Change.SingleRequest(session => new DryRunRequest
@@ -165,5 +165,5 @@ internal static class MembersCommand
     private static Argument<ulong> NodeId(string name, string description) => new(name) { Description = description };
 
     private static Argument<string> RaftAddress() =>
-        new("address") { Description = "Its -advertise-raft-addr, host:port", HelpName = "host:port" };
+        new("address") { Description = "The new node's -advertise-raft-addr, host:port", HelpName = "host:port" };
 }

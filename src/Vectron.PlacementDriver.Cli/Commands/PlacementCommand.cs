@@ -43,7 +43,7 @@ internal static class PlacementCommand
                 result.AddError($"--clear is '{rule}', must be {Required}, {Used} or {Avoided}");
             }
         });
-        var force = new Option<bool>("--force") { Description = "Allow an even replication factor, and rules that fewer workers satisfy than the factor" };
+        var force = new Option<bool>("--force") { Description = "Allow an even replication factor, and rules that leave fewer eligible workers than replicas" };
         return new Command("set", "Changes the given rules only. Replicas then move, one at a time for each shard")
         {
             collection, factor, required, used, avoided, clear, force, Change.DryRun,

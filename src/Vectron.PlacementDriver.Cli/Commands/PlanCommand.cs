@@ -28,7 +28,7 @@ internal static class PlanCommand
 
     private static Command Apply()
     {
-        var hash = new Argument<string>("hash") { Description = "Hash of the plan, from plan" };
+        var hash = new Argument<string>("hash") { Description = "Hash of the plan, as shown by 'vectron-pd plan'" };
         return new Change
         {
             BuildRequests = Change.SingleRequest(session => new DryRunRequest { ApplyPlan = new ApplyPlanRequest { Hash = session.GetRequired(hash) } }),
@@ -54,6 +54,6 @@ internal static class PlanCommand
                     $"{begun}, and all have finished");
             },
             IsLongRunning = true,
-        }.AttachTo(new Command("apply", "Starts the moves of a plan, if it is still the current one") { hash });
+        }.AttachTo(new Command("apply", "Starts the moves of a plan, if the plan is still current") { hash });
     }
 }

@@ -44,7 +44,7 @@ internal static class RestoreCommand
         var isStandard = path == BackupFile.StandardStream;
         if (isStandard && !Console.IsInputRedirected)
         {
-            throw new UsageException("standard input is a terminal: redirect it from a backup, or name one");
+            throw new UsageException("standard input is a terminal: redirect it from a backup, or give a file name");
         }
 
         // Keep a copy, so that the cluster gets exactly the lines that were checked. Compressed, even the largest backup that a

@@ -50,7 +50,7 @@ internal static class SchedulingCommand
                 return new Change.Done($"{change.ResumeScheduling.Kind} is resumed");
             },
             NoChangeMessage = "nothing was paused",
-        }.AttachTo(new Command("resume", "Ends a pause, or all of them") { kind });
+        }.AttachTo(new Command("resume", "Resumes one kind of move, or all kinds") { kind });
     }
 
     private static Command Declare()
@@ -72,7 +72,7 @@ internal static class SchedulingCommand
 
     private static Command Leave()
     {
-        var force = new Option<bool>("--force") { Description = "End it despite the obstacles; data that only lost or unknown members hold may be deleted" };
+        var force = new Option<bool>("--force") { Description = "End the freeze despite the obstacles; data that only lost or unknown members hold may be deleted" };
         return new Change
         {
             BuildRequests = Change.SingleRequest(session => new DryRunRequest { LeaveFreeze = new LeaveFreezeRequest { Force = session.Get(force) } }),
@@ -84,7 +84,7 @@ internal static class SchedulingCommand
                 await session.Admin.LeaveFreezeAsync(change.LeaveFreeze, null, cancellationToken);
                 return new Change.Done("the cluster is no longer frozen");
             },
-        }.AttachTo(new Command("leave", "Ends a freeze; new ids and epochs begin above all that workers have reported") { force });
+        }.AttachTo(new Command("leave", "Ends a freeze; new ids and epochs start above the highest values that workers have reported") { force });
     }
 
     private static async Task<GetSchedulingResponse> AskAsync(Session session, CancellationToken cancellationToken) =>
@@ -104,7 +104,7 @@ internal static class SchedulingCommand
         var adopted = freeze.DivergingShardIds.Count == 0
             ? ""
             : $" {freeze.DivergingShardIds.Count} shards adopt the members that their leaders report.";
-        return $"Workers will follow their lists again, and delete shards that are not in them.{adopted}{loss}";
+        return $"Workers will follow their assignment lists again, and delete the shards that are not listed.{adopted}{loss}";
     }
 
     // This list is used only for help and shell completion. The driver decides which kinds exist.

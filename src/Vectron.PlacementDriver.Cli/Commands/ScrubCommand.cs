@@ -13,7 +13,7 @@ internal static class ScrubCommand
     public static Command Build()
     {
         var collection = new Argument<string>("collection") { Description = "The collection" };
-        return new Command("scrub", "Compares the replicas of a collection by sampling; routes then avoid those that lack vectors")
+        return new Command("scrub", "Compares the replicas of a collection by sampling; routes then avoid the replicas that lack vectors")
         {
             collection, ScrubOptions.SearchesOption, ScrubOptions.RateOption, Change.DryRun,
         }.Reports(async (session, cancellationToken) =>

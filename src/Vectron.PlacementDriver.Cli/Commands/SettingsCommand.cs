@@ -15,7 +15,7 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 internal static class SettingsCommand
 {
     private const string TrustWarning =
-        "trust_replicas=1 can lose data: the driver sends searches to replicas that may be empty, and gives up complete copies for them.";
+        "trust_replicas=1 can lose data: the driver sends searches to replicas that may be empty, and may delete complete copies in favour of those replicas.";
 
     /// <summary>Builds the command and its subcommands.</summary>
     public static Command Build() =>
@@ -23,7 +23,7 @@ internal static class SettingsCommand
 
     private static Command Get()
     {
-        var name = new Argument<string?>("name") { Description = "Show only this one", Arity = ArgumentArity.ZeroOrOne };
+        var name = new Argument<string?>("name") { Description = "Show only this setting", Arity = ArgumentArity.ZeroOrOne };
         name.CompletionSources.Add(Names);
         return new Command("get", "Shows the settings with their bounds") { name }.Reports(async (session, cancellationToken) =>
         {

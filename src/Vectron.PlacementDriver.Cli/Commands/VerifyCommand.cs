@@ -17,7 +17,7 @@ internal static class VerifyCommand
 
     /// <summary>Builds the command. The exit code is 7 if a check fails.</summary>
     public static Command Build() => new Command(
-        "verify", "Checks that every key has one shard, every shard its replicas, and that all nodes serve the same state").Reports(
+        "verify", "Checks that every key belongs to one shard, that every shard has valid replicas, and that all nodes serve the same state").Reports(
         async (session, cancellationToken) =>
         {
             var status = (await session.Admin.GetClusterStatusAsync(null, cancellationToken)).Value;

@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 internal static class Waiting
 {
     /// <summary>The <c>--wait</c> option.</summary>
-    public static Option<bool> Wait { get; } = new("--wait") { Description = "Wait until it is done, and show the progress" };
+    public static Option<bool> Wait { get; } = new("--wait") { Description = "Wait until the change is complete, and show the progress" };
 
     /// <summary>The <c>--wait-timeout</c> option.</summary>
     public static Option<string> Limit { get; } = CreateLimit();

@@ -81,7 +81,7 @@ internal static class WorkerCommand
         var picture = await Pictures.TakeAsync(session, cancellationToken);
         return ulong.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             && picture.Workers.TryGetValue(number, out var worker) && worker.Healthy
-            ? string.Create(CultureInfo.InvariantCulture, $" It is at {worker.RaftAddress} and sent a heartbeat {Math.Max(0, picture.ClockUnixMs - worker.LastHeartbeatUnixMs) / 1000.0:0.0} s ago: check that this is the right one.")
+            ? string.Create(CultureInfo.InvariantCulture, $" It is at {worker.RaftAddress} and sent a heartbeat {Math.Max(0, picture.ClockUnixMs - worker.LastHeartbeatUnixMs) / 1000.0:0.0} s ago: check that this is the right worker.")
             : "";
     }
 

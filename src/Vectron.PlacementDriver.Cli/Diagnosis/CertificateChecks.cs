@@ -9,7 +9,7 @@ internal static class CertificateChecks
 {
     /// <summary>The advice for a node whose certificate is invalid or about to expire.</summary>
     public const string NodeRemedy =
-        "replace its files now, and the authority's if that one expires: the node uses the new ones within a second, without a restart";
+        "replace the node's certificate and key now, and the CA certificate if that is expiring: the node loads the new files within a second, without a restart";
 
     // The nodes use the same threshold for their own log warning.
     private static readonly TimeSpan WarningPeriod = TimeSpan.FromDays(7);
@@ -19,14 +19,14 @@ internal static class CertificateChecks
     /// Checks when a node's certificate chain expires. The expiry time is 0 if the node has no certificate.
     /// </summary>
     public static DoctorFinding? CheckNode(string name, long endUnixMs, long nowUnixMs) => endUnixMs == 0 ? null : Find(
-        $"the certificate of {name}", endUnixMs, nowUnixMs, "without a valid one, clients and other nodes refuse it", NodeRemedy);
+        $"the certificate of {name}", endUnixMs, nowUnixMs, "without a valid certificate, clients and other nodes refuse it", NodeRemedy);
 
     /// <summary>
     /// Checks the operator's own certificate. The file name is null if the operator uses no certificate.
     /// </summary>
     public static IEnumerable<DoctorFinding> CheckCaller(string? certificateFile, long nowUnixMs) =>
         certificateFile is not null && TryReadEnd(certificateFile) is { } end
-        && Find($"your certificate {certificateFile}", end, nowUnixMs, "without a valid one, every node refuses you", "request a new one") is { } finding
+        && Find($"your certificate {certificateFile}", end, nowUnixMs, "without a valid certificate, every node refuses you", "request a new certificate") is { } finding
             ? [finding]
             : [];
 

@@ -68,7 +68,7 @@ internal static class NodeChecks
             yield return KindOf(node) switch
             {
                 NodeProblem.OtherDirectory => new DoctorFinding(
-                    DoctorSeverity.Error, "node-directory", $"{name}: {node.Problem}", "mount the old data directory again, or readmit the node as it says"),
+                    DoctorSeverity.Error, "node-directory", $"{name}: {node.Problem}", "mount the old data directory again, or readmit the node as the message describes"),
                 NodeProblem.Certificate => new DoctorFinding(
                     DoctorSeverity.Error, "certificate", $"{name}: {node.Problem}", CertificateChecks.NodeRemedy),
                 _ => new DoctorFinding(
@@ -87,7 +87,7 @@ internal static class NodeChecks
             yield return new DoctorFinding(
                 DoctorSeverity.Error,
                 "clock",
-                string.Create(CultureInfo.InvariantCulture, $"the clock of {name} is {node.ClockOffsetMs / 1000.0:0.0} s off from that of the node that answered; routes are leased for 20 s"),
+                string.Create(CultureInfo.InvariantCulture, $"the clock of {name} is {node.ClockOffsetMs / 1000.0:0.0} s off from the clock of the node that answered; routes are leased for 20 s"),
                 "synchronize the machines' clocks, for example with chrony");
         }
 
@@ -168,7 +168,7 @@ internal static class NodeChecks
             yield return new DoctorFinding(
                 DoctorSeverity.Warning,
                 "feature-level",
-                $"the cluster stays at feature level {level}: node {string.Join(" and ", held)} supports no higher one, or does not answer",
+                $"the cluster stays at feature level {level}: node {string.Join(" and ", held)} supports no higher level, or does not answer",
                 "upgrade it, or start it without -max-feature-level; until then every node can be downgraded");
         }
         else if (newest > level && held.Length == members.Length && level > 0)
@@ -176,7 +176,7 @@ internal static class NodeChecks
             yield return new DoctorFinding(
                 DoctorSeverity.Warning,
                 "feature-level",
-                $"the cluster stays at feature level {level}, although this version has level {newest}: no node offers a higher one",
+                $"the cluster stays at feature level {level}, although this version has level {newest}: no node offers a higher level",
                 "once you no longer need to downgrade, restart all nodes without -max-feature-level (VECTRON_PD_MAX_FEATURE_LEVEL)");
         }
     }

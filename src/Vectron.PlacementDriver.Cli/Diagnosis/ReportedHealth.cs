@@ -15,7 +15,7 @@ internal static class ReportedHealth
     public const string TooOld = "the node that answered is too old to report the health of workers and shards";
 
     /// <summary>What to do about <see cref="TooOld"/>.</summary>
-    public const string Upgrade = "ask an upgraded node with --address, or use the vectron-pd of that node's version";
+    public const string Upgrade = "ask an upgraded node with --address, or use the vectron-pd version that matches the old node";
 
     /// <summary>Converts the driver's findings.</summary>
     /// <param name="health">The reported health; null if the node's version is too old to report health.</param>

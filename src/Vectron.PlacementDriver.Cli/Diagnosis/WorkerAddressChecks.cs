@@ -16,7 +16,7 @@ internal static class WorkerAddressChecks
                 DoctorSeverity.Error,
                 "advertised",
                 $"worker {worker.WorkerId} registered as {worker.GrpcAddress} and {worker.RaftAddress}, but other machines cannot reach a loopback address",
-                "let it announce a name that gateways and other workers can resolve");
+                "configure the worker to announce a name that gateways and other workers can resolve");
         }
 
         // A worker with a new disk gets a new id at its old address.
@@ -27,7 +27,7 @@ internal static class WorkerAddressChecks
                 DoctorSeverity.Error,
                 "advertised",
                 $"workers {string.Join(" and ", same.Select(worker => worker.WorkerId))} registered the same address {address}",
-                "give each worker its own address; copied containers often share one");
+                "give each worker its own address; copied containers often share an address");
         }
     }
 }

@@ -37,17 +37,17 @@ internal sealed record SchedulingReport(
         if (Frozen.Length > 0)
         {
             console.WriteLine($"The cluster is frozen: {Frozen}.");
-            console.WriteLine("Workers get empty lists, which they ignore; nothing is placed, moved or removed. To end it: freeze leave");
+            console.WriteLine("Workers get empty lists, which they ignore; nothing is placed, moved or removed. To end the freeze: freeze leave");
         }
 
         if (!DivergingShardIds.IsEmpty)
         {
-            console.WriteLine($"The leaders of shards {Sheet.Of(DivergingShardIds)} report other members than this state has; it adopts them when the freeze ends.");
+            console.WriteLine($"The leaders of shards {Sheet.Of(DivergingShardIds)} report members that differ from this state. The driver adopts the reported members when the freeze ends.");
         }
 
         foreach (var obstacle in Obstacles)
         {
-            console.WriteLine($"It cannot end yet: {obstacle}.");
+            console.WriteLine($"The freeze cannot end yet: {obstacle}.");
         }
 
         if (Pauses.IsEmpty && Frozen.Length == 0)

@@ -49,7 +49,7 @@ internal sealed record ScrubReport(bool DryRun, int Shards, ImmutableArray<CopyR
     {
         var findings = Copies.Where(copy => copy.Status != CopyStatus.Ok).OrderBy(copy => copy.Status).ToArray();
         return findings.Take(MaxShown).Select(copy => copy.Describe())
-            .Concat(findings.Length > MaxShown ? [$"and {findings.Length - MaxShown} more; --output json has all"] : []);
+            .Concat(findings.Length > MaxShown ? [$"and {findings.Length - MaxShown} more; use --output json to see all"] : []);
     }
 
     private IEnumerable<string> Advise()
@@ -70,7 +70,7 @@ internal sealed record ScrubReport(bool DryRun, int Shards, ImmutableArray<CopyR
         if (Clean)
         {
             var sampled = Copies.GroupBy(copy => copy.ShardId).Sum(copies => copies.Max(copy => (long)copy.Sampled));
-            yield return $"No copy of the {Shards} shards lacks any of {sampled} sampled vectors. A sample cannot prove a copy complete.";
+            yield return $"No copy of the {Shards} shards lacks any of {sampled} sampled vectors. Sampling cannot prove that a copy is complete.";
             foreach (var worker in Copies.Where(copy => copy.Marked).Select(copy => copy.WorkerId).Distinct().Order())
             {
                 yield return $"Worker {worker} is still marked by an earlier scrub. If you have refilled it, run vectron-pd worker confirm {worker}.";
@@ -87,7 +87,7 @@ internal sealed record ScrubReport(bool DryRun, int Shards, ImmutableArray<CopyR
             .Where(shard => shard.All(copy => copy.Status == CopyStatus.Lacking)).Select(shard => shard.Key).ToArray();
         if (unrepairable.Length > 0)
         {
-            yield return $"In {unrepairable.Length} shards every replica lacks vectors, for example in shard {unrepairable[0]}. Gateways are sent to all of them. Do not refill these: write the vectors again, or delete them again if they were deleted.";
+            yield return $"In {unrepairable.Length} shards every replica lacks vectors, for example in shard {unrepairable[0]}. Gateways are routed to all of these replicas. Do not refill them: write the vectors again, or delete them again if they were deleted.";
         }
         else if (replicas.Any(copy => copy.Status is CopyStatus.Lacking or CopyStatus.Stale))
         {

@@ -38,7 +38,7 @@ internal sealed record VerifyReport(
 
         if (Findings.Length > MaxShown)
         {
-            console.WriteLine($"and {Findings.Length - MaxShown} more; --output json has all");
+            console.WriteLine($"and {Findings.Length - MaxShown} more; use --output json to see all");
         }
 
         console.WriteLine($"nodes {string.Join(", ", Nodes)} compared at {(EqualRevision ? "one revision" : "nearby revisions, so only shards with equal epochs were compared")}");

@@ -124,7 +124,7 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
 
         if (worker.ListTooLong)
         {
-            yield return "its list is longer than 4 MiB, so it cannot be delivered";
+            yield return "its assignment list is larger than 4 MiB, so it cannot be delivered";
         }
     }
 

@@ -24,7 +24,7 @@ internal static class SearchOnlyCheck
     {
         if (replicas.Where(replica => replica.Failure is null).MinBy(replica => replica.Missing.Count + replica.Stale.Count) is not { } reference)
         {
-            copy.Fail("no replica could be read to compare it with");
+            copy.Fail("no replica could be read for comparison");
             return;
         }
 

@@ -232,7 +232,7 @@ internal sealed class TakeoverChecks
         var few = cluster.Collections.SelectMany(collection => collection.Shards).Count(shard => shard.Replicas.Count < replicationFactor);
         if (few > 0)
         {
-            notes.Add(string.Create(CultureInfo.InvariantCulture, $"{few} shards have fewer than {replicationFactor} replicas: they are filled up once repair is resumed"));
+            notes.Add(string.Create(CultureInfo.InvariantCulture, $"{few} shards have fewer than {replicationFactor} replicas: the missing replicas are added once repair is resumed"));
         }
 
         foreach (var (id, worker) in workers.Where(worker => !held.ContainsKey(worker.Key) && !worker.Value.Healthy))
