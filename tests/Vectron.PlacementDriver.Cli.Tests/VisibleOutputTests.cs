@@ -54,7 +54,7 @@ public sealed class VisibleOutputTests : IDisposable
 
         var run = await CliProcess.RunAsync("backup", "check", file);
 
-        run.Errors.Should().Contain($"'{Shown}' is not a kind of line").And.NotContainAny("\u2028", "\u202e", "\u001b");
+        run.Errors.Should().Contain($"'{Shown}' is an unknown kind of line").And.NotContainAny("\u2028", "\u202e", "\u001b");
     }
 
     private static string Render(Action<IAnsiConsole> render)
