@@ -144,7 +144,11 @@ internal sealed record Change
                 CommandOutput.WriteError($"warning: {warning}");
             }
         }
-        catch (PlacementDriverException refused) when (refused.StatusCode is not (StatusCode.Unavailable or StatusCode.DeadlineExceeded))
+        catch (PlacementDriverException slow) when (slow.StatusCode == StatusCode.DeadlineExceeded)
+        {
+            CommandOutput.WriteError("warning: the check for risks timed out, so the change is sent unchecked; run vectron-pd doctor afterwards");
+        }
+        catch (PlacementDriverException refused) when (refused.StatusCode != StatusCode.Unavailable)
         {
             // Ignore the refusal, because the real call reports its own errors. That call may even succeed: a gateway
             // is allowed to create collections, but not to make dry runs.

@@ -45,9 +45,9 @@ public sealed class WorkerHealthLogTests
     {
         var log = new WorkerHealthLog(State(Up(1)), time, logged);
 
-        log.Update(State(Up(1) with { LastReturn = new WorkerReturn(2, 0, 0) }));
-        log.Update(State(Up(1) with { LastReturn = new WorkerReturn(3, Now + 1, 0) }));
-        log.Update(State(Up(1) with { LastReturn = new WorkerReturn(4, Now + 2, 0) }));
+        log.Update(State(Up(1) with { LastReturn = new WorkerReturn(2, 0, 0, 0) }));
+        log.Update(State(Up(1) with { LastReturn = new WorkerReturn(3, Now + 1, 0, 0) }));
+        log.Update(State(Up(1) with { LastReturn = new WorkerReturn(4, Now + 2, 0, 0) }));
 
         logged.Lines.Should().ContainSingle().Which.Message.Should().StartWith(Named + "unsteady: it has restarted 3 times");
     }
