@@ -34,6 +34,9 @@ internal sealed class LogSegments : IDisposable
 
     private LogSegments(string folder) => this.folder = folder;
 
+    /// <summary>Called when a read finds damage. The reader may be sending to a follower, which would take the error for a network fault.</summary>
+    public Action<IOException>? OnDamage { get; set; }
+
     /// <summary>Where the next frame begins.</summary>
     public long End { get; private set; }
 
@@ -117,13 +120,19 @@ internal sealed class LogSegments : IDisposable
     public byte[] Read(long position, int length, ulong hash)
     {
         var bytes = new byte[length];
+        Segment segment;
         lock (sync)
         {
-            var segment = segments.FindLast(each => each.Position <= position) ?? throw new IOException($"the log in {folder} no longer contains position {position}");
-            return RandomAccess.Read(OpenForReading(segment.Position), bytes, position - segment.Position) == length && XxHash3.HashToUInt64(bytes) == hash
-                ? bytes
-                : throw new IOException($"{PathOf(segment.Position)} was damaged while this node was running");
+            segment = segments.FindLast(each => each.Position <= position) ?? throw new IOException($"the log in {folder} no longer contains position {position}");
+            if (RandomAccess.Read(OpenForReading(segment.Position), bytes, position - segment.Position) == length && XxHash3.HashToUInt64(bytes) == hash)
+            {
+                return bytes;
+            }
         }
+
+        var damage = new IOException($"{PathOf(segment.Position)} was damaged while this node was running");
+        OnDamage?.Invoke(damage);
+        throw damage;
     }
 
     /// <summary>Prevents <see cref="ReleaseUpTo"/> from releasing segments until <see cref="EndReading"/>.</summary>

@@ -58,6 +58,7 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
         space = new FreeSpace(folder);
         nextStart = StartOfNext();
         applier = new LogApplier(machine, FindDue, applied => end.Reach(position: 0, applied));
+        segments.OnDamage = applier.Fail;
         FollowSnapshot();
         commitIndex = Math.Max(content.BaseIndex, Math.Min(end.CommitIndex, content.LastIndex));
     }

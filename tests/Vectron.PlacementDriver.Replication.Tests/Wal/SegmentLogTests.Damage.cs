@@ -30,6 +30,29 @@ public sealed partial class SegmentLogTests
     }
 
     [Fact]
+    public async Task Read_OfAnEntryThatWasDamagedOnDisk_FailsTheLog()
+    {
+        var payload = new byte[1 << 20];
+        "a=1"u8.CopyTo(payload);
+        await using var opened = await OpenedLog.OpenAsync(folder.Path);
+        opened.State.BeforeWrite = () => throw new IOException("no snapshot may replace the entries");
+        await AppendAsync(opened.Log, 1, [1, 1, 1, 1], payload);
+        _ = await opened.Log.CommitAsync(4);
+        await opened.Log.WaitForApplyAsync(4);
+        await AppendAsync(opened.Log, 5, [1]);
+        await using (var file = new FileStream(LastSegment, FileMode.Open, FileAccess.Write, FileShare.ReadWrite))
+        {
+            file.Position = payload.Length / 2;
+            file.WriteByte(1);
+        }
+
+        await FluentActions.Awaiting(() => opened.Log.ReadAsync(new PayloadReader(), 1, 1).AsTask()).Should().ThrowAsync<IOException>();
+
+        opened.Log.Failed.IsCompleted.Should().BeTrue("a leader that cannot read its log must stop, or a lagging follower never catches up");
+        (await opened.Log.Failed).Message.Should().Be($"{LastSegment} was damaged while this node was running");
+    }
+
+    [Fact]
     public async Task Open_WithDamageBeforeAValidWrite_IsRefusedAlsoIfTheEndIsUnknown()
     {
         await using (var opened = await OpenedLog.OpenAsync(folder.Path))
