@@ -55,6 +55,8 @@ case $1 in
     rm -rf "${folder:?}/source/$tests" && mkdir -p "$folder/source/$tests"
     tar -c --exclude=bin --exclude=obj --exclude=Upgrades "$tests" | tar -x -C "$folder/source"
     cp tests/released-names.cs "$folder/source/$tests/ReleasedNames.cs"
+    shared=tests/Vectron.PlacementDriver.Cluster.Tests/TestedPrograms.cs
+    [ -e "$folder/source/$shared" ] || cp "$shared" "$folder/source/$shared"
     cp tests/released-commits "$folder/source/tests/"
     cat >"$folder/source/src/Directory.Build.targets" <<'END'
 <Project>
