@@ -25,6 +25,7 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
     RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true,
     Converters = [
+        typeof(KeyRangeConverter),
         typeof(LeaderReportConverter),
         typeof(ProgressReportConverter),
         typeof(EnumByName<Distance>),
