@@ -9,11 +9,11 @@ namespace Vectron.PlacementDriver.Shared;
 /// </summary>
 internal static class Durations
 {
-    private static readonly TimeSpan Longest = TimeSpan.FromDays(20);
+    private static readonly TimeSpan MaxDuration = TimeSpan.FromDays(20);
 
     /// <summary>Parses a duration. Returns null if it is missing, malformed, zero or longer than 20 days.</summary>
     public static TimeSpan? Parse(string? text) =>
-        text is [.., not (>= '0' and <= '9')] && GoDuration.TryParse(DaysAsHours(text), out var duration) && duration > TimeSpan.Zero && duration <= Longest
+        text is [.., not (>= '0' and <= '9')] && GoDuration.TryParse(DaysAsHours(text), out var duration) && duration > TimeSpan.Zero && duration <= MaxDuration
             ? duration
             : null;
 
@@ -28,7 +28,7 @@ internal static class Durations
     }
 
     private static string DaysAsHours(string text) =>
-        text.Split('d', 2) is [var count, var rest] && decimal.TryParse(count, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var days) && days <= Longest.Days
+        text.Split('d', 2) is [var count, var rest] && decimal.TryParse(count, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var days) && days <= MaxDuration.Days
             ? string.Create(CultureInfo.InvariantCulture, $"{days * 24}h{rest}")
             : text;
 }

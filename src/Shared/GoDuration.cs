@@ -13,9 +13,9 @@ internal static partial class GoDuration
     public static bool TryParse(string text, out TimeSpan duration)
     {
         duration = default;
-        if (int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var bare))
+        if (int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var milliseconds))
         {
-            duration = TimeSpan.FromMilliseconds(bare);
+            duration = TimeSpan.FromMilliseconds(milliseconds);
             return true;
         }
 

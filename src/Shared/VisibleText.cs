@@ -40,23 +40,23 @@ internal static class VisibleText
             return text;
         }
 
-        var shown = new StringBuilder(text.Length + 16);
-        for (var at = 0; at < text.Length; at++)
+        var result = new StringBuilder(text.Length + 16);
+        for (var index = 0; index < text.Length; index++)
         {
-            var character = text[at];
-            if (!Escaped.Contains(character) || (keepLines && IsPartOfLineEnd(text, at)))
+            var character = text[index];
+            if (!Escaped.Contains(character) || (keepLines && IsPartOfLineEnd(text, index)))
             {
-                shown.Append(character);
+                result.Append(character);
             }
             else
             {
-                shown.Append(character == '\r' ? "\\r" : string.Create(CultureInfo.InvariantCulture, $"\\u{(int)character:x4}"));
+                result.Append(character == '\r' ? "\\r" : string.Create(CultureInfo.InvariantCulture, $"\\u{(int)character:x4}"));
             }
         }
 
-        return shown.ToString();
+        return result.ToString();
     }
 
-    private static bool IsPartOfLineEnd(string text, int at) =>
-        text[at] == '\n' || (text[at] == '\r' && OperatingSystem.IsWindows() && at + 1 < text.Length && text[at + 1] == '\n');
+    private static bool IsPartOfLineEnd(string text, int index) =>
+        text[index] == '\n' || (text[index] == '\r' && OperatingSystem.IsWindows() && index + 1 < text.Length && text[index + 1] == '\n');
 }

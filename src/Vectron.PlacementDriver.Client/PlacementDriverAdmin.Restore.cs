@@ -65,29 +65,29 @@ public sealed partial class PlacementDriverAdmin
         ArgumentNullException.ThrowIfNull(backup);
         var start = new byte[StartBytes];
         start = start[..await backup.ReadAtLeastAsync(start, start.Length, throwOnEndOfStream: false, cancellationToken).ConfigureAwait(false)];
-        var begun = (await BeginRestoreAsync(
+        var restore = (await BeginRestoreAsync(
             new BeginRestoreRequest { Reason = reason, Version = BackupHeader.ReadVersion(start) }, LongTimeout, cancellationToken).ConfigureAwait(false)).Value;
         try
         {
-            var parts = new CompressedParts(start, backup, begun.MostPartBytes);
+            var parts = new CompressedParts(start, backup, restore.MostPartBytes);
             await using (parts.ConfigureAwait(false))
             {
                 while (await parts.NextAsync(cancellationToken).ConfigureAwait(false) is { } part)
                 {
                     await AddRestorePartAsync(
-                        new AddRestorePartRequest { RestoreId = begun.RestoreId, Number = parts.Count - 1, Data = part },
+                        new AddRestorePartRequest { RestoreId = restore.RestoreId, Number = parts.Count - 1, Data = part },
                         cancellationToken).ConfigureAwait(false);
                     progress?.Report(parts.PlainBytes);
                 }
 
                 return (await FinishRestoreAsync(
-                    new FinishRestoreRequest { RestoreId = begun.RestoreId, Parts = parts.Count, Sha256 = parts.Sha256() },
+                    new FinishRestoreRequest { RestoreId = restore.RestoreId, Parts = parts.Count, Sha256 = parts.Sha256() },
                     cancellationToken).ConfigureAwait(false)).Value;
             }
         }
         catch
         {
-            await AbandonRestoreAsync(begun.RestoreId).ConfigureAwait(false);
+            await AbandonRestoreAsync(restore.RestoreId).ConfigureAwait(false);
             throw;
         }
     }

@@ -32,12 +32,12 @@ public sealed partial class PlacementDriverClient
         WatchRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default)
     {
         var timeout = call?.Timeout ?? options.CallTimeout;
-        using var overall = new CancellationTokenSource(timeout, Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(overall.Token, cancellationToken);
+        using var timeoutSource = new CancellationTokenSource(timeout, Time);
+        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeoutSource.Token, cancellationToken);
         var stream = new WatchStream(runner.Nodes, options, Time);
         try
         {
-            await foreach (var update in PictureUpdate.FoldAsync(stream.RunAsync(request, either.Token), either.Token).ConfigureAwait(false))
+            await foreach (var update in PictureUpdate.FoldAsync(stream.RunAsync(request, linkedSource.Token), linkedSource.Token).ConfigureAwait(false))
             {
                 return update.Picture;
             }

@@ -243,10 +243,10 @@ public sealed partial class PlacementDriverClient : IAsyncDisposable
                 Role = answer.Role,
             };
         }
-        catch (ArgumentException wrong)
+        catch (ArgumentException exception)
         {
             throw new InvalidDataException(
-                $"{answer.Node} returned invalid routes for '{collection}': {wrong.Message}", wrong);
+                $"{answer.Node} returned invalid routes for '{collection}': {exception.Message}", exception);
         }
     }
 

@@ -34,7 +34,7 @@ internal sealed class ChangeTracker
         SortedSet<TKey> touched,
         IReadOnlyDictionary<TKey, T> before,
         IReadOnlyDictionary<TKey, T> after,
-        Func<T, T, bool> same)
+        Func<T, T, bool> areEqual)
         where TKey : notnull
         where T : class
     {
@@ -42,7 +42,7 @@ internal sealed class ChangeTracker
         foreach (var key in touched)
         {
             var (old, now) = (before.GetValueOrDefault(key), after.GetValueOrDefault(key));
-            if (!ReferenceEquals(old, now) && (old is null || now is null || !same(old, now)))
+            if (!ReferenceEquals(old, now) && (old is null || now is null || !areEqual(old, now)))
             {
                 changes.Add(new EntityChange<T>(old, now));
             }

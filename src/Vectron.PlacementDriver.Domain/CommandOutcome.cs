@@ -46,5 +46,5 @@ public sealed record CommandOutcome
 
     /// <summary>Converts the outcome to the form that is stored at the given feature level.</summary>
     internal CommandOutcome At(int featureLevel) =>
-        Message.At(featureLevel) is var kept && kept == (object)Message ? this : new CommandOutcome(kept, Id, Reason);
+        Message.At(featureLevel) is var storedMessage && storedMessage == (object)Message ? this : new CommandOutcome(storedMessage, Id, Reason);
 }

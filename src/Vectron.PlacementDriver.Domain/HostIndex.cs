@@ -19,7 +19,7 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot start)
     public ImmutableSortedSet<ulong> UnledShards { get; private set; } = start.UnledShards;
 
     /// <summary>Whether a shard is active and has never had a leader.</summary>
-    public static bool IsUnled(Shard? shard) => shard is { Retiring: false, Bootstrapped: false };
+    public static bool HasNeverHadLeader(Shard? shard) => shard is { Retiring: false, Bootstrapped: false };
 
     /// <summary>Whether a shard is active and its replica count differs from its replication factor.</summary>
     public static bool IsMisreplicated(Shard? shard) =>
@@ -35,7 +35,7 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot start)
 
         MovingShards = SetMembership(MovingShards, shardId, after is { IsMoving: true });
         MisreplicatedShards = SetMembership(MisreplicatedShards, shardId, IsMisreplicated(after));
-        UnledShards = SetMembership(UnledShards, shardId, IsUnled(after));
+        UnledShards = SetMembership(UnledShards, shardId, HasNeverHadLeader(after));
         foreach (var host in before?.Hosts ?? [])
         {
             if (after is null || !after.IsHost(host))
@@ -70,7 +70,7 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot start)
         {
             Shards = SetMembership(worker.Shards, shardId, isHost),
             LastShard = isHost ? null : worker.LastShard,
-            HungShards = isHost ? worker.HungShards : worker.HungShards?.Remove(shardId) is { IsEmpty: false } rest ? rest : null,
+            HungShards = isHost ? worker.HungShards : worker.HungShards?.Remove(shardId) is { IsEmpty: false } remaining ? remaining : null,
             RetiringShards = SetMembership(worker.RetiringShards, shardId, isHost && shard is { Retiring: true }),
             MovingShards = SetMembership(worker.MovingShards, shardId, isHost && shard is { IsMoving: true }),
         };

@@ -41,7 +41,7 @@ public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
     public IEnumerable<T> Values => this.Select(pair => pair.Value);
 
     /// <inheritdoc/>
-    public T this[ulong key] => GetValueOrDefault(key) ?? throw Missing(key);
+    public T this[ulong key] => GetValueOrDefault(key) ?? throw NotFoundException(key);
 
     /// <summary>The value of an id; null when there is none.</summary>
     public T? GetValueOrDefault(ulong id) => Find(root, shift, id);
@@ -54,13 +54,13 @@ public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
 
     /// <summary>Returns a map with one more value.</summary>
     /// <exception cref="ArgumentException">The id already has a value.</exception>
-    public IdDictionary<T> Add(ulong id, T value) => Changed(builder => builder.Add(id, value));
+    public IdDictionary<T> Add(ulong id, T value) => WithChanges(builder => builder.Add(id, value));
 
     /// <summary>Returns a map with the value of one id set.</summary>
-    public IdDictionary<T> SetItem(ulong id, T value) => Changed(builder => builder[id] = value);
+    public IdDictionary<T> SetItem(ulong id, T value) => WithChanges(builder => builder[id] = value);
 
     /// <summary>Returns a map with the values of several ids set.</summary>
-    public IdDictionary<T> SetItems(IEnumerable<KeyValuePair<ulong, T>> items) => Changed(builder =>
+    public IdDictionary<T> SetItems(IEnumerable<KeyValuePair<ulong, T>> items) => WithChanges(builder =>
     {
         foreach (var (id, value) in items)
         {
@@ -69,7 +69,7 @@ public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
     });
 
     /// <summary>Returns a map without an id.</summary>
-    public IdDictionary<T> Remove(ulong id) => Changed(builder => builder.Remove(id));
+    public IdDictionary<T> Remove(ulong id) => WithChanges(builder => builder.Remove(id));
 
     /// <summary>Creates a builder.</summary>
     public Builder ToBuilder() => new(this);
@@ -80,14 +80,14 @@ public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
     /// <inheritdoc/>
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
-    private IdDictionary<T> Changed(Action<Builder> change)
+    private IdDictionary<T> WithChanges(Action<Builder> change)
     {
         var builder = ToBuilder();
         change(builder);
         return builder.ToImmutable();
     }
 
-    private static KeyNotFoundException Missing(ulong id) => new($"id {id} was not found");
+    private static KeyNotFoundException NotFoundException(ulong id) => new($"id {id} was not found");
 
     private static int SlotOf(ulong id, int shift) => (int)(id >> shift) & (Width - 1);
 
@@ -102,9 +102,9 @@ public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
 
         // Unsafe.As skips the type check, which would read the node's header and cost a second cache miss.
         var node = root;
-        for (var left = shift; left > 0 && node is not null; left -= Bits)
+        for (var levelShift = shift; levelShift > 0 && node is not null; levelShift -= Bits)
         {
-            node = Unsafe.As<Node?>(node.Slots[SlotOf(id, left)]);
+            node = Unsafe.As<Node?>(node.Slots[SlotOf(id, levelShift)]);
         }
 
         return node is null ? null : Unsafe.As<T?>(node.Slots[SlotOf(id, 0)]);
@@ -119,27 +119,27 @@ public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
             path.Push((root, shift, 0, 0));
         }
 
-        while (path.TryPop(out var at))
+        while (path.TryPop(out var frame))
         {
-            if (at.Shift == 0)
+            if (frame.Shift == 0)
             {
                 for (var i = 0; i < Width; i++)
                 {
-                    if (at.Node.Slots[i] is T value)
+                    if (frame.Node.Slots[i] is T value)
                     {
-                        yield return new KeyValuePair<ulong, T>(at.First + (ulong)i, value);
+                        yield return new KeyValuePair<ulong, T>(frame.First + (ulong)i, value);
                     }
                 }
 
                 continue;
             }
 
-            if (at.Next < Width)
+            if (frame.Next < Width)
             {
-                path.Push(at with { Next = at.Next + 1 });
-                if (at.Node.Slots[at.Next] is Node below)
+                path.Push(frame with { Next = frame.Next + 1 });
+                if (frame.Node.Slots[frame.Next] is Node child)
                 {
-                    path.Push((below, at.Shift - Bits, at.First + ((ulong)at.Next << at.Shift), 0));
+                    path.Push((child, frame.Shift - Bits, frame.First + ((ulong)frame.Next << frame.Shift), 0));
                 }
             }
         }
@@ -168,7 +168,7 @@ public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
         /// <exception cref="KeyNotFoundException">The id has no value.</exception>
         public T this[ulong id]
         {
-            get => GetValueOrDefault(id) ?? throw Missing(id);
+            get => GetValueOrDefault(id) ?? throw NotFoundException(id);
             set
             {
                 ArgumentNullException.ThrowIfNull(value);
@@ -178,19 +178,19 @@ public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
                 }
 
                 var node = root = EnsureOwned(root);
-                for (var left = shift; left > 0; left -= Bits)
+                for (var levelShift = shift; levelShift > 0; levelShift -= Bits)
                 {
-                    ref var slot = ref node.Slots[SlotOf(id, left)];
+                    ref var slot = ref node.Slots[SlotOf(id, levelShift)];
                     node.Used += slot is null ? 1 : 0;
-                    var below = EnsureOwned((Node?)slot);
-                    slot = below;
-                    node = below;
+                    var child = EnsureOwned((Node?)slot);
+                    slot = child;
+                    node = child;
                 }
 
-                ref var place = ref node.Slots[SlotOf(id, 0)];
-                var isNew = place is null ? 1 : 0;
+                ref var valueSlot = ref node.Slots[SlotOf(id, 0)];
+                var isNew = valueSlot is null ? 1 : 0;
                 (node.Used, Count) = (node.Used + isNew, Count + isNew);
-                place = value;
+                valueSlot = value;
             }
         }
 
@@ -217,7 +217,7 @@ public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
                 return false;
             }
 
-            root = Without(root!, shift, id);
+            root = RemoveFrom(root!, shift, id);
             Count--;
             return true;
         }
@@ -246,10 +246,10 @@ public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
 
         private void Grow()
         {
-            if (root is { } former)
+            if (root is { } oldRoot)
             {
                 root = new Node(owner) { Used = 1 };
-                root.Slots[0] = former;
+                root.Slots[0] = oldRoot;
             }
 
             shift += Bits;
@@ -260,19 +260,19 @@ public sealed class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
             : ReferenceEquals(node.Owner, owner) ? node
             : new Node(owner) { Slots = node.Slots, Used = node.Used };
 
-        private Node? Without(Node node, int left, ulong id)
+        private Node? RemoveFrom(Node node, int levelShift, ulong id)
         {
-            var slot = SlotOf(id, left);
-            var below = left == 0 ? null : Without((Node)node.Slots[slot]!, left - Bits, id);
-            if (below is null && node.Used == 1)
+            var slot = SlotOf(id, levelShift);
+            var child = levelShift == 0 ? null : RemoveFrom((Node)node.Slots[slot]!, levelShift - Bits, id);
+            if (child is null && node.Used == 1)
             {
                 return null;
             }
 
-            var own = EnsureOwned(node);
-            own.Slots[slot] = below;
-            own.Used -= below is null ? 1 : 0;
-            return own;
+            var ownedNode = EnsureOwned(node);
+            ownedNode.Slots[slot] = child;
+            ownedNode.Used -= child is null ? 1 : 0;
+            return ownedNode;
         }
     }
 

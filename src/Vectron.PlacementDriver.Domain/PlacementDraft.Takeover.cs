@@ -34,7 +34,7 @@ internal sealed partial class PlacementDraft
     /// </summary>
     /// <param name="margin">How far to raise the id counters beyond the highest imported ids.</param>
     /// <param name="assignmentsEpochMargin">By how much to raise the assignments epoch.</param>
-    public void RaiseBeyondImport(ulong margin, ulong assignmentsEpochMargin)
+    public void RaiseCountersAfterImport(ulong margin, ulong assignmentsEpochMargin)
     {
         var highestShardId = shards.Count == 0 ? 0 : shards.Keys.Max();
 

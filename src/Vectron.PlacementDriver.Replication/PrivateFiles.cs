@@ -16,7 +16,7 @@ public static partial class PrivateFiles
     /// Gives new directories mode 0700 and new files mode 0600. Existing ones keep their mode. On Windows, files
     /// inherit the permissions of their parent directory.
     /// </summary>
-    public static void CreateFromNowOn()
+    public static void RestrictNewFiles()
     {
         if (!OperatingSystem.IsWindows())
         {

@@ -33,10 +33,10 @@ public sealed record RaftTimings
     public TimeSpan HelloRetryTime { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>Pause between two Hellos to a node that did not answer.</summary>
-    public TimeSpan HelloPause { get; init; } = TimeSpan.FromMilliseconds(200);
+    public TimeSpan HelloRetryDelay { get; init; } = TimeSpan.FromMilliseconds(200);
 
     /// <summary>How often a node logs that it is waiting for other nodes.</summary>
-    public TimeSpan WaitingNotice { get; init; } = TimeSpan.FromSeconds(5);
+    public TimeSpan WaitingLogInterval { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>Pause between two HTTP/2 pings on a peer connection, and the time a ping may take.</summary>
     public TimeSpan KeepAlivePing { get; init; } = TimeSpan.FromSeconds(1);

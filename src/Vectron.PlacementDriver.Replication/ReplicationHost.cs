@@ -32,13 +32,13 @@ public sealed class ReplicationHost : IReplica, IAsyncDisposable
     private readonly Quarantine quarantine;
     private readonly StateComparison comparison;
     private readonly WipedMemberWatch wipedMembers;
-    private Task watchingWiped = Task.CompletedTask;
+    private Task wipedMemberLoop = Task.CompletedTask;
     private readonly LeaderWatch leaders;
     private readonly ReplicaGauges gauges;
     private readonly TimeProvider time;
     private readonly TimeSpan transferTimeout;
-    private readonly TimeSpan longestElection;
-    private Task comparing = Task.CompletedTask;
+    private readonly TimeSpan maxElectionTime;
+    private Task comparisonLoop = Task.CompletedTask;
     private bool disposed;
 
     private ReplicationHost(
@@ -50,7 +50,7 @@ public sealed class ReplicationHost : IReplica, IAsyncDisposable
 
         // Allow time for one election, but no more: when the whole cluster is stopping, there is no successor.
         transferTimeout = options.Timings.ElectionTimeoutMax * 2;
-        longestElection = transferTimeout > ProposalBatcher.LeaderWait ? transferTimeout : ProposalBatcher.LeaderWait;
+        maxElectionTime = transferTimeout > ProposalBatcher.LeaderWait ? transferTimeout : ProposalBatcher.LeaderWait;
         leaders = new LeaderWatch(time);
         this.node = node;
         var logger = loggers.CreateLogger<ReplicationHost>();
@@ -68,10 +68,10 @@ public sealed class ReplicationHost : IReplica, IAsyncDisposable
         heartbeats = new SteadyHeartbeats(node, () => placement.Current, clock, Beats, time);
         var commit = new LeaderCommit(node, clock, FeatureLevel, heartbeats);
         var readIndex = new ReadIndex(node);
-        var route = new ProposalRoute(node, commit, new ProposalForwarder(node, leaders, FeatureLevel), () => status.WhyUnavailable);
+        var route = new ProposalRoute(node, commit, new ProposalForwarder(node, leaders, FeatureLevel), () => status.UnavailableReason);
         queue = new ProposalQueue(options.MaxQueue, time);
         batcher = new ProposalBatcher(queue, route, leaders, time, logger);
-        barrier = new ReadBarrier(node, placement, leaders, () => status.WhyUnavailable, time);
+        barrier = new ReadBarrier(node, placement, leaders, () => status.UnavailableReason, time);
 
         gauges = new ReplicaGauges(node, queue, options.DataDirectory);
 
@@ -133,8 +133,8 @@ public sealed class ReplicationHost : IReplica, IAsyncDisposable
         ReplicationMetrics.Announce();
         await node.StartAsync(cancellationToken);
         batcher.Start();
-        comparing = comparison.RunAsync(node.Lifetime);
-        watchingWiped = wipedMembers.RunAsync(node.Lifetime);
+        comparisonLoop = comparison.RunAsync(node.Lifetime);
+        wipedMemberLoop = wipedMembers.RunAsync(node.Lifetime);
     }
 
     /// <summary>Finishes the waiting writes, transfers leadership if possible, and stops taking part in the cluster.</summary>
@@ -142,11 +142,11 @@ public sealed class ReplicationHost : IReplica, IAsyncDisposable
     {
         await batcher.StopAsync(cancellationToken);
         using var timeout = new CancellationTokenSource(transferTimeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        await node.LeadershipTransfer.RunAsync(either.Token);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        await node.LeadershipTransfer.RunAsync(linked.Token);
         await node.StopAsync(cancellationToken);
-        await comparing;
-        await watchingWiped;
+        await comparisonLoop;
+        await wipedMemberLoop;
     }
 
     /// <inheritdoc/>
@@ -216,19 +216,19 @@ public sealed class ReplicationHost : IReplica, IAsyncDisposable
     // election that is in progress.
     private void ThrowIfUnavailable()
     {
-        if (status.WhyBlocked is { Length: > 0 } reason)
+        if (status.BlockedReason is { Length: > 0 } reason)
         {
             throw new ReplicaException(ReplicaFailure.Unavailable, reason);
         }
 
-        if (status.WhyNotStarted is { Length: > 0 } obstacle)
+        if (status.NotStartedReason is { Length: > 0 } obstacle)
         {
             throw new ReplicaException(ReplicaFailure.Unavailable, obstacle);
         }
 
-        if (leaders.IsLeaderlessFor(longestElection))
+        if (leaders.IsLeaderlessFor(maxElectionTime))
         {
-            throw new ReplicaException(ReplicaFailure.Unavailable, status.WhyUnavailable);
+            throw new ReplicaException(ReplicaFailure.Unavailable, status.UnavailableReason);
         }
     }
 }

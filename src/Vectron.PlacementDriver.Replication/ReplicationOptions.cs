@@ -65,7 +65,7 @@ public sealed record ReplicationOptions
     internal int LogPageSize { get; init; } = DefaultLogPageSize;
 
     /// <summary>The largest snapshot in bytes that this node accepts from a peer.</summary>
-    internal long LargestSnapshot { get; init; } = 4L << 30;
+    internal long MaxSnapshotBytes { get; init; } = 4L << 30;
 
     /// <summary>
     /// Lets a test slow down the disk. If set, it is called before each synchronous write to the log.
@@ -88,7 +88,7 @@ public sealed record ReplicationOptions
         var addresses = InitialMembers.Select(member => member.Address).ToHashSet();
         if (ids.Count != InitialMembers.Length || addresses.Count != InitialMembers.Length || !ids.Contains(NodeId) || ids.Contains(0))
         {
-            throw new ArgumentException($"initial members {string.Join(',', InitialMembers)} must name each node and address once, and node {NodeId}");
+            throw new ArgumentException($"initial members {string.Join(',', InitialMembers)} must list each node and address only once, and must include node {NodeId}");
         }
 
         if (ids.Count is not (1 or 3 or 5))

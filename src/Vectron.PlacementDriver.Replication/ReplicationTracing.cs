@@ -22,7 +22,7 @@ public static class ReplicationTracing
     /// <summary>
     /// Starts the follower's span for an append, or returns null if the leader sent no trace context.
     /// </summary>
-    internal static Activity? StartTaking(string traceparent, int entries) =>
+    internal static Activity? StartReceiveSpan(string traceparent, int entries) =>
         traceparent.Length > 0 && ActivityContext.TryParse(traceparent, traceState: null, isRemote: true, out var sender)
             ? Source.StartActivity("take entries", ActivityKind.Server, sender)?.SetTag("vectron.entries", entries)
             : null;

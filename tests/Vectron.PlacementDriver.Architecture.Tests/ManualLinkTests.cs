@@ -6,19 +6,19 @@ namespace Vectron.PlacementDriver.Architecture.Tests;
 public sealed partial class ManualLinkTests
 {
     private static readonly string[] Folders = ["src", "tests", "protos"];
-    private static readonly string[] Mentioning = ["*.cs", "*.proto", "*.yml", "*.sh"];
+    private static readonly string[] SourcePatterns = ["*.cs", "*.proto", "*.yml", "*.sh"];
 
     [Fact]
-    public void Links_OfEveryPage_LeadToAFileAndAHeading() =>
+    public void PageLinks_PointToExistingFilesAndHeadings() =>
         ManualPage.All
             .SelectMany(page => page.RelativeLinks.Where(link => !Resolves(page, link))
                 .Select(link => $"{Repository.Relative(page.FullPath)}: {link}"))
             .Should().BeEmpty();
 
     [Fact]
-    public void Mentions_OfPagesInCode_ReferToExistingPages() =>
+    public void PagePathsInCode_PointToExistingPages() =>
         Folders
-            .SelectMany(folder => Mentioning.SelectMany(pattern => Repository.Files(folder, pattern)))
+            .SelectMany(folder => SourcePatterns.SelectMany(pattern => Repository.Files(folder, pattern)))
             .SelectMany(file => Mention().Matches(File.ReadAllText(file))
                 .Where(match => !File.Exists(Path.Combine(Repository.Root, match.Value)))
                 .Select(match => $"{Repository.Relative(file)}: {match.Value}"))

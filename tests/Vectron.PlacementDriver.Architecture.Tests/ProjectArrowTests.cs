@@ -32,7 +32,7 @@ public sealed class ProjectArrowTests
 
     [Theory]
     [MemberData(nameof(Projects))]
-    public void References_OfAProject_AreOnTheMap(string project)
+    public void ProjectReferences_MatchTheMap(string project)
     {
         AllowedReferences.Should().ContainKey(project, "a new project must be added to the map");
 
@@ -41,7 +41,7 @@ public sealed class ProjectArrowTests
 
     [Theory]
     [MemberData(nameof(Projects))]
-    public void Packages_OfAProject_AreAllowedThere(string project)
+    public void RestrictedPackages_AreUsedOnlyWhereAllowed(string project)
     {
         var forbidden = Includes(project, "PackageReference")
             .Where(package => RestrictedPackages.Any(rule =>
@@ -53,7 +53,7 @@ public sealed class ProjectArrowTests
     [Theory]
     [InlineData("Routing")]
     [InlineData("Domain")]
-    public void Packages_OfAPureProject_AreNone(string project) =>
+    public void PureProjects_ReferenceNoPackages(string project) =>
         Includes(project, "PackageReference").Concat(Includes(project, "FrameworkReference")).Should().BeEmpty();
 
     [Theory]
@@ -63,12 +63,12 @@ public sealed class ProjectArrowTests
     [InlineData("Domain", "Microsoft.Extensions")]
     [InlineData("Client", "Vectron.PlacementDriver.Domain")]
     [InlineData("Simulator", "Vectron.PlacementDriver.Domain")]
-    public void Usings_OfAProject_AvoidForbiddenNamespaces(string project, string space)
+    public void Usings_AvoidForbiddenNamespaces(string project, string forbiddenNamespace)
     {
         var offenders = Repository.CSharpFiles($"src/{Repository.ProjectPrefix}{project}")
             .Where(path => File.ReadLines(path).Any(line =>
                 line.StartsWith("using ", StringComparison.Ordinal) &&
-                line.Contains($" {space}", StringComparison.Ordinal)))
+                line.Contains($" {forbiddenNamespace}", StringComparison.Ordinal)))
             .Select(Repository.Relative);
 
         offenders.Should().BeEmpty();

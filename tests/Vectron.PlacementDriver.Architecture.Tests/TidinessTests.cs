@@ -8,34 +8,34 @@ namespace Vectron.PlacementDriver.Architecture.Tests;
 /// <summary>Checks the style rules that apply to every source file.</summary>
 public sealed partial class TidinessTests
 {
-    private const int LongestFile = 300;
-    private const int LongestMethod = 60;
+    private const int MaxFileLines = 300;
+    private const int MaxMethodLines = 60;
 
     private static readonly string[] VagueNames = ["Helper", "Helpers", "Util", "Utils", "Common", "Manager"];
 
     [Fact]
-    public void Files_OfTheProduct_AreShort() =>
-        SourceFile.All.Where(file => file.LineCount > LongestFile)
+    public void AllFiles_AreShort() =>
+        SourceFile.All.Where(file => file.LineCount > MaxFileLines)
             .Select(file => $"{file.Path}: {file.LineCount} lines").Should().BeEmpty();
 
     [Fact]
-    public void Methods_OfTheProduct_AreShort() =>
+    public void ProductMethods_AreShort() =>
         SourceFile.Sources
             .SelectMany(file => file.Root.DescendantNodes()
                 .Where(node => node is BaseMethodDeclarationSyntax or LocalFunctionStatementSyntax)
-                .Where(node => SourceFile.Lines(node) > LongestMethod)
+                .Where(node => SourceFile.Lines(node) > MaxMethodLines)
                 .Select(node => $"{file.Path}: {SourceFile.Lines(node)} lines at {node.GetLocation().GetLineSpan().StartLinePosition.Line + 1}"))
             .Should().BeEmpty();
 
     [Fact]
-    public void Files_OfTheProduct_AreNamedAfterTheirOnlyType() =>
+    public void ProductFiles_AreNamedAfterTheirOnlyType() =>
         SourceFile.Sources
-            .Where(file => file.TopLevelTypes.Count() > 1 || file.TopLevelTypes.Any(type => !Names(file, type)))
+            .Where(file => file.TopLevelTypes.Count() > 1 || file.TopLevelTypes.Any(type => !IsNamedAfter(file, type)))
             .Select(file => $"{file.Path}: {string.Join(", ", file.TopLevelTypes.Select(type => type.Identifier.Text))}")
             .Should().BeEmpty();
 
     [Fact]
-    public void Types_OfTheProduct_AvoidVagueNames() =>
+    public void AllTypes_AvoidVagueNames() =>
         SourceFile.All
             .SelectMany(file => file.TopLevelTypes
                 .Where(type => VagueNames.Any(vague => type.Identifier.Text.EndsWith(vague, StringComparison.Ordinal)))
@@ -43,11 +43,11 @@ public sealed partial class TidinessTests
             .Should().BeEmpty();
 
     [Fact]
-    public void Types_OfTheProduct_HaveUniqueNames() =>
+    public void ProductTypes_HaveUniqueNames() =>
         SourceFile.Sources
             .SelectMany(file => file.Root.DescendantNodes().OfType<BaseTypeDeclarationSyntax>()
                 .Where(type => !type.Modifiers.Any(SyntaxKind.PrivateKeyword))
-                .Select(type => (type.Identifier.Text, Place: PlaceOf(file))))
+                .Select(type => (type.Identifier.Text, Place: TypePathOf(file))))
             .Distinct()
             .GroupBy(type => type.Text)
             .Where(name => name.Count() > 1)
@@ -55,7 +55,7 @@ public sealed partial class TidinessTests
             .Should().BeEmpty("searching for a name should find exactly one type");
 
     [Fact]
-    public void Classes_OfTheProduct_AreSealedStaticOrAbstract() =>
+    public void ProductClasses_AreSealedStaticOrAbstract() =>
         SourceFile.Sources
             .SelectMany(file => file.Root.DescendantNodes().OfType<TypeDeclarationSyntax>()
                 .Where(type => type is ClassDeclarationSyntax or RecordDeclarationSyntax { ClassOrStructKeyword.RawKind: not (int)SyntaxKind.StructKeyword })
@@ -66,7 +66,7 @@ public sealed partial class TidinessTests
             .Should().BeEmpty("a class without subclasses must be sealed");
 
     [Fact]
-    public void Suppressions_OfTheProduct_GiveTheirReason() =>
+    public void Suppressions_GiveTheirReason() =>
         SourceFile.All
             .SelectMany(file => file.Text.Split('\n')
                 .Where(line => line.TrimStart().StartsWith("#pragma warning disable", StringComparison.Ordinal))
@@ -75,15 +75,15 @@ public sealed partial class TidinessTests
             .Should().BeEmpty();
 
     [Fact]
-    public void Comments_OfTheProject_HaveNoToDoMarkers() =>
+    public void Comments_HaveNoToDoMarkers() =>
         SourceFile.All
             .SelectMany(file => file.Root.DescendantTrivia()
-                .Where(trivia => UndoneWord().IsMatch(trivia.ToString()))
+                .Where(trivia => ToDoMarker().IsMatch(trivia.ToString()))
                 .Select(trivia => $"{file.Path}: {trivia}"))
             .Should().BeEmpty();
 
     [Fact]
-    public void Code_OfTheProduct_LogsThroughGeneratedMessagesOnly() =>
+    public void ProductCode_LogsThroughGeneratedMessagesOnly() =>
         SourceFile.Sources
             .SelectMany(file => file.Root.DescendantNodes().OfType<InvocationExpressionSyntax>()
                 .Where(call => call.Expression is MemberAccessExpressionSyntax access && DirectLogCall().IsMatch(access.Name.Identifier.Text))
@@ -91,7 +91,7 @@ public sealed partial class TidinessTests
             .Should().BeEmpty();
 
     [Fact]
-    public void EventIds_OfLogMessages_AreUsedOnce()
+    public void LogEventIds_AreUnique()
     {
         var ids = SourceFile.Sources
             .SelectMany(file => file.Root.DescendantNodes().OfType<AttributeSyntax>()
@@ -116,11 +116,11 @@ public sealed partial class TidinessTests
             .Should().BeEmpty();
 
     // A file name omits type parameters. A part of a partial type adds a suffix after a dot.
-    private static bool Names(SourceFile file, BaseTypeDeclarationSyntax type) =>
+    private static bool IsNamedAfter(SourceFile file, BaseTypeDeclarationSyntax type) =>
         Path.GetFileName(file.Path).Split('.')[0] == type.Identifier.Text;
 
     // The parts of a partial type are in one folder, and their files begin with its name.
-    private static string PlaceOf(SourceFile file) =>
+    private static string TypePathOf(SourceFile file) =>
         Path.Combine(Path.GetDirectoryName(file.Path)!, Path.GetFileName(file.Path).Split('.')[0]);
 
     // It is enough if one part of a partial class is marked sealed.
@@ -130,7 +130,7 @@ public sealed partial class TidinessTests
             .Any(part => part.Identifier.Text == type.Identifier.Text && part.Modifiers.Any(SyntaxKind.SealedKeyword));
 
     [GeneratedRegex(@"\b(TODO|FIXME|HACK|XXX)\b")]
-    private static partial Regex UndoneWord();
+    private static partial Regex ToDoMarker();
 
     [GeneratedRegex("^Log(Trace|Debug|Information|Warning|Error|Critical)$")]
     private static partial Regex DirectLogCall();

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Architecture.Tests;
 public sealed class UsingOrderTests
 {
     [Fact]
-    public void Usings_OfEveryFile_AreSortedWithSystemFirst() =>
+    public void Usings_AreSortedWithSystemFirst() =>
         SourceFile.All.Where(file => !IsSorted(file)).Select(file => file.Path).Should().BeEmpty("`dotnet format` sorts usings");
 
     private static bool IsSorted(SourceFile file)

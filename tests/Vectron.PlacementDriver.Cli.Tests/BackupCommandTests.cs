@@ -45,7 +45,7 @@ public sealed class BackupCommandTests(ClusterFixture cluster) : IDisposable
         shell.StandardInput.Close();
 
         using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        using var ending = timeout.Token.Register(shell.Kill);
+        using var killOnTimeout = timeout.Token.Register(shell.Kill);
         var errors = await shell.StandardError.ReadToEndAsync();
         await shell.WaitForExitAsync();
 
@@ -91,13 +91,13 @@ public sealed class BackupCommandTests(ClusterFixture cluster) : IDisposable
         var bytes = await System.IO.File.ReadAllBytesAsync(File);
         bytes[^200] ^= 1;
         await System.IO.File.WriteAllBytesAsync(File, bytes);
-        var flipped = await InProcess.RunAsync("backup", "check", File);
+        var corruptedCheck = await InProcess.RunAsync("backup", "check", File);
         await System.IO.File.WriteAllBytesAsync(File, bytes[..^300]);
-        var cut = await InProcess.RunAsync("backup", "check", File);
+        var truncatedCheck = await InProcess.RunAsync("backup", "check", File);
 
-        flipped.ExitCode.Should().Be((int)ExitCode.No);
-        flipped.Errors.Should().Contain("damaged");
-        cut.ExitCode.Should().Be((int)ExitCode.No);
+        corruptedCheck.ExitCode.Should().Be((int)ExitCode.No);
+        corruptedCheck.Errors.Should().Contain("damaged");
+        truncatedCheck.ExitCode.Should().Be((int)ExitCode.No);
     }
 
     public void Dispose() => Directory.Delete(directory, recursive: true);

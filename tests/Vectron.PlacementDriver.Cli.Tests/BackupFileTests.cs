@@ -26,8 +26,8 @@ public sealed class BackupFileTests
     [InlineData("line 2", """{}""")]
     [InlineData("line 2", """{"worker":{"id":1},"shard":{"id":1}}""")]
     [InlineData("line 2", """{"worker":{"id":-1}}""")]
-    public void Check_InvalidLines_NamesTheFirstInvalidLine(string sentence, params string[] lines) =>
-        FluentActions.Invoking(() => Check([Header, .. lines])).Should().Throw<InvalidDataException>().WithMessage($"*saved*{sentence}*");
+    public void Check_InvalidLines_NamesTheFirstInvalidLine(string expectedMessage, params string[] lines) =>
+        FluentActions.Invoking(() => Check([Header, .. lines])).Should().Throw<InvalidDataException>().WithMessage($"*saved*{expectedMessage}*");
 
     [Theory]
     [InlineData("utf-8", "", "\n", "")]
@@ -38,7 +38,7 @@ public sealed class BackupFileTests
     [InlineData("utf-16BE", "\ufeff", "\n", "")]
     public void Check_BackupSavedByAnEditor_YieldsTheOriginalBytes(string encoding, string start, string lineEnd, string fileEnd)
     {
-        var original = WithEnd(Header, """{"worker":{"id":1,"zone":"Zürich"}}""");
+        var original = WithEndLine(Header, """{"worker":{"id":1,"zone":"Zürich"}}""");
         using var saved = new MemoryStream(Encoding.GetEncoding(encoding).GetBytes(start + original.TrimEnd().ReplaceLineEndings(lineEnd) + fileEnd));
         using var copy = new MemoryStream();
 
@@ -49,7 +49,7 @@ public sealed class BackupFileTests
 
     [Fact]
     public void Check_TwoBackupsInOneFile_ReportsTrailingData() =>
-        FluentActions.Invoking(() => Read($"{WithEnd(Header)}\n{WithEnd(Header)}")).Should().Throw<InvalidDataException>().WithMessage("*has data after its checksum");
+        FluentActions.Invoking(() => Read($"{WithEndLine(Header)}\n{WithEndLine(Header)}")).Should().Throw<InvalidDataException>().WithMessage("*has data after its checksum");
 
     [Fact]
     public void Check_OfACompressedBackup_SaysThatItMustBeDecompressed()
@@ -75,8 +75,8 @@ public sealed class BackupFileTests
     [InlineData("line 2", Header, "[]")]
     [InlineData("line 2", Header, """{"totals":{}}""")]
     [InlineData("line 2", Header, """{"totals":5}""")]
-    public void Check_JsonOfTheWrongShape_NamesTheLine(string sentence, params string[] lines) =>
-        FluentActions.Invoking(() => Check(lines)).Should().Throw<InvalidDataException>().WithMessage($"*saved*{sentence}*");
+    public void Check_JsonOfTheWrongShape_NamesTheLine(string expectedMessage, params string[] lines) =>
+        FluentActions.Invoking(() => Check(lines)).Should().Throw<InvalidDataException>().WithMessage($"*saved*{expectedMessage}*");
 
     [Theory]
     [InlineData("""{"end":5}""")]
@@ -86,9 +86,9 @@ public sealed class BackupFileTests
     public void Check_MalformedEndLine_NamesTheLine(string end) =>
         FluentActions.Invoking(() => Read($"{Header}\n{end}\n")).Should().Throw<InvalidDataException>().WithMessage("saved: line 2*");
 
-    private static BackupSummary Check(params string[] lines) => Read(WithEnd(lines));
+    private static BackupSummary Check(params string[] lines) => Read(WithEndLine(lines));
 
-    private static string WithEnd(params string[] lines)
+    private static string WithEndLine(params string[] lines)
     {
         var text = string.Concat(lines.Select(line => line + "\n"));
         var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));

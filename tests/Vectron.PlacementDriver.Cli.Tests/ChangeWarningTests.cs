@@ -12,16 +12,16 @@ public sealed class ChangeWarningTests
     public async Task PlacementSet_WithRulesThatTooFewWorkersSatisfy_IsRefusedUnlessForced()
     {
         await using var scene = await HeartbeatScene.StartAsync("east-1", "east-2", "east-3", "east-1");
-        string[] typo = ["placement", "set", "docs", "--use-zone", "east1"];
+        string[] mistypedCommand = ["placement", "set", "docs", "--use-zone", "east1"];
 
-        var tried = await scene.RunAsync([.. typo, "--dry-run"]);
-        var refused = await scene.RunAsync(typo);
+        var dryRun = await scene.RunAsync([.. mistypedCommand, "--dry-run"]);
+        var refused = await scene.RunAsync(mistypedCommand);
 
-        (tried.ExitCode, refused.ExitCode).Should().Be((5, 5));
-        refused.Errors.Should().Contain("--force").And.Be(tried.Errors);
+        (dryRun.ExitCode, refused.ExitCode).Should().Be((5, 5));
+        refused.Errors.Should().Contain("--force").And.Be(dryRun.Errors);
         (await scene.RunAsync("placement", "show", "docs")).Output.Should().NotContain("east1");
         (await scene.RunAsync("placement", "set", "nothing", "--use-zone", "east1")).ExitCode.Should().Be(4);
-        await ShouldWarnAsync(scene, "east1", [.. typo, "--force"]);
+        await ShouldWarnAsync(scene, "east1", [.. mistypedCommand, "--force"]);
     }
 
     [Fact]
@@ -62,12 +62,12 @@ public sealed class ChangeWarningTests
         run.Errors.Should().Contain("no heartbeat").And.Contain("worker disk-lost 1").And.Contain("repair");
     }
 
-    private static async Task ShouldWarnAsync(HeartbeatScene scene, string word, params string[] arguments)
+    private static async Task ShouldWarnAsync(HeartbeatScene scene, string expectedWord, params string[] arguments)
     {
-        var tried = WarningsOf(await scene.RunAsync([.. arguments, "--dry-run"]));
-        var done = WarningsOf(await scene.RunAsync(arguments));
+        var dryRun = WarningsOf(await scene.RunAsync([.. arguments, "--dry-run"]));
+        var realRun = WarningsOf(await scene.RunAsync(arguments));
 
-        done.Should().ContainMatch($"*{word}*").And.Equal(tried);
+        realRun.Should().ContainMatch($"*{expectedWord}*").And.Equal(dryRun);
     }
 
     private static string[] WarningsOf(CliRun run)

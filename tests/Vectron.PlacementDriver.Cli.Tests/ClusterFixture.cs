@@ -59,15 +59,15 @@ public sealed class ClusterFixture : IAsyncLifetime
         var picture = await client.GetPictureAsync(new WatchRequest());
         for (var worker = 1UL; worker <= Workers; worker++)
         {
-            var beat = new HeartbeatRequest { WorkerId = $"{worker}" };
+            var heartbeat = new HeartbeatRequest { WorkerId = $"{worker}" };
             foreach (var shard in picture.Shards.Values.Where(shard => shard.Replicas.Contains(worker)))
             {
-                beat.RunningShards.Add(shard.ShardId);
-                beat.ShardLeaderInfo.Add(new ShardLeaderInfo { ShardId = shard.ShardId, LeaderId = shard.LeaderId });
-                beat.ShardProgress.Add(new ShardProgressInfo { ShardId = shard.ShardId, ShardEpoch = shard.Retiring ? shard.Epoch : 0 });
+                heartbeat.RunningShards.Add(shard.ShardId);
+                heartbeat.ShardLeaderInfo.Add(new ShardLeaderInfo { ShardId = shard.ShardId, LeaderId = shard.LeaderId });
+                heartbeat.ShardProgress.Add(new ShardProgressInfo { ShardId = shard.ShardId, ShardEpoch = shard.Retiring ? shard.Epoch : 0 });
             }
 
-            await client.HeartbeatAsync(beat);
+            await client.HeartbeatAsync(heartbeat);
         }
     }
 
@@ -79,12 +79,12 @@ public sealed class ClusterFixture : IAsyncLifetime
         var status = await Nodes[0].Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = collection });
         for (var worker = 1UL; worker <= Workers; worker++)
         {
-            var hosted = status.Shards.Where(shard => shard.Replicas.Contains(worker)).ToArray();
-            var beat = new HeartbeatRequest { WorkerId = $"{worker}" };
-            beat.RunningShards.AddRange(hosted.Select(shard => (ulong)shard.ShardId));
-            beat.ShardLeaderInfo.AddRange(hosted.Select(
+            var hostedShards = status.Shards.Where(shard => shard.Replicas.Contains(worker)).ToArray();
+            var heartbeat = new HeartbeatRequest { WorkerId = $"{worker}" };
+            heartbeat.RunningShards.AddRange(hostedShards.Select(shard => (ulong)shard.ShardId));
+            heartbeat.ShardLeaderInfo.AddRange(hostedShards.Select(
                 shard => new ShardLeaderInfo { ShardId = shard.ShardId, LeaderId = shard.Replicas[0] }));
-            await Nodes[0].Client.HeartbeatAsync(beat);
+            await Nodes[0].Client.HeartbeatAsync(heartbeat);
         }
     }
 }

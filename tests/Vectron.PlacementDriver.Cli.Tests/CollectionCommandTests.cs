@@ -22,17 +22,17 @@ public sealed class CollectionCommandTests
         }
 
         var created = await RunAsync(node, "create", "docs", "--dimension", "8", "--distance", "dot");
-        var twice = await RunAsync(node, "create", "docs", "--dimension", "8");
-        var wrong = await RunAsync(node, "create", "flat", "--dimension", "0");
+        var duplicate = await RunAsync(node, "create", "docs", "--dimension", "8");
+        var invalid = await RunAsync(node, "create", "flat", "--dimension", "0");
         var mistyped = await RunAsync(node, "delete", "dosc");
         var unconfirmed = await RunAsync(node, "delete", "docs");
         var deleted = await RunAsync(node, "delete", "docs", "--yes");
-        var gone = await RunAsync(node, "delete", "docs", "--yes");
+        var deletedAgain = await RunAsync(node, "delete", "docs", "--yes");
 
-        created.Output.Trim().Should().Be("docs is created; to see its shards: vectron-pd shards docs");
-        (twice.ExitCode, wrong.ExitCode, unconfirmed.ExitCode, gone.ExitCode).Should().Be((5, 2, 9, 4));
+        created.Output.Trim().Should().Be("docs is created; to see its shards, run vectron-pd shards docs");
+        (duplicate.ExitCode, invalid.ExitCode, unconfirmed.ExitCode, deletedAgain.ExitCode).Should().Be((5, 2, 9, 4));
         mistyped.ExitCode.Should().Be(4, "an unknown collection fails before the confirmation prompt");
-        wrong.Errors.Should().Contain("dimension");
+        invalid.Errors.Should().Contain("dimension");
         unconfirmed.Errors.Should().Contain("deleted for good");
         deleted.Output.Trim().Should().Be("docs is deleted; its workers are removing its shards");
     }
@@ -64,7 +64,7 @@ public sealed class CollectionCommandTests
             },
             () => "each shard has a leader");
         var timedOut = await cluster.RunAsync("collections", "delete", "notes", "--yes", "--wait", "--wait-timeout", "500ms");
-        var again = await cluster.RunAsync("collections", "create", "notes", "--dimension", "8");
+        var recreated = await cluster.RunAsync("collections", "create", "notes", "--dimension", "8");
         var deleting = cluster.RunAsync("collections", "delete", "notes", "--yes", "--wait");
         await Eventually.TrueAsync(
             async () =>
@@ -78,7 +78,7 @@ public sealed class CollectionCommandTests
         (await creating).Errors.Should().Contain("shards of notes without a leader: 0 left");
         timedOut.ExitCode.Should().Be(8, timedOut.ToString());
         timedOut.Output.Trim().Should().StartWith("notes is deleted; its workers are removing its shards; ").And.EndWith("; the change continues");
-        again.ExitCode.Should().Be(0);
+        recreated.ExitCode.Should().Be(0);
         (await deleting).Output.Trim().Should().Be("notes is deleted, and its workers have removed its shards");
     }
 

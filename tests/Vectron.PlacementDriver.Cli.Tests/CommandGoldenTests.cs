@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 /// <summary>Every command has one golden file for its table output and one for its JSON output.</summary>
 public sealed partial class CommandGoldenTests : IAsyncLifetime
 {
-    private static readonly string[] Completion = ["completion"];
+    private static readonly string[] CompletionCommands = ["completion"];
 
     // All other commands change something.
     private static readonly string[] ReadOnlyCommands =
@@ -31,7 +31,7 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
     private readonly string directory = Directory.CreateTempSubdirectory("vectron-pd-golden-").FullName;
     private readonly List<DriverProcess> newcomers = [];
 
-    public static TheoryData<string> Commands => [.. Walk(CommandTree.Build(), "")];
+    public static TheoryData<string> Commands => [.. CommandNames(CommandTree.Build(), "")];
 
     public Task InitializeAsync() => Task.CompletedTask;
 
@@ -50,7 +50,7 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
     public void EveryCommand_HasGoldenFiles(string command)
     {
         var golden = Path.Combine(AppContext.BaseDirectory, "Golden");
-        string[] files = Completion.Contains(command) ? [$"{command}-bash.txt"] : [$"{command}.txt", $"{command}-json.txt"];
+        string[] files = CompletionCommands.Contains(command) ? [$"{command}-bash.txt"] : [$"{command}.txt", $"{command}-json.txt"];
 
         files.Where(file => !File.Exists(Path.Combine(golden, file))).Should().BeEmpty("vectron-pd {0} needs a golden file", command);
     }
@@ -58,9 +58,9 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
     [Fact]
     public void DryRun_IsOfferedByEveryCommandThatChangesSomething_AndHasItsGoldenOutput()
     {
-        var withDryRun = Walk(CommandTree.Build(), "", command => command.Options.Contains(Change.DryRun)).ToArray();
+        var withDryRun = CommandNames(CommandTree.Build(), "", command => command.Options.Contains(Change.DryRun)).ToArray();
 
-        Walk(CommandTree.Build(), "").Except(ReadOnlyCommands).Should().BeEquivalentTo(withDryRun);
+        CommandNames(CommandTree.Build(), "").Except(ReadOnlyCommands).Should().BeEquivalentTo(withDryRun);
         var golden = Path.Combine(AppContext.BaseDirectory, "Golden");
         withDryRun.Where(command => !File.Exists(Path.Combine(golden, $"{command}-dry-run.txt"))).Should().BeEmpty();
     }
@@ -171,12 +171,12 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
     private async Task ChangeMembersAsync()
     {
         var members = await cluster.Nodes[0].Operator.GetClusterStatusAsync(new GetClusterStatusRequest());
-        var three = members.Nodes.Single(node => node.NodeId == 3).Incarnation;
-        await DryRunAsync("members-readmit", "members", "readmit", "3", three);
-        await TableAndJsonAsync("members-readmit", "members", "readmit", "3", three);
-        var four = await StartAsync(4);
-        await DryRunAsync("members-add", "members", "add", "4", four);
-        await TableAsync("members-add", "members", "add", "4", four);
+        var node3Incarnation = members.Nodes.Single(node => node.NodeId == 3).Incarnation;
+        await DryRunAsync("members-readmit", "members", "readmit", "3", node3Incarnation);
+        await TableAndJsonAsync("members-readmit", "members", "readmit", "3", node3Incarnation);
+        var node4Address = await StartAsync(4);
+        await DryRunAsync("members-add", "members", "add", "4", node4Address);
+        await TableAsync("members-add", "members", "add", "4", node4Address);
         (await cluster.RunAsync("members")).Output.Should().NotContain("not a member", "it was just added");
         await EnsureFollowerAsync(4);
         await DryRunAsync("members-remove", "members", "remove", "4");
@@ -185,9 +185,9 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
         await EnsureFollowerAsync(5);
         await JsonAsync("members-remove", "members", "remove", "5", "--yes");
         await EnsureFollowerAsync(3);
-        var six = await StartAsync(6);
-        await DryRunAsync("members-replace", "members", "replace", "3", "6", six);
-        await TableAsync("members-replace", "members", "replace", "3", "6", six, "--yes");
+        var node6Address = await StartAsync(6);
+        await DryRunAsync("members-replace", "members", "replace", "3", "6", node6Address);
+        await TableAsync("members-replace", "members", "replace", "3", "6", node6Address, "--yes");
         await EnsureFollowerAsync(6);
         await JsonAsync("members-replace", "members", "replace", "6", "7", await StartAsync(7), "--yes");
         await DryRunAsync("leader-transfer", "leader", "transfer");
@@ -211,7 +211,7 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
     {
         var node = cluster.Newcomer(nodeId);
         newcomers.Add(node);
-        await node.StartAndAnswerAsync();
+        await node.StartAndWaitForStateAsync();
         return node.Addresses.Raft;
     }
 
@@ -244,19 +244,19 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
         },
         () => $"a node other than {nodeId} should be the leader");
 
-    private static IEnumerable<string> Walk(Command command, string path, Predicate<Command>? wanted = null)
+    private static IEnumerable<string> CommandNames(Command command, string path, Predicate<Command>? filter = null)
     {
         foreach (var child in command.Subcommands)
         {
             var name = path.Length == 0 ? child.Name : $"{path}-{child.Name}";
-            if (child.Action is not null && wanted?.Invoke(child) != false)
+            if (child.Action is not null && filter?.Invoke(child) != false)
             {
                 yield return name;
             }
 
-            foreach (var below in Walk(child, name, wanted))
+            foreach (var descendant in CommandNames(child, name, filter))
             {
-                yield return below;
+                yield return descendant;
             }
         }
     }

@@ -49,12 +49,12 @@ public sealed class CommandLineTests(ClusterFixture cluster)
     [Fact]
     public async Task DryRun_AgainstADriverWithoutDryRuns_IsRefusedAndChangesNothing()
     {
-        await using var older = await RecordedDriver.StartAsync(untilMs: 80_000);
+        await using var olderDriver = await RecordedDriver.StartAsync(untilMs: 80_000);
 
-        var run = await CliProcess.RunAsync("worker", "drain", "1", "--dry-run", "--address", older.Address);
+        var run = await CliProcess.RunAsync("worker", "drain", "1", "--dry-run", "--address", olderDriver.Address);
 
         run.ExitCode.Should().Be((int)ExitCode.Refused);
-        run.Errors.Trim().Should().Be($"vectron-pd: {older.Address} does not know this call: it runs another version, or this is not its gRPC address; nothing was changed");
+        run.Errors.Trim().Should().Be($"vectron-pd: {olderDriver.Address} does not know this call: it runs another version, or this is not its gRPC address; nothing was changed");
     }
 
     [Theory]
@@ -67,9 +67,9 @@ public sealed class CommandLineTests(ClusterFixture cluster)
     [Theory]
     [InlineData("settings get max_w", "max_workers")]
     [InlineData("settings set max_w", "max_workers=")]
-    public async Task Suggest_OfSettings_AsksTheDriver(string what, string expected)
+    public async Task Suggest_OfSettings_AsksTheDriver(string typedText, string expected)
     {
-        var line = $"vectron-pd --address {cluster.Addresses} {what}";
+        var line = $"vectron-pd --address {cluster.Addresses} {typedText}";
 
         // Retry, because completion returns no suggestions when the driver is slow, to avoid blocking the prompt.
         var run = await Eventually.ResultAsync(

@@ -11,7 +11,7 @@ public sealed class ConfirmationTests
     [InlineData("\n", false)]
     [InlineData("yesterday\n", false)]
     [InlineData("", false)]
-    public void IsAgreed_OnlyForYes(string typed, bool expected)
+    public void Prompt_ReturnsTrueOnlyForYes(string typed, bool expected)
     {
         using var answers = new StringReader(typed);
         using var questions = new StringWriter();

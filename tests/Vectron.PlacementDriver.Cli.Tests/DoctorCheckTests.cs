@@ -19,13 +19,13 @@ public sealed class DoctorCheckTests
     [InlineData("four", "node-count", nameof(DoctorSeverity.Warning), "4 nodes", "remove a node")]
     [InlineData("one", "node-redundancy", nameof(DoctorSeverity.Warning), "a single node", "run three nodes")]
     [InlineData("down", "node-down", nameof(DoctorSeverity.Error), "node 3 at n3:7001: no answer", "start it")]
-    [InlineData("down", "node-redundancy", nameof(DoctorSeverity.Error), "2 of 3 nodes serve", "start the other node again")]
+    [InlineData("down", "node-redundancy", nameof(DoctorSeverity.Error), "2 of 3 nodes serve", "restart the nodes that are down")]
     [InlineData("directory", "node-directory", nameof(DoctorSeverity.Error), "another data directory", "readmit the node")]
     [InlineData("directory-in-words", "node-directory", nameof(DoctorSeverity.Error), "its data directory is not the one that was admitted", "readmit the node")]
     [InlineData("refused", "certificate", nameof(DoctorSeverity.Error), "node 3 at n3:7001: node 3 was refused: the certificate 'CN=n3' (serial 01) is valid from", "replace the node's certificate and key now, and the CA certificate")]
     [InlineData("refused-in-words", "certificate", nameof(DoctorSeverity.Error), "node 3 was refused: its certificate", "replace the node's certificate and key now, and the CA certificate")]
     [InlineData("waiting", "node-waiting", nameof(DoctorSeverity.Error), "node 3 at n3:7001: for a leader", "see its log")]
-    [InlineData("leaderless", "leader", nameof(DoctorSeverity.Error), "no node leads", "check that a majority of the nodes run")]
+    [InlineData("leaderless", "leader", nameof(DoctorSeverity.Error), "no node leads", "check that a majority of the nodes are running")]
     [InlineData("clock-ahead", "clock", nameof(DoctorSeverity.Error), "2.1 s off", "chrony")]
     [InlineData("clock-behind", "clock", nameof(DoctorSeverity.Error), "-2.1 s off", "chrony")]
     [InlineData("disk-low", "disk", nameof(DoctorSeverity.Warning), "5 GiB of 100 GiB free", "free space")]
@@ -43,14 +43,14 @@ public sealed class DoctorCheckTests
     [InlineData("version", "version", nameof(DoctorSeverity.Warning), "1.0 on 1, 2; 1.1 on 3", "finish the upgrade")]
     public void NodeChecks_DriverWithAProblem_SayWhatToDo(
         string problem, string check, string severity, string what, string remedy) =>
-        ShouldSay(NodeChecks.Run(Driver(problem)), check, severity, what, remedy);
+        ShouldHaveFinding(NodeChecks.Run(Driver(problem)), check, severity, what, remedy);
 
     [Theory]
     [InlineData(-1, nameof(DoctorSeverity.Error), "anna.pem expired ", "request a new certificate")]
     [InlineData(23, nameof(DoctorSeverity.Error), "anna.pem expires ", "request a new certificate")]
     [InlineData(25, nameof(DoctorSeverity.Warning), "anna.pem expires ", "every node refuses you")]
     [InlineData(167, nameof(DoctorSeverity.Warning), "anna.pem expires ", "every node refuses you")]
-    public async Task CertificateChecks_CallersCertificateExpiresSoon_ReportTheExpiry(int hours, string severity, string what, string then)
+    public async Task CertificateChecks_CallersCertificateExpiresSoon_ReportTheExpiry(int hours, string severity, string what, string expectedRemedy)
     {
         await using var authority = TestAuthority.Create();
         var (file, _) = authority.Issue("anna", "vectron://1/operator/anna", DateTimeOffset.UtcNow.AddDays(8));
@@ -59,7 +59,7 @@ public sealed class DoctorCheckTests
 
         var finding = findings.Should().ContainSingle().Which;
         finding.Severity.ToString().Should().Be(severity);
-        $"{finding.What}; {finding.Remedy}".Should().Contain(what).And.Contain(then);
+        $"{finding.What}; {finding.Remedy}".Should().Contain(what).And.Contain(expectedRemedy);
     }
 
     [Fact]
@@ -91,7 +91,7 @@ public sealed class DoctorCheckTests
     [InlineData("same-address", "advertised", nameof(DoctorSeverity.Error), "workers 3 and 4 registered the same address w3:1", "its own address")]
     public void WorkerAddressChecks_WorkersWithAProblem_SayWhatToDo(
         string problem, string check, string severity, string what, string remedy) =>
-        ShouldSay(WorkerAddressChecks.Run(Fleet(problem)), check, severity, what, remedy);
+        ShouldHaveFinding(WorkerAddressChecks.Run(Fleet(problem)), check, severity, what, remedy);
 
     [Theory]
     [InlineData("one-machine")]
@@ -109,13 +109,13 @@ public sealed class DoctorCheckTests
     [InlineData("10.0.0.1:9191", "[::ffff:10.0.0.1]:9191", true)]
     [InlineData("w1:9191", "w1:9192", false)]
     [InlineData("w1:9191", "w2:9191", false)]
-    public void WorkerAddressChecks_OfRaftAddressesThatDifferOnlyInSpelling_ReportBothAddresses(string one, string other, bool areSame)
+    public void WorkerAddressChecks_OfRaftAddressesThatDifferOnlyInSpelling_ReportBothAddresses(string firstAddress, string secondAddress, bool areSame)
     {
         var picture = Fleet("replaced");
         var workers = picture.Workers.Values.Where(worker => worker.State != "retired").ToArray();
-        (workers[0].RaftAddress, workers[1].RaftAddress) = (one, other);
+        (workers[0].RaftAddress, workers[1].RaftAddress) = (firstAddress, secondAddress);
 
-        WorkerAddressChecks.Run(picture).Any(finding => finding.What.Contains($"{one}, also spelt {other}", StringComparison.Ordinal)).Should().Be(areSame);
+        WorkerAddressChecks.Run(picture).Any(finding => finding.What.Contains($"{firstAddress}, also spelt {secondAddress}", StringComparison.Ordinal)).Should().Be(areSame);
     }
 
     [Fact]
@@ -138,9 +138,9 @@ public sealed class DoctorCheckTests
 
     [Fact]
     public void ReportedHealth_OfAnOlderNode_IsUnknown() =>
-        ShouldSay(ReportedHealth.FindingsOf(null), "health-unknown", nameof(DoctorSeverity.Warning), "too old", "--address");
+        ShouldHaveFinding(ReportedHealth.FindingsOf(null), "health-unknown", nameof(DoctorSeverity.Warning), "too old", "--address");
 
-    private static void ShouldSay(IEnumerable<DoctorFinding> findings, string check, string severity, string what, string remedy)
+    private static void ShouldHaveFinding(IEnumerable<DoctorFinding> findings, string check, string severity, string what, string remedy)
     {
         var finding = findings.Should().ContainSingle(found => found.Check == check).Which;
         finding.Severity.ToString().Should().Be(severity);

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 public sealed class DrainCommandTests
 {
     [Fact]
-    public void HeldBy_AWorkerWhoseLastReplicaIsBeingRemoved_CountsThatReplica()
+    public void CountHeldReplicas_WhileTheLastReplicaIsBeingRemoved_CountsThatReplica()
     {
         var shard = new ShardView
         {
@@ -24,32 +24,32 @@ public sealed class DrainCommandTests
     }
 
     [Fact]
-    public void HeldBy_AWorkerThatIsGone_IsZero() => DrainCommand.CountHeldReplicas(ClusterPicture.Empty, 1).Should().Be(0);
+    public void CountHeldReplicas_OfARemovedWorker_IsZero() => DrainCommand.CountHeldReplicas(ClusterPicture.Empty, 1).Should().Be(0);
 
     [Fact]
     public void DetectUndrain_OnceTheWorkerStopsDraining_ReportsTheUndrain()
     {
-        var end = DrainCommand.DetectUndrain(1);
+        var detectUndrain = DrainCommand.DetectUndrain(1);
 
-        end(In("ready")).Should().BeNull("the picture may predate the drain, or come from a driver that never reports draining");
-        end(In("draining")).Should().BeNull();
-        end(In("in maintenance")).Should().BeNull("a worker in maintenance may still be draining");
-        end(ClusterPicture.Empty).Should().BeNull("the worker was removed, so it holds no replicas");
-        end(In("ready")).Should().Contain("worker 1 is no longer draining").And.Contain("3 replicas stay");
+        detectUndrain(PictureWithState("ready")).Should().BeNull("the picture may predate the drain, or come from a driver that never reports draining");
+        detectUndrain(PictureWithState("draining")).Should().BeNull();
+        detectUndrain(PictureWithState("in maintenance")).Should().BeNull("a worker in maintenance may still be draining");
+        detectUndrain(ClusterPicture.Empty).Should().BeNull("the worker was removed, so it holds no replicas");
+        detectUndrain(PictureWithState("ready")).Should().Contain("worker 1 is no longer draining").And.Contain("3 replicas stay");
 
-        static ClusterPicture In(string state) => ClusterPicture.Empty.With(
+        static ClusterPicture PictureWithState(string state) => ClusterPicture.Empty.With(
             new StateView { Workers = { new WorkerView { WorkerId = 1, Replicas = 3, State = state } } });
     }
 
     [Fact]
     public void DetectUndrain_OfAWorkerThatIsDown_ReportsTheUndrain()
     {
-        var end = DrainCommand.DetectUndrain(1);
+        var detectUndrain = DrainCommand.DetectUndrain(1);
 
-        end(Down(draining: true)).Should().BeNull();
-        end(Down(draining: false)).Should().Contain("worker 1 is no longer draining");
+        detectUndrain(PictureWithDownWorker(draining: true)).Should().BeNull();
+        detectUndrain(PictureWithDownWorker(draining: false)).Should().Contain("worker 1 is no longer draining");
 
-        static ClusterPicture Down(bool draining) => ClusterPicture.Empty.With(
+        static ClusterPicture PictureWithDownWorker(bool draining) => ClusterPicture.Empty.With(
             new StateView { Workers = { new WorkerView { WorkerId = 1, State = "down", Health = "down", Draining = draining } } });
     }
 

@@ -38,10 +38,10 @@ public sealed partial class GettingStartedTests : IDisposable
     {
         Skip.If((await RunAsync("curl --version")).ExitCode != 0, "this needs curl, ip, and the right to create namespaces");
         var page = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "getting-started.md"));
-        string[] blocks = [.. Block().Matches(page).Select(match => CommandsOf(match.Groups[1].Value))];
+        string[] blocks = [.. CodeBlock().Matches(page).Select(match => CommandsOf(match.Groups[1].Value))];
         blocks.Should().HaveCount(6);
 
-        var one = await RunAsync($"""
+        var singleNodeRun = await RunAsync($"""
             {blocks[0]} >node.log &
             await curl -f localhost:8001/readyz
             {blocks[1]}
@@ -51,21 +51,21 @@ public sealed partial class GettingStartedTests : IDisposable
             {blocks[3]}
             wait $simulator
             """);
-        one.ExitCode.Should().Be(0, one.ToString());
-        one.Output.Should().Contain(".simulated:").And.Contain("passed: every shard has a leader");
+        singleNodeRun.ExitCode.Should().Be(0, singleNodeRun.ToString());
+        singleNodeRun.Output.Should().Contain(".simulated:").And.Contain("passed: every shard has a leader");
 
-        var three = await RunAsync($"""
+        var threeNodeRun = await RunAsync($"""
             {blocks[4]}
             for id in 1 2 3; do node $id >node$id.log & done
             for id in 1 2 3; do await curl -f localhost:800$id/readyz; done
             {blocks[5]}
             """);
-        three.ExitCode.Should().Be(0, three.ToString());
-        three.Output.Should().Contain("passed: every shard has a leader");
+        threeNodeRun.ExitCode.Should().Be(0, threeNodeRun.ToString());
+        threeNodeRun.Output.Should().Contain("passed: every shard has a leader");
     }
 
     [GeneratedRegex("```\n(.*?)\n```", RegexOptions.Singleline)]
-    private static partial Regex Block();
+    private static partial Regex CodeBlock();
 
     // If a block starts with a prompt, only its first line is a command. The rest is output.
     private static string CommandsOf(string block) =>

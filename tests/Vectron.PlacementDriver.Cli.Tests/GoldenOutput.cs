@@ -8,19 +8,19 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 /// </summary>
 internal static partial class GoldenOutput
 {
-    private static readonly string? WriteTo = Environment.GetEnvironmentVariable("VECTRON_GOLDEN_DIR");
+    private static readonly string? RewriteDirectory = Environment.GetEnvironmentVariable("VECTRON_GOLDEN_DIR");
 
     public static void ShouldEqual(string name, CliRun run, ClusterFixture? cluster, bool numbers = false)
     {
         var actual = Normalize(run.ToString(), cluster, numbers);
-        if (WriteTo is not null)
+        if (RewriteDirectory is not null)
         {
-            File.WriteAllText(Path.Combine(WriteTo, $"{name}.txt"), actual);
+            File.WriteAllText(Path.Combine(RewriteDirectory, $"{name}.txt"), actual);
             return;
         }
 
         actual.Should().Be(
-            File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Golden", $"{name}.txt")), "Golden/{0}.txt says so", name);
+            File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Golden", $"{name}.txt")), "the output must match Golden/{0}.txt", name);
     }
 
     private static string Normalize(string text, ClusterFixture? cluster, bool numbers)
@@ -32,20 +32,20 @@ internal static partial class GoldenOutput
         }
 
         text = text.Replace($"{Environment.UserName}@{Environment.MachineName}", "<who>", StringComparison.Ordinal);
-        text = Volatile().Replace(text, "$1<n>");
+        text = VaryingNumber().Replace(text, "$1<n>");
         text = Time().Replace(text, "<time>");
         text = Version().Replace(text, "<version>");
         text = Uid().Replace(text, "<uid>");
         text = Age().Replace(text, "<age>");
         text = Bytes().Replace(text, "<bytes>");
         text = numbers ? Number().Replace(text, "<n>") : text;
-        text = Blanks().Replace(text, "  ");
-        return RowEnd().Replace(Rule().Replace(text, "──"), "");
+        text = RepeatedSpaces().Replace(text, "  ");
+        return TrailingWhitespace().Replace(HorizontalRule().Replace(text, "──"), "");
     }
 
     // These numbers depend on elections, node announcements and the scheduler.
     [GeneratedRegex("((?:node|revision|index|epoch|term|\"(?:leaderNodeId|term|revision|index|assignmentsEpoch|clockOffsetMs|lag)\":) +)-?[0-9]+")]
-    private static partial Regex Volatile();
+    private static partial Regex VaryingNumber();
 
     [GeneratedRegex("[0-9a-f]{32}")]
     private static partial Regex Uid();
@@ -66,11 +66,11 @@ internal static partial class GoldenOutput
     private static partial Regex Number();
 
     [GeneratedRegex("(?<=\\S) {2,}")]
-    private static partial Regex Blanks();
+    private static partial Regex RepeatedSpaces();
 
     [GeneratedRegex("─{2,}")]
-    private static partial Regex Rule();
+    private static partial Regex HorizontalRule();
 
     [GeneratedRegex("[ \r]+(?=\n|$)")]
-    private static partial Regex RowEnd();
+    private static partial Regex TrailingWhitespace();
 }

@@ -12,18 +12,18 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 /// </summary>
 public sealed partial class HealthAgreementTests : IAsyncLifetime, IDisposable
 {
-    private const ulong Dead = 6;
+    private const ulong DeadWorkerId = 6;
 
     private readonly HttpClient http = new();
     private HeartbeatScene scene = null!;
 
     // For each shard: its status, and how many of its three replicas are both live and complete.
     private Dictionary<ulong, (string Status, int Counted)> expected = [];
-    private ulong[] leaderless = [];
-    private ulong lastCopy;
-    private ulong noMajority;
+    private ulong[] leaderlessShardIds = [];
+    private ulong lastCopyShardId;
+    private ulong noMajorityShardId;
 
-    private ulong[] Damaged => [.. expected.Keys.Where(id => expected[id].Status != "full").Order()];
+    private ulong[] DamagedShardIds => [.. expected.Keys.Where(id => expected[id].Status != "full").Order()];
 
     private Dictionary<string, int> ShardCounts => ((string[])["full", "reduced", "no majority", "none"])
         .ToDictionary(status => status, status => expected.Values.Count(shard => shard.Status == status));
@@ -56,20 +56,20 @@ public sealed partial class HealthAgreementTests : IAsyncLifetime, IDisposable
 
     private async Task DamageAsync()
     {
-        await scene.KillAsync(Dead);
+        await scene.KillAsync(DeadWorkerId);
         var shards = (await scene.PictureAsync()).Shards.Values.ToArray();
-        var hit = shards.Where(shard => shard.Replicas.Contains(Dead)).ToArray();
-        var spared = shards.Except(hit).First();
-        (lastCopy, noMajority) = (hit[0].ShardId, hit[1].ShardId);
-        leaderless = [.. hit.Where(shard => shard.Replicas[0] == Dead).Select(shard => shard.ShardId)];
+        var shardsOnDeadWorker = shards.Where(shard => shard.Replicas.Contains(DeadWorkerId)).ToArray();
+        var otherShard = shards.Except(shardsOnDeadWorker).First();
+        (lastCopyShardId, noMajorityShardId) = (shardsOnDeadWorker[0].ShardId, shardsOnDeadWorker[1].ShardId);
+        leaderlessShardIds = [.. shardsOnDeadWorker.Where(shard => shard.Replicas[0] == DeadWorkerId).Select(shard => shard.ShardId)];
 
-        scene.Stopped.Add((spared.Replicas[^1], spared.ShardId));
-        scene.Stopped.Add((hit[1].Replicas.Last(id => id != Dead), noMajority));
+        scene.Stopped.Add((otherShard.Replicas[^1], otherShard.ShardId));
+        scene.Stopped.Add((shardsOnDeadWorker[1].Replicas.Last(id => id != DeadWorkerId), noMajorityShardId));
         await scene.BeatAsync();
-        await scene.Client.Admin.MarkCopiesAsync(new MarkCopiesRequest { WorkerId = $"{hit[0].Replicas.Last(id => id != Dead)}", ShardIds = { lastCopy } });
+        await scene.Client.Admin.MarkCopiesAsync(new MarkCopiesRequest { WorkerId = $"{shardsOnDeadWorker[0].Replicas.Last(id => id != DeadWorkerId)}", ShardIds = { lastCopyShardId } });
 
-        expected = shards.ToDictionary(shard => shard.ShardId, shard => hit.Contains(shard) || shard == spared ? ("reduced", 2) : ("full", 3));
-        (expected[lastCopy], expected[noMajority]) = (("reduced", 1), ("no majority", 1));
+        expected = shards.ToDictionary(shard => shard.ShardId, shard => shardsOnDeadWorker.Contains(shard) || shard == otherShard ? ("reduced", 2) : ("full", 3));
+        (expected[lastCopyShardId], expected[noMajorityShardId]) = (("reduced", 1), ("no majority", 1));
     }
 
     private async Task<JsonElement[]> CheckDoctorAsync()
@@ -78,12 +78,12 @@ public sealed partial class HealthAgreementTests : IAsyncLifetime, IDisposable
 
         // Only doctor reports on the driver's own node and machine.
         JsonElement[] findings = [.. (await scene.JsonAsync("doctor")).GetProperty("findings").EnumerateArray()
-            .Where(one => Text(one, "check") is not ("node-redundancy" or "disk" or "disk-slow"))];
-        Ids(Single("shards-under-replicated"), "shardIds").Should().Equal(Damaged);
-        Ids(Single("shards-no-majority"), "shardIds").Should().Equal(noMajority);
-        Ids(Single("last-copy"), "shardIds").Should().Equal(lastCopy, noMajority);
-        Ids(Single("copies-marked"), "shardIds").Should().Equal(lastCopy);
-        Ids(Single("worker-down"), "workerIds").Should().Equal(Dead);
+            .Where(item => Text(item, "check") is not ("node-redundancy" or "disk" or "disk-slow"))];
+        Ids(Single("shards-under-replicated"), "shardIds").Should().Equal(DamagedShardIds);
+        Ids(Single("shards-no-majority"), "shardIds").Should().Equal(noMajorityShardId);
+        Ids(Single("last-copy"), "shardIds").Should().Equal(lastCopyShardId, noMajorityShardId);
+        Ids(Single("copies-marked"), "shardIds").Should().Equal(lastCopyShardId);
+        Ids(Single("worker-down"), "workerIds").Should().Equal(DeadWorkerId);
         Text(Single("worker-down"), "what").Should().Contain("is down");
         return findings;
 
@@ -95,13 +95,13 @@ public sealed partial class HealthAgreementTests : IAsyncLifetime, IDisposable
         var status = await scene.JsonAsync("status");
 
         Text(status, "health").Should().Be("degraded");
-        status.GetProperty("underReplicatedShards").GetInt32().Should().Be(Damaged.Length);
-        status.GetProperty("leaderlessShards").GetInt32().Should().Be(leaderless.Length);
-        status.GetProperty("shardHealth").EnumerateArray().ToDictionary(one => Text(one, "status"), one => one.GetProperty("count").GetInt32())
+        status.GetProperty("underReplicatedShards").GetInt32().Should().Be(DamagedShardIds.Length);
+        status.GetProperty("leaderlessShards").GetInt32().Should().Be(leaderlessShardIds.Length);
+        status.GetProperty("shardHealth").EnumerateArray().ToDictionary(item => Text(item, "status"), item => item.GetProperty("count").GetInt32())
             .Should().Equal(ShardCounts);
         status.GetProperty("findings").EnumerateArray().Select(finding => Describe(finding, "what"))
             .Should().Equal(findings.Select(finding => Describe(finding, "what")));
-        (await scene.RunAsync("status")).Output.Should().Contain("6 (5 up, 1 down)").And.Contain($"{Damaged.Length} with too few replicas");
+        (await scene.RunAsync("status")).Output.Should().Contain("6 (5 up, 1 down)").And.Contain($"{DamagedShardIds.Length} with too few replicas");
     }
 
     private async Task CheckListsAsync()
@@ -111,15 +111,15 @@ public sealed partial class HealthAgreementTests : IAsyncLifetime, IDisposable
             .Should().Equal(expected.ToDictionary(shard => shard.Key, shard => shard.Value.Status));
         var problems = (await scene.JsonAsync("shards", "--problems")).GetProperty("shards").EnumerateArray()
             .ToDictionary(shard => shard.GetProperty("shardId").GetUInt64(), shard => Text(shard, "problem"));
-        problems.Keys.Should().Equal(Damaged);
+        problems.Keys.Should().Equal(DamagedShardIds);
         problems.Should().OnlyContain(shard => shard.Value.Contains($"{expected[shard.Key].Counted} of 3 replicas"));
-        problems[lastCopy].Should().Contain("only one complete copy").And.Contain("incomplete copy");
+        problems[lastCopyShardId].Should().Contain("only one complete copy").And.Contain("incomplete copy");
 
         (await scene.JsonAsync("workers")).GetProperty("workers").EnumerateArray().Select(worker => Text(worker, "health"))
             .Should().Equal("up", "up", "up", "up", "up", "down");
         var docs = (await scene.JsonAsync("collections")).GetProperty("collections")[0];
         (docs.GetProperty("underReplicatedShards").GetInt32(), docs.GetProperty("ledShards").GetInt32())
-            .Should().Be((Damaged.Length, expected.Count - leaderless.Length));
+            .Should().Be((DamagedShardIds.Length, expected.Count - leaderlessShardIds.Length));
     }
 
     private async Task CheckExplainAsync()
@@ -136,13 +136,13 @@ public sealed partial class HealthAgreementTests : IAsyncLifetime, IDisposable
         var page = JsonElement.Parse((await feed.ReadLineAsync())!["data: ".Length..]);
         var health = page.GetProperty("health");
 
-        health.GetProperty("shards").EnumerateObject().ToDictionary(one => one.Name, one => one.Value.GetInt32()).Should().Equal(ShardCounts);
+        health.GetProperty("shards").EnumerateObject().ToDictionary(item => item.Name, item => item.Value.GetInt32()).Should().Equal(ShardCounts);
         health.GetProperty("findings").EnumerateArray().Select(finding => Describe(finding, "problem"))
             .Should().Equal(findings.Select(finding => Describe(finding, "what")));
         page.GetProperty("shards").EnumerateArray().Select(shard => Text(shard, "h")).Should().Equal(expected.Values.Select(shard => shard.Status));
         page.GetProperty("workers").EnumerateArray().Select(worker => Text(worker, "health")).Should().Equal("up", "up", "up", "up", "up", "down");
 
-        var details = JsonElement.Parse(await http.GetStringAsync(new Uri(scene.Http, $"/ui/api/shards/{lastCopy}")));
+        var details = JsonElement.Parse(await http.GetStringAsync(new Uri(scene.Http, $"/ui/api/shards/{lastCopyShardId}")));
         Text(details, "summary").Should().Be("Serving with reduced redundancy: 1 of 3 replicas.");
         details.GetProperty("replicas").EnumerateArray().Select(replica => $"{Text(replica, "health")} {Text(replica, "copy")}")
             .Should().BeEquivalentTo("live complete", "live incomplete", "dead complete");
@@ -153,11 +153,11 @@ public sealed partial class HealthAgreementTests : IAsyncLifetime, IDisposable
         var lines = (await http.GetStringAsync(new Uri(scene.Http, "/metrics"))).Split('\n');
 
         ShardCounts.Keys.ToDictionary(status => status, status => Value("shards_redundancy", $"level=\"{status.Replace(' ', '_')}\"")).Should().Equal(ShardCounts);
-        Value("shards_under_replicated").Should().Be(Damaged.Length);
-        Value("shards_without_leader").Should().Be(leaderless.Length);
+        Value("shards_under_replicated").Should().Be(DamagedShardIds.Length);
+        Value("shards_without_leader").Should().Be(leaderlessShardIds.Length);
         Value("degraded").Should().Be(1);
         (Value("workers_health", "status=\"up\""), Value("workers_health", "status=\"down\"")).Should().Be((5, 1));
-        Value("violations", "check=\"shards-under-replicated\",severity=\"warning\"").Should().Be(Damaged.Length);
+        Value("violations", "check=\"shards-under-replicated\",severity=\"warning\"").Should().Be(DamagedShardIds.Length);
         Value("violations", "check=\"last-copy\",severity=\"error\"").Should().Be(2);
         Value("violations", "check=\"frozen\",severity=\"error\"").Should().Be(0);
 

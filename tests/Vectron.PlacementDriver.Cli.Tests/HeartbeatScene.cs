@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 /// </summary>
 internal sealed class HeartbeatScene(ProcessCluster cluster) : IAsyncDisposable
 {
-    private readonly HashSet<ulong> dead = [];
+    private readonly HashSet<ulong> deadWorkers = [];
 
     public PlacementDriverClient Client { get; } = new(
         new PlacementDriverClientOptions { Addresses = [cluster.Nodes[0].Addresses.Grpc], CallTimeout = Eventually.Limit });
@@ -67,7 +67,7 @@ internal sealed class HeartbeatScene(ProcessCluster cluster) : IAsyncDisposable
     public async Task BeatAsync()
     {
         var picture = await PictureAsync();
-        foreach (var worker in picture.Workers.Keys.Except(dead))
+        foreach (var worker in picture.Workers.Keys.Except(deadWorkers))
         {
             var running = picture.Shards.Values.Where(shard => shard.Replicas.Contains(worker) && !Stopped.Contains((worker, shard.ShardId))).ToArray();
             await Client.HeartbeatAsync(new HeartbeatRequest
@@ -82,7 +82,7 @@ internal sealed class HeartbeatScene(ProcessCluster cluster) : IAsyncDisposable
     /// <summary>Stops the heartbeats of a worker until the node marks it as down.</summary>
     public async Task KillAsync(ulong worker)
     {
-        dead.Add(worker);
+        deadWorkers.Add(worker);
         await SetTimeoutsAsync(2_000);
         await Eventually.TrueAsync(
             async () =>

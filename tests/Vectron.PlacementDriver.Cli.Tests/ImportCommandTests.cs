@@ -12,28 +12,28 @@ public sealed class ImportCommandTests(ClusterFixture scene)
 {
     // At this time in the recording there are three workers, every shard of 'products' has a leader, and 'articles' is
     // deleted.
-    private const long Steady = 80_000;
+    private const long SteadyStateMs = 80_000;
 
     // At this time in the recording worker 1 is dead, and its shards have a fourth replica.
-    private const long AfterADeath = 162_000;
+    private const long AfterWorkerDeathMs = 162_000;
 
     [Fact]
     public async Task Import_OfARecordedCluster_KeepsItsWorkersShardsAndLeaders()
     {
-        await using var old = await RecordedDriver.StartAsync(Steady);
+        await using var oldDriver = await RecordedDriver.StartAsync(SteadyStateMs);
         await using var cluster = await ProcessCluster.StartAsync(1);
         var node = cluster.Nodes[0];
 
-        var trial = await RunAsync(node, "import", old.Address, "--dry-run");
-        var script = await RunAsync(node, "import", old.Address, "--dry-run", "-o", "json");
-        var run = await RunAsync(node, "import", old.Address);
-        var again = await RunAsync(node, "import", old.Address);
+        var dryRun = await RunAsync(node, "import", oldDriver.Address, "--dry-run");
+        var jsonDryRun = await RunAsync(node, "import", oldDriver.Address, "--dry-run", "-o", "json");
+        var run = await RunAsync(node, "import", oldDriver.Address);
+        var again = await RunAsync(node, "import", oldDriver.Address);
         var resumed = await RunAsync(node, "scheduling", "resume", "all");
 
-        GoldenOutput.ShouldEqual("import-dry-run", MaskAddress(trial, old), scene);
-        GoldenOutput.ShouldEqual("import-json", MaskAddress(script, old), scene);
-        GoldenOutput.ShouldEqual("import", MaskAddress(run, old), scene);
-        GoldenOutput.ShouldEqual("import-again", MaskAddress(again, old), scene);
+        GoldenOutput.ShouldEqual("import-dry-run", MaskAddress(dryRun, oldDriver), scene);
+        GoldenOutput.ShouldEqual("import-json", MaskAddress(jsonDryRun, oldDriver), scene);
+        GoldenOutput.ShouldEqual("import", MaskAddress(run, oldDriver), scene);
+        GoldenOutput.ShouldEqual("import-again", MaskAddress(again, oldDriver), scene);
         GoldenOutput.ShouldEqual("scheduling-resume-all", resumed, scene);
         await ShouldServeAsync(node);
     }
@@ -41,12 +41,12 @@ public sealed class ImportCommandTests(ClusterFixture scene)
     [Fact]
     public async Task Import_OfAnUnstableCluster_NamesEachReason()
     {
-        await using var old = await RecordedDriver.StartAsync(AfterADeath);
+        await using var oldDriver = await RecordedDriver.StartAsync(AfterWorkerDeathMs);
         await using var cluster = await ProcessCluster.StartAsync(1);
 
-        var run = await RunAsync(cluster.Nodes[0], "import", old.Address);
+        var run = await RunAsync(cluster.Nodes[0], "import", oldDriver.Address);
 
-        GoldenOutput.ShouldEqual("import-refused", MaskAddress(run, old), scene);
+        GoldenOutput.ShouldEqual("import-refused", MaskAddress(run, oldDriver), scene);
         (await cluster.Nodes[0].Client.ListWorkersAsync(new ListWorkersRequest())).Workers.Should().BeEmpty();
     }
 
@@ -67,12 +67,12 @@ public sealed class ImportCommandTests(ClusterFixture scene)
     [InlineData("dimension 0 must be from 1 to 65536", 13)]
     public async Task Import_OfAnUnsafeState_IsRefusedWithTheReason(string expected, int alteration)
     {
-        await using var old = await RecordedDriver.StartAsync(Steady);
-        old.Alter = message => Alter(message, alteration);
+        await using var oldDriver = await RecordedDriver.StartAsync(SteadyStateMs);
+        oldDriver.Alter = message => Alter(message, alteration);
 
         var run = await scene.RunAsync(alteration == 6
-            ? ["import", old.Address, "--dry-run", "--replication-factor", "1"]
-            : ["import", old.Address, "--dry-run"]);
+            ? ["import", oldDriver.Address, "--dry-run", "--replication-factor", "1"]
+            : ["import", oldDriver.Address, "--dry-run"]);
 
         run.ExitCode.Should().Be((int)ExitCode.No, run.ToString());
         run.Output.Should().Contain(expected).And.Contain("nothing was imported from");
@@ -81,8 +81,8 @@ public sealed class ImportCommandTests(ClusterFixture scene)
     [Fact]
     public async Task Import_FromNodesThatDisagree_IsRefused()
     {
-        await using var leader = await RecordedDriver.StartAsync(Steady);
-        await using var follower = await RecordedDriver.StartAsync(Steady);
+        await using var leader = await RecordedDriver.StartAsync(SteadyStateMs);
+        await using var follower = await RecordedDriver.StartAsync(SteadyStateMs);
         follower.Alter = message => (message as GetCollectionStatusResponse)?.Shards[0].Replicas.RemoveAt(0);
 
         var run = await scene.RunAsync("import", $"{leader.Address},{follower.Address}", "--dry-run", "-o", "json");
@@ -95,11 +95,11 @@ public sealed class ImportCommandTests(ClusterFixture scene)
     [Fact]
     public async Task Import_OfACollectionWithoutALiveReplica_IsRefusedWithTheReason()
     {
-        await using var old = await RecordedDriver.StartAsync(Steady);
-        old.Unlisted = new Status(StatusCode.Unavailable, "no healthy replica");
-        old.Alter = message => (message as ListWorkersResponse)?.Workers.ToList().ForEach(worker => worker.Healthy = false);
+        await using var oldDriver = await RecordedDriver.StartAsync(SteadyStateMs);
+        oldDriver.ListForCollectionError = new Status(StatusCode.Unavailable, "no healthy replica");
+        oldDriver.Alter = message => (message as ListWorkersResponse)?.Workers.ToList().ForEach(worker => worker.Healthy = false);
 
-        var run = await scene.RunAsync("import", old.Address, "--dry-run");
+        var run = await scene.RunAsync("import", oldDriver.Address, "--dry-run");
 
         run.ExitCode.Should().Be((int)ExitCode.No, run.ToString());
         run.Output.Should().Contain("worker 1 holds replicas and is not alive").And.Contain("worker 3 holds replicas and is not alive");
@@ -139,31 +139,31 @@ public sealed class ImportCommandTests(ClusterFixture scene)
                 list.Workers[1].RaftAddress = list.Workers[0].RaftAddress;
                 break;
             case (3, GetCollectionStatusResponse status):
-                Of(status, 1).KeyRangeEnd--;
+                FindShard(status, 1).KeyRangeEnd--;
                 break;
             case (4, GetCollectionStatusResponse status):
-                Of(status, 1).KeyRangeEnd++;
+                FindShard(status, 1).KeyRangeEnd++;
                 break;
             case (5, GetCollectionStatusResponse status):
-                Of(status, 1).LeaderId = 0;
+                FindShard(status, 1).LeaderId = 0;
                 break;
             case (6, GetCollectionStatusResponse status):
-                Of(status, 1).Replicas.Remove(3);
+                FindShard(status, 1).Replicas.Remove(3);
                 break;
             case (7, GetCollectionStatusResponse status):
-                Of(status, 1).ReplicaGrpcAddresses.Remove("127.0.0.1:26203");
+                FindShard(status, 1).ReplicaGrpcAddresses.Remove("127.0.0.1:26203");
                 break;
             case (8, ListWorkersResponse list):
                 list.Workers.Single(worker => worker.WorkerId == "3").State = WorkerState.Draining;
                 break;
             case (9, GetCollectionStatusResponse status):
-                Of(status, 1).ShardId = 2;
+                FindShard(status, 1).ShardId = 2;
                 break;
             case (10, ListWorkersResponse list):
                 list.Workers.Single(worker => worker.WorkerId == "3").Healthy = false;
                 break;
             case (11, GetCollectionStatusResponse status):
-                Of(status, 1).LeaderId = 9;
+                FindShard(status, 1).LeaderId = 9;
                 break;
             case (12, ListWorkersResponse list):
                 list.Workers.Single(worker => worker.WorkerId == "2").Collections.Add("articles");
@@ -174,13 +174,13 @@ public sealed class ImportCommandTests(ClusterFixture scene)
         }
     }
 
-    private static ShardStatus Of(GetCollectionStatusResponse status, uint id) => status.Shards.Single(shard => shard.ShardId == id);
+    private static ShardStatus FindShard(GetCollectionStatusResponse status, uint id) => status.Shards.Single(shard => shard.ShardId == id);
 
     private static Task<CliRun> RunAsync(DriverProcess node, params string[] arguments) =>
         InProcess.RunAsync([.. arguments, "--address", node.Addresses.Grpc]);
 
-    private static CliRun MaskAddress(CliRun run, RecordedDriver old) =>
-        run with { Output = run.Output.Replace(old.Address, "<old>", StringComparison.Ordinal) };
+    private static CliRun MaskAddress(CliRun run, RecordedDriver oldDriver) =>
+        run with { Output = run.Output.Replace(oldDriver.Address, "<old>", StringComparison.Ordinal) };
 
     // Asserts that the recorded workers keep their ids and shards, and that gateways get routes.
     private static async Task ShouldServeAsync(DriverProcess node)
@@ -196,8 +196,8 @@ public sealed class ImportCommandTests(ClusterFixture scene)
             Zone = "zone-2",
         });
         again.WorkerId.Should().Be("1", "the worker's disk is bound to the id that the old driver assigned");
-        var beat = new HeartbeatRequest { WorkerId = "1", RunningShards = { Enumerable.Range(1, 16).Select(id => (ulong)id) } };
-        var list = JsonDocument.Parse((await node.Client.HeartbeatAsync(beat)).Message).RootElement;
+        var heartbeat = new HeartbeatRequest { WorkerId = "1", RunningShards = { Enumerable.Range(1, 16).Select(id => (ulong)id) } };
+        var list = JsonDocument.Parse((await node.Client.HeartbeatAsync(heartbeat)).Message).RootElement;
         list.GetArrayLength().Should().Be(16, "a worker deletes any shard that is missing from its list");
         list.EnumerateArray().Should().OnlyContain(item => !item.GetProperty("bootstrap").GetBoolean());
         var route = await node.Client.GetWorkerAsync(new GetWorkerRequest { Collection = "products", VectorId = "a" });

@@ -12,13 +12,13 @@ internal static class InProcess
     private static readonly TimeSpan RunTimeout = TimeSpan.FromMinutes(1);
 
     // Each run has its own writers, because several may run at once.
-    private static readonly AsyncLocal<(StringWriter Output, StringWriter Errors)?> Writers = new();
+    private static readonly AsyncLocal<(StringWriter Output, StringWriter Errors)?> CurrentWriters = new();
 
     // The command line reads the console's writers only once, so they are replaced before the first run.
     static InProcess()
     {
-        Console.SetOut(new Switch(Console.Out, static () => Writers.Value?.Output));
-        Console.SetError(new Switch(Console.Error, static () => Writers.Value?.Errors));
+        Console.SetOut(new Switch(Console.Out, static () => CurrentWriters.Value?.Output));
+        Console.SetError(new Switch(Console.Error, static () => CurrentWriters.Value?.Errors));
     }
 
     public static async Task<CliRun> RunAsync(params string[] arguments)
@@ -27,7 +27,7 @@ internal static class InProcess
         using var errors = new StringWriter();
         var running = Task.Run(() =>
         {
-            Writers.Value = (output, errors);
+            CurrentWriters.Value = (output, errors);
             return CommandTree.RunAsync(arguments);
         });
         var code = await running.WaitAsync(RunTimeout);

@@ -67,7 +67,7 @@ internal sealed class LiveScene : IAsyncDisposable
     }
 
     /// <summary>The ids of the workers in the route of any shard.</summary>
-    public async Task<ulong[]> RoutedAsync()
+    public async Task<ulong[]> RoutedWorkerIdsAsync()
     {
         var status = await Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "docs" });
         var addresses = status.Value.Shards.SelectMany(shard => shard.ReplicaGrpcAddresses.Append(shard.LeaderGrpcAddress)).ToHashSet();
@@ -78,11 +78,11 @@ internal sealed class LiveScene : IAsyncDisposable
         [.. (await Client.Admin.DescribeCopiesAsync(new DescribeCopiesRequest { Collection = "docs" })).Value.Shards.SelectMany(shard => shard.Copies)];
 
     /// <summary>Stops a worker, runs an action, and starts the worker again.</summary>
-    public async Task WhileStoppedAsync(LiveWorker worker, Action meanwhile)
+    public async Task WhileStoppedAsync(LiveWorker worker, Action action)
     {
         await Workers.BeatAsync();
         await worker.StopAsync();
-        meanwhile();
+        action();
         await Workers.BeatAsync();
         await worker.StartAsync();
     }

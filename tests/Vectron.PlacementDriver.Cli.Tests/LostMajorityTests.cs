@@ -12,33 +12,33 @@ public sealed class LostMajorityTests
 {
     private static readonly string[] NewClusterFlags = ["-unhealthy-after", "1h", "-cluster-id", "2"];
 
-    private readonly List<DriverProcess> grown = [];
+    private readonly List<DriverProcess> addedNodes = [];
 
     [Fact]
     public async Task Salvage_TwoOfThreeDestroyed_BecomesAClusterOfThreeAgain()
     {
         var directory = Directory.CreateTempSubdirectory("vectron-pd-salvage-");
-        await using var old = await ProcessCluster.StartAsync(3, "-unhealthy-after", "1h", "-shards-per-collection", "2");
-        await old.EnrollWorkerAsync();
-        await old.Nodes[0].Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
-        (await old.StateHashesAsync()).Distinct().Should().ContainSingle();
-        foreach (var node in old.Nodes)
+        await using var oldCluster = await ProcessCluster.StartAsync(3, "-unhealthy-after", "1h", "-shards-per-collection", "2");
+        await oldCluster.EnrollWorkerAsync();
+        await oldCluster.Nodes[0].Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
+        (await oldCluster.StateHashesAsync()).Distinct().Should().ContainSingle();
+        foreach (var node in oldCluster.Nodes)
         {
             await node.KillAsync();
         }
 
-        Directory.Delete(old.DataDirectoryOf(old.Nodes[0]), recursive: true);
-        Directory.Delete(old.DataDirectoryOf(old.Nodes[1]), recursive: true);
-        var saved = Path.Combine(directory.FullName, "saved.jsonl");
-        var salvage = await DriverProgram.RunAsync("salvage", old.DataDirectoryOf(old.Nodes[2]), saved, "--accept-loss");
+        Directory.Delete(oldCluster.DataDirectoryOf(oldCluster.Nodes[0]), recursive: true);
+        Directory.Delete(oldCluster.DataDirectoryOf(oldCluster.Nodes[1]), recursive: true);
+        var backupPath = Path.Combine(directory.FullName, "saved.jsonl");
+        var salvage = await DriverProgram.RunAsync("salvage", oldCluster.DataDirectoryOf(oldCluster.Nodes[2]), backupPath, "--accept-loss");
         salvage.Code.Should().Be(0, salvage.Error);
-        salvage.Error.Should().Contain("1 workers, 1 collections, 2 shards").And.Contain($"vectron-pd restore {saved}");
+        salvage.Error.Should().Contain("1 workers, 1 collections, 2 shards").And.Contain($"vectron-pd restore {backupPath}");
 
-        await using var one = await ProcessCluster.StartAsync(1, NewClusterFlags);
-        var address = one.Nodes[0].Addresses.Grpc;
-        var restored = await InProcess.RunAsync("restore", saved, "--yes", "--address", address);
+        await using var newCluster = await ProcessCluster.StartAsync(1, NewClusterFlags);
+        var address = newCluster.Nodes[0].Addresses.Grpc;
+        var restored = await InProcess.RunAsync("restore", backupPath, "--yes", "--address", address);
         restored.ExitCode.Should().Be(0, restored.ToString());
-        foreach (var newcomer in one.NewcomersToOne(NewClusterFlags))
+        foreach (var newcomer in newCluster.CreateSecondAndThirdNodes(NewClusterFlags))
         {
             newcomer.Start();
             var added = await Eventually.ResultAsync(
@@ -47,17 +47,17 @@ public sealed class LostMajorityTests
             added.Output.Should().Contain("is a member");
             await newcomer.WaitUntilReadyAsync();
             address += $",{newcomer.Addresses.Grpc}";
-            grown.Add(newcomer);
+            addedNodes.Add(newcomer);
         }
 
-        await one.Nodes[0].KillAsync();
+        await newCluster.Nodes[0].KillAsync();
         var status = await Eventually.ResultAsync(
             () => InProcess.RunAsync("collections", "-o", "json", "--address", address), run => run.ExitCode == 0);
 
         status.Output.Should().Contain("docs", "the two new nodes form a majority and have all the data");
         var frozen = await InProcess.RunAsync("scheduling", "--address", address);
         frozen.Output.Should().StartWith("The cluster is frozen: it was restored from a backup.");
-        foreach (var node in grown)
+        foreach (var node in addedNodes)
         {
             await node.DisposeAsync();
         }

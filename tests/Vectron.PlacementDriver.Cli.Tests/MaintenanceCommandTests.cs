@@ -9,13 +9,13 @@ public sealed class MaintenanceCommandTests
         await using var scene = await LiveScene.StartAsync();
         foreach (var worker in scene.Workers.All.Take(2))
         {
-            var began = await BeginAsync(scene, worker.Id);
-            began.Output.Should().StartWith($"worker {worker.Id} may stop", began.ToString());
+            var startRun = await StartMaintenanceAsync(scene, worker.Id);
+            startRun.Output.Should().StartWith($"worker {worker.Id} may stop", startRun.ToString());
             await worker.StopAsync();
 
-            var early = await scene.RunAsync("worker", "maintenance", $"{worker.Id}", "0", "--wait", "--wait-timeout", "100ms");
-            early.ExitCode.Should().Be(8);
-            (await scene.RoutedAsync()).Should().NotContain(worker.Id, "the worker is still stopped, although its maintenance has ended");
+            var earlyEndRun = await scene.RunAsync("worker", "maintenance", $"{worker.Id}", "0", "--wait", "--wait-timeout", "100ms");
+            earlyEndRun.ExitCode.Should().Be(8);
+            (await scene.RoutedWorkerIdsAsync()).Should().NotContain(worker.Id, "the worker is still stopped, although its maintenance has ended");
 
             await worker.StartAsync();
             (await scene.RunAsync("worker", "maintenance", $"{worker.Id}", "0", "--wait")).ExitCode.Should().Be(0);
@@ -46,12 +46,12 @@ public sealed class MaintenanceCommandTests
 
         async Task ShouldFailAsync(ulong worker, string reason)
         {
-            var run = await BeginAsync(scene, worker);
+            var run = await StartMaintenanceAsync(scene, worker);
             run.ExitCode.Should().Be(7, run.ToString());
             run.Output.Should().StartWith($"do not stop worker {worker}: {reason}");
         }
     }
 
-    private static Task<CliRun> BeginAsync(LiveScene scene, ulong worker) =>
+    private static Task<CliRun> StartMaintenanceAsync(LiveScene scene, ulong worker) =>
         scene.RunAsync("worker", "maintenance", $"{worker}", "10m", "--wait", "--route-ttl", "10ms");
 }

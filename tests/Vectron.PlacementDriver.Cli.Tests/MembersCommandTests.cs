@@ -49,37 +49,37 @@ public sealed class MembersCommandTests(ClusterFixture cluster)
     [Trait("Category", "Long")]
     public async Task Add_ToASingleNodeThatHasWrittenNothingSinceItsRestart_Succeeds()
     {
-        await using var own = await ProcessCluster.StartAsync(1);
-        await own.Nodes[0].KillAsync();
-        own.Nodes[0].Start();
-        await own.WaitUntilReadyAsync();
-        await using var second = own.NewcomersToOne()[0];
-        await second.StartAndAnswerAsync();
+        await using var ownCluster = await ProcessCluster.StartAsync(1);
+        await ownCluster.Nodes[0].KillAsync();
+        ownCluster.Nodes[0].Start();
+        await ownCluster.WaitUntilReadyAsync();
+        await using var secondNode = ownCluster.CreateSecondAndThirdNodes()[0];
+        await secondNode.StartAndWaitForStateAsync();
 
-        var run = await RunUntilSuccessAsync("members", "add", "2", second.Addresses.Raft, "--address", own.Nodes[0].Addresses.Grpc);
+        var run = await RunUntilSuccessAsync("members", "add", "2", secondNode.Addresses.Raft, "--address", ownCluster.Nodes[0].Addresses.Grpc);
 
         run.ExitCode.Should().Be(0, run.ToString());
         run.Output.Should().Contain("is a member");
-        await second.WaitUntilReadyAsync();
+        await secondNode.WaitUntilReadyAsync();
     }
 
     [Fact]
     [Trait("Category", "Long")]
     public async Task Replace_OfASingleNode_MakesTheNewNodeLeader()
     {
-        await using var own = await ProcessCluster.StartAsync(1);
-        await using var second = own.NewcomersToOne()[0];
-        await second.StartAndAnswerAsync();
-        string[] replace = ["members", "replace", "1", "2", second.Addresses.Raft, "--address", own.Nodes[0].Addresses.Grpc];
+        await using var ownCluster = await ProcessCluster.StartAsync(1);
+        await using var secondNode = ownCluster.CreateSecondAndThirdNodes()[0];
+        await secondNode.StartAndWaitForStateAsync();
+        string[] replace = ["members", "replace", "1", "2", secondNode.Addresses.Raft, "--address", ownCluster.Nodes[0].Addresses.Grpc];
 
-        var tried = await RunUntilSuccessAsync([.. replace, "--dry-run"]);
+        var dryRun = await RunUntilSuccessAsync([.. replace, "--dry-run"]);
         var replaced = await RunUntilSuccessAsync([.. replace, "--yes"]);
-        var left = await InProcess.RunAsync("members", "--address", second.Addresses.Grpc, "--output", "json");
+        var remainingMembers = await InProcess.RunAsync("members", "--address", secondNode.Addresses.Grpc, "--output", "json");
 
-        tried.ExitCode.Should().Be(0, tried.ToString());
-        tried.Output.Should().Contain("node 2").And.Contain("would be a member").And.Contain("node 1 is the leader: it would transfer leadership");
+        dryRun.ExitCode.Should().Be(0, dryRun.ToString());
+        dryRun.Output.Should().Contain("node 2").And.Contain("would be a member").And.Contain("node 1 is the leader: it would transfer leadership");
         replaced.ExitCode.Should().Be(0, "only the old node's address was given, and it points to the new leader: {0}", replaced);
-        using var nodes = JsonDocument.Parse(left.Output);
+        using var nodes = JsonDocument.Parse(remainingMembers.Output);
         nodes.RootElement.GetProperty("nodes").EnumerateArray().Where(node => node.GetProperty("member").GetBoolean())
             .Select(node => node.GetProperty("nodeId").GetInt32()).Should().Equal(2);
     }
@@ -88,16 +88,16 @@ public sealed class MembersCommandTests(ClusterFixture cluster)
     [Trait("Category", "Long")]
     public async Task Replace_InterruptedAfterTheNewNodeWasAdded_CanBeRunAgain()
     {
-        await using var own = await ProcessCluster.StartAsync(1);
-        await using var second = own.NewcomersToOne()[0];
-        await second.StartAndAnswerAsync();
-        var address = own.Nodes[0].Addresses.Grpc;
-        _ = await RunUntilSuccessAsync("members", "add", "2", second.Addresses.Raft, "--address", address);
+        await using var ownCluster = await ProcessCluster.StartAsync(1);
+        await using var secondNode = ownCluster.CreateSecondAndThirdNodes()[0];
+        await secondNode.StartAndWaitForStateAsync();
+        var address = ownCluster.Nodes[0].Addresses.Grpc;
+        _ = await RunUntilSuccessAsync("members", "add", "2", secondNode.Addresses.Raft, "--address", address);
 
-        var elsewhere = await InProcess.RunAsync("members", "replace", "1", "2", "127.0.0.1:1", "--yes", "--address", address);
-        var replaced = await RunUntilSuccessAsync("members", "replace", "1", "2", second.Addresses.Raft, "--yes", "--address", address);
+        var wrongAddressRun = await InProcess.RunAsync("members", "replace", "1", "2", "127.0.0.1:1", "--yes", "--address", address);
+        var replaced = await RunUntilSuccessAsync("members", "replace", "1", "2", secondNode.Addresses.Raft, "--yes", "--address", address);
 
-        elsewhere.ExitCode.Should().Be((int)ExitCode.WrongUsage, "node 2 is a member under another address");
+        wrongAddressRun.ExitCode.Should().Be((int)ExitCode.WrongUsage, "node 2 is a member under another address");
         replaced.Output.Should().Contain("node 1").And.Contain("no longer a member");
     }
 
@@ -105,28 +105,28 @@ public sealed class MembersCommandTests(ClusterFixture cluster)
     [Trait("Category", "Long")]
     public async Task Replace_ADeadNode_LetsTheNewNodeVote()
     {
-        await using var own = await ProcessCluster.StartAsync(3);
-        var addresses = string.Join(',', own.Nodes.Select(node => node.Addresses.Grpc));
-        await own.EnrollWorkerAsync();
-        var leader = await own.LeaderAsync();
-        var dead = own.Nodes.First(node => node != leader);
+        await using var ownCluster = await ProcessCluster.StartAsync(3);
+        var addresses = string.Join(',', ownCluster.Nodes.Select(node => node.Addresses.Grpc));
+        await ownCluster.EnrollWorkerAsync();
+        var leader = await ownCluster.LeaderAsync();
+        var dead = ownCluster.Nodes.First(node => node != leader);
         await dead.KillAsync();
-        await using var fresh = own.Newcomer(4, [.. own.Nodes.Where(node => node != dead)]);
-        fresh.Start();
+        await using var newNode = ownCluster.Newcomer(4, [.. ownCluster.Nodes.Where(node => node != dead)]);
+        newNode.Start();
 
-        var replaced = await RunUntilSuccessAsync("members", "replace", $"{dead.NodeId}", "4", fresh.Addresses.Raft, "--yes", "--address", addresses);
-        await fresh.WaitUntilReadyAsync();
+        var replaced = await RunUntilSuccessAsync("members", "replace", $"{dead.NodeId}", "4", newNode.Addresses.Raft, "--yes", "--address", addresses);
+        await newNode.WaitUntilReadyAsync();
 
         replaced.Output.Should().Contain("node 4").And.Contain("is a member").And.Contain($"node {dead.NodeId}").And.Contain("no longer a member");
-        var third = own.Nodes.First(node => node != dead && node.IsRunning);
+        var third = ownCluster.Nodes.First(node => node != dead && node.IsRunning);
         await third.KillAsync();
         await Eventually.TrueAsync(
             async () =>
             {
-                await own.EnrollWorkerAsync(fresh);
+                await ownCluster.EnrollWorkerAsync(newNode);
                 return true;
             },
-            () => $"the new node and one more are a majority; it printed:\n{fresh.Output}");
+            () => $"the new node and one old node should form a majority; the new node printed:\n{newNode.Output}");
     }
 
     // Retries, because a new node may be too busy to answer in time.

@@ -25,18 +25,18 @@ public sealed class MembersUnderWritesTests
         await using var writers = new PacedWriters("writer", addresses);
         await writers.WaitForMoreAsync(WritesBetweenSteps);
 
-        await fourth.StartAndAnswerAsync();
+        await fourth.StartAndWaitForStateAsync();
 
         // The replaced leader keeps running, and must not answer from its stale state.
-        await DoAsync("members", "replace", $"{leader.NodeId}", "4", fourth.Addresses.Raft, "--yes");
+        await ChangeMembersAsync("members", "replace", $"{leader.NodeId}", "4", fourth.Addresses.Raft, "--yes");
         await fourth.WaitUntilReadyAsync();
 
         var dead = followers[0];
         await dead.KillAsync();
-        await fifth.StartAndAnswerAsync();
-        await DoAsync("members", "add", "5", fifth.Addresses.Raft);
+        await fifth.StartAndWaitForStateAsync();
+        await ChangeMembersAsync("members", "add", "5", fifth.Addresses.Raft);
         await fifth.WaitUntilReadyAsync();
-        await DoAsync("members", "remove", $"{dead.NodeId}", "--yes");
+        await ChangeMembersAsync("members", "remove", $"{dead.NodeId}", "--yes");
 
         DriverProcess[] members = [followers[1], fourth, fifth];
         foreach (var node in members)
@@ -61,7 +61,7 @@ public sealed class MembersUnderWritesTests
         listed.RootElement.GetProperty("nodes").EnumerateArray().Where(node => node.GetProperty("member").GetBoolean())
             .Select(node => node.GetProperty("nodeId").GetUInt64()).Should().BeEquivalentTo(members.Select(node => node.NodeId));
 
-        async Task DoAsync(params string[] change)
+        async Task ChangeMembersAsync(params string[] change)
         {
             // Retry, because a new node may be too busy to answer in time.
             _ = await Eventually.ResultAsync(

@@ -39,18 +39,18 @@ public sealed class OperationsCommandTests(ClusterFixture cluster)
     public async Task Placement_Set_KeepsTheRulesThatWereNotNamed()
     {
         var before = await cluster.RunAsync("placement", "show", "docs", "-o", "json");
-        var tried = await cluster.RunAsync("placement", "set", "docs", "--avoid-zone", "moon", "--dry-run");
+        var dryRun = await cluster.RunAsync("placement", "set", "docs", "--avoid-zone", "moon", "--dry-run");
         var unchanged = await cluster.RunAsync("placement", "show", "docs", "-o", "json");
         var changed = await cluster.RunAsync("placement", "set", "docs", "--avoid-zone", "moon");
         var dropped = await cluster.RunAsync("placement", "set", "docs", "--clear", "avoid-zone", "-o", "json");
 
         using var rules = JsonDocument.Parse(before.Output);
         var factor = rules.RootElement.GetProperty("replicationFactor").GetInt32();
-        tried.Output.Should().StartWith(
+        dryRun.Output.Should().StartWith(
             $"docs: nothing was changed; the rules would be\nreplication factor     {factor}\nrequired capabilities  none\n"
             + "allowed zones          any\nforbidden zones        moon\nwarning: ");
         unchanged.Output.Should().Be(before.Output);
-        (changed.ExitCode, changed.Output.Split('\n')[0]).Should().Be((0, "docs: changed; to see the moves: vectron-pd moves"));
+        (changed.ExitCode, changed.Output.Split('\n')[0]).Should().Be((0, "docs: changed; to see the moves, run vectron-pd moves"));
         dropped.Output.Should().Be(before.Output);
     }
 
@@ -134,10 +134,10 @@ public sealed class OperationsCommandTests(ClusterFixture cluster)
     [InlineData(2, "32 hexadecimal digits", "members", "readmit", "3", "x")]
     public async Task DryRun_OfARefusedChange_GivesTheSameErrorAndExitCode(int code, string expected, params string[] arguments)
     {
-        var tried = await cluster.RunAsync([.. arguments, "--dry-run"]);
+        var dryRun = await cluster.RunAsync([.. arguments, "--dry-run"]);
 
-        tried.ExitCode.Should().Be(code, tried.ToString());
-        tried.Errors.Should().Contain(expected);
+        dryRun.ExitCode.Should().Be(code, dryRun.ToString());
+        dryRun.Errors.Should().Contain(expected);
     }
 
     [Fact]
@@ -146,10 +146,10 @@ public sealed class OperationsCommandTests(ClusterFixture cluster)
         var members = await cluster.RunAsync("members", "-o", "json");
         using var json = JsonDocument.Parse(members.Output);
 
-        var tried = await cluster.RunAsync("members", "remove", $"{json.RootElement.GetProperty("leaderNodeId").GetUInt64()}", "--dry-run");
+        var dryRun = await cluster.RunAsync("members", "remove", $"{json.RootElement.GetProperty("leaderNodeId").GetUInt64()}", "--dry-run");
 
-        tried.ExitCode.Should().Be(5, tried.ToString());
-        tried.Errors.Should().Contain("leads: transfer the leadership first");
+        dryRun.ExitCode.Should().Be(5, dryRun.ToString());
+        dryRun.Errors.Should().Contain("is the leader: transfer leadership first");
     }
 
     [Fact]

@@ -11,20 +11,20 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 /// </summary>
 internal sealed class PacedWriters : IAsyncDisposable
 {
-    private const int Writers = 3;
+    private const int WriterCount = 3;
 
     // Limits each writer to 20 writes per second.
-    private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan WriteInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly ConcurrentQueue<string> acknowledged = [];
     private readonly ConcurrentQueue<string> failures = [];
     private readonly CancellationTokenSource stop = new();
-    private readonly Task all;
+    private readonly Task allWriters;
 
     /// <param name="name">The prefix of the collection names.</param>
     /// <param name="addresses">The driver's addresses, in the order that the clients try them.</param>
     public PacedWriters(string name, params string[] addresses) =>
-        all = Task.WhenAll(Enumerable.Range(1, Writers).Select(writer => WriteAsync($"{name}-{writer}", [.. addresses])));
+        allWriters = Task.WhenAll(Enumerable.Range(1, WriterCount).Select(writer => WriteAsync($"{name}-{writer}", [.. addresses])));
 
     /// <summary>The collections whose creation was acknowledged, in any order.</summary>
     public IReadOnlyCollection<string> Acknowledged => acknowledged;
@@ -45,7 +45,7 @@ internal sealed class PacedWriters : IAsyncDisposable
     public async Task StopAsync()
     {
         await stop.CancelAsync();
-        await all;
+        await allWriters;
     }
 
     public async ValueTask DisposeAsync()
@@ -57,7 +57,7 @@ internal sealed class PacedWriters : IAsyncDisposable
     private async Task WriteAsync(string writer, string[] addresses)
     {
         await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [.. addresses] });
-        using var pace = new PeriodicTimer(Pace);
+        using var pace = new PeriodicTimer(WriteInterval);
         for (var number = 1; !stop.IsCancellationRequested; number++)
         {
             var request = new CreateCollectionRequest { Name = $"{writer}-{number}", Dimension = 8, Distance = "cosine" };
@@ -66,9 +66,9 @@ internal sealed class PacedWriters : IAsyncDisposable
                 await client.CreateCollectionAsync(request, cancellationToken: CancellationToken.None);
                 acknowledged.Enqueue(request.Name);
             }
-            catch (PlacementDriverException failed)
+            catch (PlacementDriverException exception)
             {
-                failures.Enqueue($"{request.Name}: {failed.Message}");
+                failures.Enqueue($"{request.Name}: {exception.Message}");
             }
 
             await pace.WaitForNextTickAsync(CancellationToken.None);

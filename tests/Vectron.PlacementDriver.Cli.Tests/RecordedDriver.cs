@@ -21,7 +21,7 @@ internal sealed class RecordedDriver : PlacementService.PlacementServiceBase, IA
     private static readonly JsonParser Parser = new(JsonParser.Settings.Default.WithIgnoreUnknownFields(true));
 
     private readonly Dictionary<string, (long Ms, JsonElement Response)> answers = [];
-    private readonly Dictionary<string, long> deleted = [];
+    private readonly Dictionary<string, long> deletionTimesMs = [];
     private WebApplication? app;
 
     /// <summary>The host:port that it listens on.</summary>
@@ -31,7 +31,7 @@ internal sealed class RecordedDriver : PlacementService.PlacementServiceBase, IA
     public Action<IMessage> Alter { get; set; } = _ => { };
 
     /// <summary>The error that ListWorkersForCollection returns. The default is UNIMPLEMENTED.</summary>
-    public Status Unlisted { get; set; } = new(StatusCode.Unimplemented, "");
+    public Status ListForCollectionError { get; set; } = new(StatusCode.Unimplemented, "");
 
     /// <summary>Starts a driver that replays the recording up to the given time, in milliseconds from its start.</summary>
     public static async Task<RecordedDriver> StartAsync(long untilMs)
@@ -48,7 +48,7 @@ internal sealed class RecordedDriver : PlacementService.PlacementServiceBase, IA
     public override async Task<ListCollectionsResponse> ListCollections(ListCollectionsRequest request, ServerCallContext context)
     {
         var answer = await Answer<ListCollectionsResponse>("ListCollections {}");
-        foreach (var name in deleted.Where(gone => gone.Value > answers["ListCollections {}"].Ms).Select(gone => gone.Key))
+        foreach (var name in deletionTimesMs.Where(deletion => deletion.Value > answers["ListCollections {}"].Ms).Select(deletion => deletion.Key))
         {
             answer.Collections.Remove(name);
         }
@@ -60,7 +60,7 @@ internal sealed class RecordedDriver : PlacementService.PlacementServiceBase, IA
         Answer<GetCollectionStatusResponse>($$"""GetCollectionStatus {"name":"{{request.Name}}"}""");
 
     public override Task<ListWorkersForCollectionResponse> ListWorkersForCollection(
-        ListWorkersForCollectionRequest request, ServerCallContext context) => throw new RpcException(Unlisted);
+        ListWorkersForCollectionRequest request, ServerCallContext context) => throw new RpcException(ListForCollectionError);
 
     public async ValueTask DisposeAsync()
     {
@@ -100,7 +100,7 @@ internal sealed class RecordedDriver : PlacementService.PlacementServiceBase, IA
             answers[$"{method} {call.GetProperty("request").GetRawText()}"] = (ms, call.GetProperty("response"));
             if (method == "DeleteCollection")
             {
-                deleted[call.GetProperty("request").GetProperty("name").GetString()!] = ms;
+                deletionTimesMs[call.GetProperty("request").GetProperty("name").GetString()!] = ms;
             }
         }
     }

@@ -30,33 +30,33 @@ public sealed class RestoreCommandTests(ClusterFixture cluster) : IAsyncLifetime
     [Fact]
     public async Task Restore_OfAMissingOrTruncatedFile_Fails()
     {
-        var none = Path.Combine(directory, "none.jsonl");
-        var cut = Path.Combine(directory, "cut.jsonl");
-        await File.WriteAllBytesAsync(cut, (await File.ReadAllBytesAsync(Backup))[..500]);
+        var missingFile = Path.Combine(directory, "none.jsonl");
+        var truncatedFile = Path.Combine(directory, "cut.jsonl");
+        await File.WriteAllBytesAsync(truncatedFile, (await File.ReadAllBytesAsync(Backup))[..500]);
 
-        (await cluster.RunAsync("restore", none, "--yes")).ExitCode.Should().Be((int)ExitCode.WrongUsage);
-        (await cluster.RunAsync("restore", cut, "--yes")).ExitCode.Should().Be((int)ExitCode.No);
+        (await cluster.RunAsync("restore", missingFile, "--yes")).ExitCode.Should().Be((int)ExitCode.WrongUsage);
+        (await cluster.RunAsync("restore", truncatedFile, "--yes")).ExitCode.Should().Be((int)ExitCode.No);
     }
 
     [Fact]
     public async Task Restore_OfABackupThatAnEditorSaved_AcceptsWhatTheCheckAccepts()
     {
-        await using var fresh = await ProcessCluster.StartAsync(1, "-cluster-id", "9");
+        await using var newCluster = await ProcessCluster.StartAsync(1, "-cluster-id", "9");
         await File.WriteAllTextAsync(Backup, "\ufeff" + (await File.ReadAllTextAsync(Backup)).TrimEnd().ReplaceLineEndings("\r\n"));
 
         (await InProcess.RunAsync("backup", "check", Backup)).ExitCode.Should().Be(0);
-        var restore = await RunAsync(fresh.Nodes[0].Addresses.Grpc, "restore", Backup, "--yes");
+        var restore = await RunAsync(newCluster.Nodes[0].Addresses.Grpc, "restore", Backup, "--yes");
 
         restore.ExitCode.Should().Be(0, restore.Errors);
-        (await fresh.Nodes[0].CollectionsAsync()).Should().Contain("docs");
+        (await newCluster.Nodes[0].CollectionsAsync()).Should().Contain("docs");
     }
 
     [Fact]
     [Trait("Category", "Long")]
     public async Task Restore_IntoANewCluster_StaysFrozenUntilFreezeLeave()
     {
-        await using var fresh = await ProcessCluster.StartAsync(3, "-cluster-id", "9");
-        var address = string.Join(',', fresh.Nodes.Select(node => node.Addresses.Grpc));
+        await using var newCluster = await ProcessCluster.StartAsync(3, "-cluster-id", "9");
+        var address = string.Join(',', newCluster.Nodes.Select(node => node.Addresses.Grpc));
         var bytes = await File.ReadAllBytesAsync(Backup);
 
         GoldenOutput.ShouldEqual("restore-dry-run", MaskDirectory(await RunAsync(address, "restore", Backup, "--dry-run")), cluster);
@@ -68,25 +68,25 @@ public sealed class RestoreCommandTests(ClusterFixture cluster) : IAsyncLifetime
         GoldenOutput.ShouldEqual(
             "restore", await CliProcess.RunAsync(bytes, ["restore", "-", "--yes", "--reason", "tape 7", "--address", address]), cluster);
 
-        (await fresh.StateHashesAsync()).Distinct().Should().ContainSingle("every node restored the same state");
-        (await fresh.Nodes[0].StateAsync()).GetProperty("clusterNumber").GetUInt64().Should().Be(9);
-        (await BeatAsync(fresh, "1")).Message.Should().Be("[]");
+        (await newCluster.StateHashesAsync()).Distinct().Should().ContainSingle("every node restored the same state");
+        (await newCluster.Nodes[0].StateAsync()).GetProperty("clusterNumber").GetUInt64().Should().Be(9);
+        (await SendHeartbeatAsync(newCluster, "1")).Message.Should().Be("[]");
         var waiting = await RunAsync(address, "freeze", "leave", "--yes");
         GoldenOutput.ShouldEqual("freeze-leave-early", waiting, cluster);
-        await ReportMembersAsync(fresh);
+        await ReportMembersAsync(newCluster);
         GoldenOutput.ShouldEqual("freeze-leave-unconfirmed", await RunAsync(address, "freeze", "leave"), cluster);
         GoldenOutput.ShouldEqual("freeze-leave", await RunAsync(address, "freeze", "leave", "--yes"), cluster);
-        (await BeatAsync(fresh, "1")).Message.Should().StartWith("[{").And.Contain("\"collection\":\"docs\"");
-        (await fresh.StateHashesAsync()).Distinct().Should().ContainSingle();
+        (await SendHeartbeatAsync(newCluster, "1")).Message.Should().StartWith("[{").And.Contain("\"collection\":\"docs\"");
+        (await newCluster.StateHashesAsync()).Distinct().Should().ContainSingle();
     }
 
     [Fact]
     [Trait("Category", "Long")]
     public async Task Restore_LeaderKilledMidway_CompletesWithTheSameStateOnAllNodes()
     {
-        await using var fresh = await ProcessCluster.StartAsync(3, "-cluster-id", "9");
-        var address = string.Join(',', fresh.Nodes.Select(node => node.Addresses.Grpc));
-        var leader = await fresh.LeaderAsync();
+        await using var newCluster = await ProcessCluster.StartAsync(3, "-cluster-id", "9");
+        var address = string.Join(',', newCluster.Nodes.Select(node => node.Addresses.Grpc));
+        var leader = await newCluster.LeaderAsync();
         using var restoring = CliProcess.Start("restore", Backup, "--yes", "-o", "json", "--address", address);
         restoring.StandardInput.Close();
         var output = restoring.StandardOutput.ReadToEndAsync();
@@ -94,27 +94,27 @@ public sealed class RestoreCommandTests(ClusterFixture cluster) : IAsyncLifetime
 
         // The kill may hit any phase of the restore: checking, sending or finishing.
         await Eventually.TrueAsync(
-            async () => (await fresh.Nodes[0].StateAsync()).GetProperty("revision").GetInt64() > 4 || restoring.HasExited,
+            async () => (await newCluster.Nodes[0].StateAsync()).GetProperty("revision").GetInt64() > 4 || restoring.HasExited,
             () => "the restore should begin");
         await leader.KillAsync();
         await restoring.WaitForExitAsync();
         leader.Start();
-        await fresh.WaitUntilReadyAsync();
+        await newCluster.WaitUntilReadyAsync();
 
         restoring.ExitCode.Should().Be(0, await errors);
         using var answer = JsonDocument.Parse(await output);
         answer.RootElement.GetProperty("restored").GetProperty("shards").GetInt32().Should().Be(4);
-        (await fresh.StateHashesAsync()).Distinct().Should().ContainSingle();
-        await fresh.Nodes[0].KillAsync();
-        fresh.Nodes[0].Start();
-        await fresh.WaitUntilReadyAsync();
-        (await fresh.StateHashesAsync()).Distinct().Should().ContainSingle("a restarted node reaches the same state");
+        (await newCluster.StateHashesAsync()).Distinct().Should().ContainSingle();
+        await newCluster.Nodes[0].KillAsync();
+        newCluster.Nodes[0].Start();
+        await newCluster.WaitUntilReadyAsync();
+        (await newCluster.StateHashesAsync()).Distinct().Should().ContainSingle("a restarted node reaches the same state");
     }
 
     private static Task<CliRun> RunAsync(string address, params string[] arguments) =>
         InProcess.RunAsync([.. arguments, "--address", address]);
 
-    private static async Task<HeartbeatResponse> BeatAsync(ProcessCluster target, string worker) =>
+    private static async Task<HeartbeatResponse> SendHeartbeatAsync(ProcessCluster target, string worker) =>
         await target.Nodes[0].Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = worker });
 
     // Sends a membership report from the leader of each shard.
@@ -123,9 +123,9 @@ public sealed class RestoreCommandTests(ClusterFixture cluster) : IAsyncLifetime
         var status = await target.Nodes[0].Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "docs" });
         foreach (var shard in status.Shards)
         {
-            var beat = new HeartbeatRequest { WorkerId = $"{shard.Replicas[0]}" };
-            beat.ShardMembership.Add(new ShardMembershipInfo { ShardId = shard.ShardId, NodeIds = { shard.Replicas } });
-            await target.Nodes[0].Client.HeartbeatAsync(beat);
+            var heartbeat = new HeartbeatRequest { WorkerId = $"{shard.Replicas[0]}" };
+            heartbeat.ShardMembership.Add(new ShardMembershipInfo { ShardId = shard.ShardId, NodeIds = { shard.Replicas } });
+            await target.Nodes[0].Client.HeartbeatAsync(heartbeat);
         }
     }
 

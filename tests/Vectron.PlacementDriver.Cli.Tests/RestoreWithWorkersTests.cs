@@ -33,11 +33,11 @@ public sealed class RestoreWithWorkersTests : IDisposable
     [Fact]
     public async Task Restore_WhileWorkersRun_LosesNoData()
     {
-        await using var old = await ProcessCluster.StartAsync(3, "-shards-per-collection", "4");
-        await using var fresh = ProcessCluster.Plan(3, "-cluster-id", "2");
+        await using var oldCluster = await ProcessCluster.StartAsync(3, "-shards-per-collection", "4");
+        await using var newCluster = ProcessCluster.Plan(3, "-cluster-id", "2");
         var scenarioFile = Path.Combine(directory.FullName, "story.json");
         await File.WriteAllTextAsync(scenarioFile, Scenario);
-        using var workers = Start(scenarioFile, $"{AddressOf(old)},{AddressOf(fresh)}");
+        using var workers = Start(scenarioFile, $"{AddressOf(oldCluster)},{AddressOf(newCluster)}");
         var output = workers.StandardOutput.ReadToEndAsync();
         var errorLines = new List<string>();
 
@@ -46,39 +46,39 @@ public sealed class RestoreWithWorkersTests : IDisposable
             errorLines.Add(line);
             if (line.StartsWith("now take a backup", StringComparison.Ordinal))
             {
-                (await InProcess.RunAsync("backup", Backup, "--address", AddressOf(old))).ExitCode.Should().Be(0);
+                (await InProcess.RunAsync("backup", Backup, "--address", AddressOf(oldCluster))).ExitCode.Should().Be(0);
             }
             else if (line.StartsWith("now destroy the driver", StringComparison.Ordinal))
             {
                 // Suspend the workers, because an operator would not point them at the new driver before the restore.
                 Signals.Send(workers.Id, Signals.Stop);
-                await ReplaceAsync(old, fresh);
+                await ReplaceAsync(oldCluster, newCluster);
                 Signals.Send(workers.Id, Signals.Continue);
             }
             else if (line.StartsWith("now unfreeze the cluster", StringComparison.Ordinal))
             {
                 await Eventually.ResultAsync(
-                    () => InProcess.RunAsync("freeze", "leave", "--yes", "--address", AddressOf(fresh)), run => run.ExitCode == 0);
+                    () => InProcess.RunAsync("freeze", "leave", "--yes", "--address", AddressOf(newCluster)), run => run.ExitCode == 0);
             }
         }
 
         await workers.WaitForExitAsync();
         workers.ExitCode.Should().Be(0, "{0}\n{1}", await output, string.Join('\n', errorLines));
-        (await fresh.StateHashesAsync()).Distinct().Should().ContainSingle();
+        (await newCluster.StateHashesAsync()).Distinct().Should().ContainSingle();
     }
 
     public void Dispose() => directory.Delete(recursive: true);
 
-    private async Task ReplaceAsync(ProcessCluster old, ProcessCluster fresh)
+    private async Task ReplaceAsync(ProcessCluster oldCluster, ProcessCluster newCluster)
     {
-        foreach (var node in old.Nodes)
+        foreach (var node in oldCluster.Nodes)
         {
             await node.KillAsync();
         }
 
-        fresh.StartAll();
-        await fresh.WaitUntilReadyAsync();
-        var restored = await InProcess.RunAsync("restore", Backup, "--yes", "--address", AddressOf(fresh));
+        newCluster.StartAll();
+        await newCluster.WaitUntilReadyAsync();
+        var restored = await InProcess.RunAsync("restore", Backup, "--yes", "--address", AddressOf(newCluster));
         restored.ExitCode.Should().Be(0, restored.ToString());
     }
 

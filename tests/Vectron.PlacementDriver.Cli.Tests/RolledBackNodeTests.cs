@@ -15,46 +15,46 @@ public sealed class RolledBackNodeTests
     {
         await using var cluster = await ProcessCluster.StartAsync(3, "-unhealthy-after", "1h");
         await cluster.EnrollWorkerAsync();
-        var (reset, absent, third) = (cluster.Nodes[0], cluster.Nodes[1], cluster.Nodes[2]);
-        var (directory, older) = (cluster.DataDirectoryOf(reset), cluster.DataDirectoryOf(reset) + "-older");
-        await absent.KillAsync();
-        await reset.KillAsync();
-        Copy(directory, older);
-        reset.Start();
-        await reset.WaitUntilReadyAsync();
+        var (resetNode, absentNode, thirdNode) = (cluster.Nodes[0], cluster.Nodes[1], cluster.Nodes[2]);
+        var (directory, olderCopy) = (cluster.DataDirectoryOf(resetNode), cluster.DataDirectoryOf(resetNode) + "-older");
+        await absentNode.KillAsync();
+        await resetNode.KillAsync();
+        Copy(directory, olderCopy);
+        resetNode.Start();
+        await resetNode.WaitUntilReadyAsync();
         await Cluster.Tests.Eventually.TrueAsync(
-            async () => (await third.Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "only:1", RaftAddress = "only:2" })).Success,
-            () => third.Output);
-        var lostTerm = await TermOfAsync(third);
-        await reset.KillAsync();
-        await third.KillAsync();
+            async () => (await thirdNode.Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "only:1", RaftAddress = "only:2" })).Success,
+            () => thirdNode.Output);
+        var lostTerm = await TermOfAsync(thirdNode);
+        await resetNode.KillAsync();
+        await thirdNode.KillAsync();
         Directory.Delete(directory, recursive: true);
-        Directory.Move(older, directory);
+        Directory.Move(olderCopy, directory);
 
         // The two nodes must reach a higher term than the lost write's term. Until they write something, their log
         // merely looks outdated.
-        while (!reset.IsRunning || await TermOfAsync(reset) <= lostTerm)
+        while (!resetNode.IsRunning || await TermOfAsync(resetNode) <= lostTerm)
         {
-            await (reset.IsRunning ? Task.WhenAll(reset.KillAsync(), absent.KillAsync()) : Task.CompletedTask);
-            reset.Start();
-            absent.Start();
-            await reset.WaitUntilReadyAsync();
+            await (resetNode.IsRunning ? Task.WhenAll(resetNode.KillAsync(), absentNode.KillAsync()) : Task.CompletedTask);
+            resetNode.Start();
+            absentNode.Start();
+            await resetNode.WaitUntilReadyAsync();
         }
 
-        third.Start();
+        thirdNode.Start();
 
-        await Cluster.Tests.Eventually.TrueAsync(() => Task.FromResult(third.Output.Contains("salvage", StringComparison.Ordinal)), () => third.Output);
-        var read = () => third.Client.ListWorkersAsync(new ListWorkersRequest()).ResponseAsync;
+        await Cluster.Tests.Eventually.TrueAsync(() => Task.FromResult(thirdNode.Output.Contains("salvage", StringComparison.Ordinal)), () => thirdNode.Output);
+        var read = () => thirdNode.Client.ListWorkersAsync(new ListWorkersRequest()).ResponseAsync;
         await Cluster.Tests.Eventually.TrueAsync(
             async () => (await read.Should().ThrowAsync<RpcException>()).Which.Status.Detail.Contains("history conflicts", StringComparison.Ordinal),
-            () => third.Output);
-        var verify = await InProcess.RunAsync("verify", "--address", reset.Addresses.Grpc);
+            () => thirdNode.Output);
+        var verify = await InProcess.RunAsync("verify", "--address", resetNode.Addresses.Grpc);
         (verify.ExitCode, verify.Output.Contains("not sound", StringComparison.Ordinal)).Should().Be((7, true), verify.ToString());
-        await third.KillAsync();
-        var saved = Path.Combine(Path.GetDirectoryName(directory)!, "saved.jsonl");
-        var salvage = await DriverProgram.RunAsync("salvage", cluster.DataDirectoryOf(third), saved, "--accept-loss");
+        await thirdNode.KillAsync();
+        var backupPath = Path.Combine(Path.GetDirectoryName(directory)!, "saved.jsonl");
+        var salvage = await DriverProgram.RunAsync("salvage", cluster.DataDirectoryOf(thirdNode), backupPath, "--accept-loss");
         salvage.Code.Should().Be(0, salvage.Error);
-        (await File.ReadAllTextAsync(saved)).Should().Contain("only:1");
+        (await File.ReadAllTextAsync(backupPath)).Should().Contain("only:1");
     }
 
     private static async Task<long> TermOfAsync(DriverProcess node) => (await node.StateAsync()).GetProperty("term").GetInt64();

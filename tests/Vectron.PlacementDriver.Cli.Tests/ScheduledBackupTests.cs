@@ -28,32 +28,32 @@ public sealed partial class ScheduledBackupTests : IAsyncLifetime
         var manual = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "backups.md"));
         var scripts = Script().Matches(manual).Select(match => match.Groups[1].Value).ToArray();
         scripts.Should().HaveCount(2);
-        await using (var old = await StartAsync("old"))
+        await using (var oldNode = await StartAsync("old"))
         {
-            using var channel = ConnectAsWorker(old);
+            using var channel = ConnectAsWorker(oldNode);
             var worker = new PlacementService.PlacementServiceClient(channel);
             _ = await worker.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "localhost:9190", RaftAddress = "localhost:9191" });
             _ = await worker.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" });
-            _ = await old.Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
-            _ = await BeatAsync(old);
+            _ = await oldNode.Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
+            _ = await SendHeartbeatAsync(oldNode);
 
             // Wait for two new files, because the first may have been started before the collection was created.
-            var known = ListBackups();
-            await Eventually.TrueAsync(() => Task.FromResult(ListBackups().Except(known).Count() >= 2), () => old.Output);
+            var earlierBackups = ListBackups();
+            await Eventually.TrueAsync(() => Task.FromResult(ListBackups().Except(earlierBackups).Count() >= 2), () => oldNode.Output);
         }
 
-        var saved = ListBackups();
-        await using var fresh = await StartAsync("new");
-        var restore = await RunAsync(scripts[0], fresh);
+        var oldClusterBackups = ListBackups();
+        await using var newNode = await StartAsync("new");
+        var restore = await RunAsync(scripts[0], newNode);
         restore.ExitCode.Should().Be(0, restore.ToString());
-        (await BeatAsync(fresh)).Message.Should().Be("[]", "the cluster is frozen");
-        var leave = await RunAsync(scripts[1], fresh);
+        (await SendHeartbeatAsync(newNode)).Message.Should().Be("[]", "the cluster is frozen");
+        var leave = await RunAsync(scripts[1], newNode);
         leave.ExitCode.Should().Be(0, leave.ToString());
 
-        (await BeatAsync(fresh)).Message.Should().Contain("\"collection\":\"docs\"");
-        (await fresh.Client.GetWorkerAsync(new GetWorkerRequest { Collection = "docs", VectorId = "a" })).GrpcAddress.Should().Be("localhost:9190");
-        await Eventually.TrueAsync(() => Task.FromResult(ListBackups().Except(saved).Any()), () => fresh.Output);
-        ListBackups().Should().Contain(saved);
+        (await SendHeartbeatAsync(newNode)).Message.Should().Contain("\"collection\":\"docs\"");
+        (await newNode.Client.GetWorkerAsync(new GetWorkerRequest { Collection = "docs", VectorId = "a" })).GrpcAddress.Should().Be("localhost:9190");
+        await Eventually.TrueAsync(() => Task.FromResult(ListBackups().Except(oldClusterBackups).Any()), () => newNode.Output);
+        ListBackups().Should().Contain(oldClusterBackups);
     }
 
     [GeneratedRegex("```sh\n(.*?)```", RegexOptions.Singleline)]
@@ -65,7 +65,7 @@ public sealed partial class ScheduledBackupTests : IAsyncLifetime
         $"https://{node.Addresses.Grpc}",
         new GrpcChannelOptions { HttpHandler = authority.Handler(authority.Sign("vectron://1/worker/localhost:9191")), DisposeHttpClient = true });
 
-    private async Task<HeartbeatResponse> BeatAsync(DriverProcess node)
+    private async Task<HeartbeatResponse> SendHeartbeatAsync(DriverProcess node)
     {
         using var channel = ConnectAsWorker(node);
         return await new PlacementService.PlacementServiceClient(channel).HeartbeatAsync(new HeartbeatRequest

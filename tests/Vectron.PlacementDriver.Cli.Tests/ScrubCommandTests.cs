@@ -13,22 +13,22 @@ public sealed class ScrubCommandTests
     public async Task OutageUnderWrites_ScrubRefillAndConfirm_EndWithThreeCompleteCopies()
     {
         await using var scene = await LiveScene.StartAsync();
-        var (donor, stale) = (scene.Workers[0], scene.Workers[2]);
-        var early = scene.Docs.Write(LiveScene.Many);
+        var (donor, staleWorker) = (scene.Workers[0], scene.Workers[2]);
+        var earlyIds = scene.Docs.Write(LiveScene.Many);
 
         // The worker also misses deletes. The deleted vectors that it still holds must not count as missing from the
         // other replicas.
         await using (scene.Docs.StartLoad())
         {
-            await scene.WhileStoppedAsync(stale, () =>
+            await scene.WhileStoppedAsync(staleWorker, () =>
             {
                 scene.Docs.Write(LiveScene.Many);
-                scene.Docs.Delete(early.Take(LiveScene.Many / 4));
+                scene.Docs.Delete(earlyIds.Take(LiveScene.Many / 4));
             });
             (await scene.ScrubAsync()).Should().Be((7, "3:lacking"));
         }
 
-        (await scene.RoutedAsync()).Should().Equal(1, 2);
+        (await scene.RoutedWorkerIdsAsync()).Should().Equal(1, 2);
         (await scene.RunAsync("doctor")).Output.Should().Contain("2 shards (1, 2) lack vectors on worker 3");
         (await scene.RunAsync("shards", "--problems")).Output.Should().Contain("incomplete copy on worker 3");
         var refused = await scene.RunAsync("worker", "confirm", "3", "--yes", "--rate", "100000");
@@ -36,12 +36,12 @@ public sealed class ScrubCommandTests
 
         await scene.Workers.BeatAsync();
         await donor.StopAsync();
-        await stale.StopAsync();
-        stale.RefillFrom(donor);
+        await staleWorker.StopAsync();
+        staleWorker.RefillFrom(donor);
         await donor.StartAsync();
-        await stale.StartAsync();
+        await staleWorker.StartAsync();
         await Eventually.ResultAsync(() => scene.ScrubAsync(), result => result == (0, ""));
-        (await scene.RoutedAsync()).Should().NotContain(3, "only confirm clears a mark");
+        (await scene.RoutedWorkerIdsAsync()).Should().NotContain(3, "only confirm clears a mark");
 
         (await scene.RunAsync("worker", "confirm", "3", "--rate", "100000")).ExitCode.Should().Be(9);
         foreach (var id in (string[])["3", "1"])
@@ -51,7 +51,7 @@ public sealed class ScrubCommandTests
         }
 
         (await scene.CopiesAsync()).Should().HaveCount(6).And.OnlyContain(copy => copy.Proven && !copy.Marked);
-        (await scene.RoutedAsync()).Should().Equal(1, 2, 3);
+        (await scene.RoutedWorkerIdsAsync()).Should().Equal(1, 2, 3);
         foreach (var worker in scene.Workers.All)
         {
             worker.IdsOf("docs").Order().Should().Equal(scene.Docs.Ids.Order());
@@ -80,17 +80,17 @@ public sealed class ScrubCommandTests
         await using var cache = new RouteCache(scene.Client);
         var trusted = await scene.RunAsync("settings", "set", "trust_replicas=1");
         (trusted.ExitCode, trusted.Errors.Contains("warning: trust_replicas=1 can lose data", StringComparison.Ordinal)).Should().Be((0, true));
-        var lost = scene.Docs.Write(20)[0];
-        scene.Workers[0].Lose(lost);
+        var lostId = scene.Docs.Write(20)[0];
+        scene.Workers[0].Lose(lostId);
 
         (await scene.ScrubAsync("--dry-run")).Should().Be((7, "1:lacking"));
         (await scene.CopiesAsync()).Should().NotContain(copy => copy.Marked);
         (await scene.ScrubAsync()).Should().Be((7, "1:lacking"));
 
         (await scene.RunAsync("doctor")).Output.Should().Contain("trust_replicas=1 can lose data");
-        (await scene.RunAsync("route", "docs", lost)).Output.Should().NotContain(scene.Workers[0].Address);
+        (await scene.RunAsync("route", "docs", lostId)).Output.Should().NotContain(scene.Workers[0].Address);
         await cache.WaitUntilReadyAsync();
-        var shard = await Eventually.ResultAsync(() => Task.FromResult(cache.Find("docs", lost)), found => found?.ReplicaAddresses.Length == 2);
+        var shard = await Eventually.ResultAsync(() => Task.FromResult(cache.Find("docs", lostId)), found => found?.ReplicaAddresses.Length == 2);
         shard!.ReplicaAddresses.Should().BeEquivalentTo(scene.Workers[1].Address, scene.Workers[2].Address).And.Contain(shard.ServingAddress);
     }
 
@@ -108,7 +108,7 @@ public sealed class ScrubCommandTests
 
         run.ExitCode.Should().Be(7);
         run.Output.Should().Contain("In 2 shards every replica lacks vectors");
-        (await scene.RoutedAsync()).Should().Equal(1, 2, 3);
+        (await scene.RoutedWorkerIdsAsync()).Should().Equal(1, 2, 3);
     }
 
     [Fact]
@@ -123,22 +123,22 @@ public sealed class ScrubCommandTests
         (await scene.ScrubAsync()).Should().Be((7, "3:stale"));
 
         (await scene.RunAsync("scrub", "docs")).Output.Should().Contain("were really deleted");
-        (await scene.RoutedAsync()).Should().Equal(1, 2, 3);
+        (await scene.RoutedWorkerIdsAsync()).Should().Equal(1, 2, 3);
     }
 
     [Fact]
     public async Task Confirm_WithoutARefill_RechecksTheVectorThatCausedTheMark()
     {
         await using var scene = await LiveScene.StartAsync();
-        var lost = scene.Docs.Write(20)[0];
-        scene.Workers[2].Lose(lost);
+        var lostId = scene.Docs.Write(20)[0];
+        scene.Workers[2].Lose(lostId);
         (await scene.ScrubAsync()).Should().Be((7, "3:lacking"));
 
         // After these writes, a new sample covers only about one vector in thirty.
         scene.Docs.Write(20 * LiveScene.Many);
         var run = await scene.RunAsync("worker", "confirm", "3", "--yes", "--searches", "1", "--rate", "100000");
 
-        (run.ExitCode, run.Errors.Contains($"such as '{lost}'", StringComparison.Ordinal)).Should().Be((5, true), run.ToString());
+        (run.ExitCode, run.Errors.Contains($"such as '{lostId}'", StringComparison.Ordinal)).Should().Be((5, true), run.ToString());
     }
 
     [Fact]
@@ -166,11 +166,11 @@ public sealed class ScrubCommandTests
         scene.Docs.Write(LiveScene.Many);
         await scene.Workers.AddSearchOnlyAsync();
         scene.Docs.Write(100);
-        (await scene.RoutedAsync()).Should().Equal(1, 2, 3, 4, 5);
+        (await scene.RoutedWorkerIdsAsync()).Should().Equal(1, 2, 3, 4, 5);
 
         (await scene.ScrubAsync()).Should().Be((7, "5:lacking"));
 
-        (await scene.RoutedAsync()).Should().Equal(1, 2, 3, 4);
+        (await scene.RoutedWorkerIdsAsync()).Should().Equal(1, 2, 3, 4);
     }
 
     [Fact]

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 public sealed class SoundnessCheckTests
 {
     [Fact]
-    public void Run_OfASoundState_FindsNothing() => SoundnessChecks.Run(Picture(1)).Should().BeEmpty();
+    public void Run_OfAValidState_FindsNothing() => SoundnessChecks.Run(Picture(1)).Should().BeEmpty();
 
     [Theory]
     [InlineData("gap", "a gap or an overlap")]

@@ -57,9 +57,9 @@ public sealed class StatusReportTests
     [Fact]
     public void Of_TheStateOfOneNode_SaysThatItMayBeOutdated()
     {
-        var known = new GetClusterStatusResponse { Counts = new ClusterCounts(), Nodes = { new NodeStatus { NodeId = 1, Member = true } } };
+        var localStatus = new GetClusterStatusResponse { Counts = new ClusterCounts(), Nodes = { new NodeStatus { NodeId = 1, Member = true } } };
 
-        var report = StatusReport.Of(known, readFailure: "no leader is known");
+        var report = StatusReport.Of(localStatus, readFailure: "no leader is known");
 
         report.Health.Should().Be("unavailable");
         report.Problems[0].Should().Contain("may be outdated").And.EndWith("no leader is known");

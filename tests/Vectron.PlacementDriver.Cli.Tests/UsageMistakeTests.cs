@@ -101,7 +101,7 @@ public sealed class UsageMistakeTests : IAsyncLifetime
                 }
             }
         }
-        catch (Exception stopped) when (stopped is SocketException or ObjectDisposedException or InvalidOperationException)
+        catch (Exception listenerStopped) when (listenerStopped is SocketException or ObjectDisposedException or InvalidOperationException)
         {
         }
     }

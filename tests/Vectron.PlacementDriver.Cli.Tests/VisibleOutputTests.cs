@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Cli.Tests;
 public sealed class VisibleOutputTests : IDisposable
 {
     private const string Name = "two\u2028lines \u202eback\u001b[2J";
-    private const string Shown = "two\\u2028lines \\u202eback\\u001b[2J";
+    private const string EscapedName = "two\\u2028lines \\u202eback\\u001b[2J";
 
     private readonly string directory = Directory.CreateTempSubdirectory("vectron-pd-visible-").FullName;
 
@@ -23,13 +23,13 @@ public sealed class VisibleOutputTests : IDisposable
         var text = Render(console => new HistoryReport(
             [new HistoryReport.HistoryRow(1, 1, "collection", 0, 0, Name, $"collection '{Name}' was created")], More: false).Render(console));
 
-        text.Should().Contain($"collection '{Shown}' was created").And.NotContainAny("\u2028", "\u202e", "\u001b");
+        text.Should().Contain($"collection '{EscapedName}' was created").And.NotContainAny("\u2028", "\u202e", "\u001b");
     }
 
     // Watch lines and all sentences outside tables are written as markup.
     [Fact]
     public void Markup_NameWithControlCharacters_EscapesThem() =>
-        Render(console => console.MarkupLineInterpolated($"7 collection {Name} deleted")).TrimEnd().Should().Be($"7 collection {Shown} deleted");
+        Render(console => console.MarkupLineInterpolated($"7 collection {Name} deleted")).TrimEnd().Should().Be($"7 collection {EscapedName} deleted");
 
     [Fact]
     public async Task BackupCheck_OfAFileWithEscapeSequences_PrintsNoEscapeSequences()
@@ -42,7 +42,7 @@ public sealed class VisibleOutputTests : IDisposable
         var table = await CliProcess.RunAsync("backup", "check", file);
         var json = await CliProcess.RunAsync("backup", "check", file, "-o", "json");
 
-        table.Output.Should().Contain(Shown).And.NotContainAny("\u2028", "\u202e", "\u001b");
+        table.Output.Should().Contain(EscapedName).And.NotContainAny("\u2028", "\u202e", "\u001b");
         json.Output.Should().NotContainAny("\u2028", "\u202e", "\u001b");
         JsonDocument.Parse(json.Output).RootElement.GetProperty("backup").GetProperty("clusterUid").GetString().Should().Be(Name);
     }
@@ -54,7 +54,7 @@ public sealed class VisibleOutputTests : IDisposable
 
         var run = await CliProcess.RunAsync("backup", "check", file);
 
-        run.Errors.Should().Contain($"'{Shown}' is an unknown kind of line").And.NotContainAny("\u2028", "\u202e", "\u001b");
+        run.Errors.Should().Contain($"'{EscapedName}' is an unknown kind of line").And.NotContainAny("\u2028", "\u202e", "\u001b");
     }
 
     private static string Render(Action<IAnsiConsole> render)

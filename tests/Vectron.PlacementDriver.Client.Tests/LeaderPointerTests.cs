@@ -10,8 +10,8 @@ public sealed class LeaderPointerTests
     public async Task Call_RedirectedToAnUnconfiguredLeader_LeaderAnswers()
     {
         await using var leader = await FakeDriverNode.StartAsync(_ => new ListCollectionsResponse { Collections = { "docs" } });
-        await using var follower = await StartPointingToAsync(leader.Address);
-        await using var client = New(follower.Address);
+        await using var follower = await StartRedirectingToAsync(leader.Address);
+        await using var client = NewClient(follower.Address);
 
         var answer = await client.ListCollectionsAsync(new ListCollectionsRequest());
 
@@ -22,21 +22,21 @@ public sealed class LeaderPointerTests
     [Theory]
     [InlineData(null)]
     [InlineData("not an address")]
-    public async Task Call_RedirectedToAnUnreachableAddress_FallsBackToConfiguredNodes(string? pointer)
+    public async Task Call_RedirectedToAnUnreachableAddress_FallsBackToConfiguredNodes(string? redirectAddress)
     {
         await using var leader = await FakeDriverNode.StartAsync(_ => new ListCollectionsResponse());
-        await using var follower = await StartPointingToAsync(pointer ?? FakeDriverNode.ClosedAddress());
-        await using var client = New(follower.Address, leader.Address);
+        await using var follower = await StartRedirectingToAsync(redirectAddress ?? FakeDriverNode.ClosedAddress());
+        await using var client = NewClient(follower.Address, leader.Address);
 
         var answer = await client.ListCollectionsAsync(new ListCollectionsRequest());
 
         answer.Node.Should().Be(leader.Address, "clients may be unable to reach the addresses that nodes advertise");
     }
 
-    private static Task<FakeDriverNode> StartPointingToAsync(string leader) => FakeDriverNode.StartAsync(
+    private static Task<FakeDriverNode> StartRedirectingToAsync(string leader) => FakeDriverNode.StartAsync(
         (_, _) => throw new RpcException(
             new Status(StatusCode.FailedPrecondition, "not the leader"), new Metadata { { "vectron-leader", leader } }));
 
-    private static PlacementDriverClient New(params string[] addresses) =>
+    private static PlacementDriverClient NewClient(params string[] addresses) =>
         new(new PlacementDriverClientOptions { Addresses = [.. addresses] });
 }

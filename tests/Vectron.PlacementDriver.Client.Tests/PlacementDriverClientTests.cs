@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Client.Tests;
 
 public sealed class PlacementDriverClientTests
 {
-    private static readonly CreateCollectionRequest Creation = new() { Name = "docs", Dimension = 4 };
+    private static readonly CreateCollectionRequest CreateRequest = new() { Name = "docs", Dimension = 4 };
 
     [Fact]
     public async Task Call_FirstNodeDown_NextNodeAnswers()
@@ -43,18 +43,18 @@ public sealed class PlacementDriverClientTests
     public async Task Write_NodeFails_RetriedWithTheSameKey()
     {
         var keys = new ConcurrentQueue<string?>();
-        FakeDriverNode.Handler answerOnRepetition = (_, context) =>
+        FakeDriverNode.Handler answerOnRetry = (_, context) =>
         {
             keys.Enqueue(context.RequestHeaders.GetValue("idempotency-key"));
             return keys.Count > 1
                 ? Task.FromResult<Google.Protobuf.IMessage>(new CreateCollectionResponse { Success = true })
                 : throw new RpcException(new Status(StatusCode.Unavailable, "leader lost"));
         };
-        await using var node = await FakeDriverNode.StartAsync(answerOnRepetition);
+        await using var node = await FakeDriverNode.StartAsync(answerOnRetry);
         await using var client = NewClient(node.Address);
 
-        await client.CreateCollectionAsync(Creation);
-        await client.CreateCollectionAsync(Creation);
+        await client.CreateCollectionAsync(CreateRequest);
+        await client.CreateCollectionAsync(CreateRequest);
 
         keys.Should().HaveCount(3).And.NotContainNulls();
         keys.Distinct().Should().HaveCount(2, "each call has its own key, and a retry reuses that key");
@@ -67,7 +67,7 @@ public sealed class PlacementDriverClientTests
         await using var serving = await FakeDriverNode.StartAsync(_ => new CreateCollectionResponse { Success = true });
         await using var client = NewClient(failing.Address, serving.Address);
 
-        var call = () => client.CreateCollectionAsync(Creation, new PlacementCallOptions { IdempotencyKey = "" });
+        var call = () => client.CreateCollectionAsync(CreateRequest, new PlacementCallOptions { IdempotencyKey = "" });
 
         var failure = (await call.Should().ThrowAsync<PlacementDriverException>()).Which;
         failure.Attempts.Should().Be(1);
@@ -81,7 +81,7 @@ public sealed class PlacementDriverClientTests
         await using var serving = await FakeDriverNode.StartAsync(_ => new CreateCollectionResponse { Success = true });
         await using var client = NewClient(FakeDriverNode.ClosedAddress(), serving.Address);
 
-        var answer = await client.CreateCollectionAsync(Creation, new PlacementCallOptions { IdempotencyKey = "" });
+        var answer = await client.CreateCollectionAsync(CreateRequest, new PlacementCallOptions { IdempotencyKey = "" });
 
         answer.Value.Success.Should().BeTrue();
     }
@@ -89,14 +89,14 @@ public sealed class PlacementDriverClientTests
     [Theory]
     [InlineData(false, 2)]
     [InlineData(true, 1)]
-    public async Task Write_WithoutKeyAndUnavailable_RetriedOnlyIfNothingWasWritten(bool unknown, int attempts)
+    public async Task Write_WithoutKeyAndUnavailable_RetriedOnlyIfNothingWasWritten(bool isOutcomeUnknown, int attempts)
     {
         var calls = 0;
         await using var node = await FakeDriverNode.StartAsync((_, context) =>
         {
             calls++;
             context.ResponseTrailers.Add("vectron-role", "follower");
-            if (unknown)
+            if (isOutcomeUnknown)
             {
                 context.ResponseTrailers.Add("vectron-outcome", "unknown");
             }
@@ -107,9 +107,9 @@ public sealed class PlacementDriverClientTests
         });
         await using var client = NewClient(node.Address);
 
-        var call = () => client.CreateCollectionAsync(Creation, new PlacementCallOptions { IdempotencyKey = "" });
+        var call = () => client.CreateCollectionAsync(CreateRequest, new PlacementCallOptions { IdempotencyKey = "" });
 
-        if (unknown)
+        if (isOutcomeUnknown)
         {
             (await call.Should().ThrowAsync<PlacementDriverException>()).Which.MayHaveHappened.Should().BeTrue();
         }
@@ -211,7 +211,7 @@ public sealed class PlacementDriverClientTests
         await using var client = NewClient(node.Address);
 
         var call = () => client.CreateCollectionAsync(
-            Creation, new PlacementCallOptions { Timeout = TimeSpan.FromMilliseconds(300) });
+            CreateRequest, new PlacementCallOptions { Timeout = TimeSpan.FromMilliseconds(300) });
 
         var failure = (await call.Should().ThrowAsync<PlacementDriverException>()).Which;
         failure.StatusCode.Should().Be(StatusCode.DeadlineExceeded);

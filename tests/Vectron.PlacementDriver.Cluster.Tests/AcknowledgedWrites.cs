@@ -14,7 +14,7 @@ internal sealed class AcknowledgedWrites(ProcessCluster cluster) : IAsyncDisposa
     private const int WritersPerNode = 2;
     private const int MaxWritesPerWriter = 2_000;
 
-    private static readonly TimeSpan CallLimit = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(3);
 
     private readonly CancellationTokenSource stopping = new();
     private readonly ConcurrentDictionary<string, long> acknowledged = new(StringComparer.Ordinal);
@@ -58,8 +58,8 @@ internal sealed class AcknowledgedWrites(ProcessCluster cluster) : IAsyncDisposa
     /// <param name="timestamp">A value from <see cref="Stopwatch.GetTimestamp"/>.</param>
     public TimeSpan LongestGapSince(long timestamp)
     {
-        var moments = acknowledged.Values.Where(moment => moment >= timestamp).Prepend(timestamp).Order().ToArray();
-        return moments.Zip(moments.Skip(1), Stopwatch.GetElapsedTime).Max();
+        var timestamps = acknowledged.Values.Where(acknowledgedAt => acknowledgedAt >= timestamp).Prepend(timestamp).Order().ToArray();
+        return timestamps.Zip(timestamps.Skip(1), Stopwatch.GetElapsedTime).Max();
     }
 
     public async Task StopAsync()
@@ -83,13 +83,13 @@ internal sealed class AcknowledgedWrites(ProcessCluster cluster) : IAsyncDisposa
             try
             {
                 await node.Client.CreateCollectionAsync(
-                    new CreateCollectionRequest { Name = name, Dimension = 4 }, deadline: DateTime.UtcNow + CallLimit);
+                    new CreateCollectionRequest { Name = name, Dimension = 4 }, deadline: DateTime.UtcNow + CallTimeout);
                 acknowledged.TryAdd(name, Stopwatch.GetTimestamp());
                 written++;
             }
-            catch (RpcException failed)
+            catch (RpcException error)
             {
-                await StepBackAsync(failed);
+                await BackOffAsync(error);
             }
         }
     }
@@ -102,7 +102,7 @@ internal sealed class AcknowledgedWrites(ProcessCluster cluster) : IAsyncDisposa
             try
             {
                 var answer = await node.Client.ListCollectionsAsync(
-                    new ListCollectionsRequest(), deadline: DateTime.UtcNow + CallLimit);
+                    new ListCollectionsRequest(), deadline: DateTime.UtcNow + CallTimeout);
                 var missing = before.Except(answer.Collections, StringComparer.Ordinal).ToArray();
                 if (missing.Length > 0)
                 {
@@ -111,24 +111,24 @@ internal sealed class AcknowledgedWrites(ProcessCluster cluster) : IAsyncDisposa
 
                 Interlocked.Increment(ref reads);
             }
-            catch (RpcException failed)
+            catch (RpcException error)
             {
-                await StepBackAsync(failed);
+                await BackOffAsync(error);
             }
         }
     }
 
     // Pauses before a retry, so that a client does not spin while its node is down.
-    private static async Task StepBackAsync(RpcException failed)
+    private static async Task BackOffAsync(RpcException error)
     {
         // The gRPC client reports a broken connection as INTERNAL, with the cause attached.
-        if (failed.StatusCode != StatusCode.Internal || failed.Status.DebugException is null)
+        if (error.StatusCode != StatusCode.Internal || error.Status.DebugException is null)
         {
-            failed.StatusCode.Should().BeOneOf(
+            error.StatusCode.Should().BeOneOf(
                 StatusCode.Unavailable, StatusCode.DeadlineExceeded, StatusCode.Cancelled, StatusCode.AlreadyExists);
         }
 
-        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
-        await pace.WaitForNextTickAsync();
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
+        await timer.WaitForNextTickAsync();
     }
 }

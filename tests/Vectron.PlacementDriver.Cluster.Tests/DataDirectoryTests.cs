@@ -83,12 +83,12 @@ public sealed class DataDirectoryTests
         await using var cluster = await ProcessCluster.StartAsync(1);
         var node = cluster.Nodes[0];
         await node.KillAsync();
-        await using var stranger = cluster.SecondProcessOn(node, "-cluster-id", "77");
+        await using var foreignNode = cluster.SecondProcessOn(node, "-cluster-id", "77");
 
-        stranger.Start();
+        foreignNode.Start();
 
-        (await stranger.WaitForExitAsync()).Should().Be(DirectoryRefused, stranger.Output);
-        stranger.Output.Should().Contain("77");
+        (await foreignNode.WaitForExitAsync()).Should().Be(DirectoryRefused, foreignNode.Output);
+        foreignNode.Output.Should().Contain("77");
     }
 
     // A restore keeps the -cluster-id, the node ids and the addresses. The old node has the longer log.
@@ -97,28 +97,28 @@ public sealed class DataDirectoryTests
     public async Task Start_NodeOfAnEarlierClusterWithTheSameNumber_CannotJoin()
     {
         await using var cluster = await ProcessCluster.StartAsync(3, "-unhealthy-after", "1h");
-        var (first, old) = (cluster.Nodes[0], cluster.Nodes[2]);
+        var (first, oldNode) = (cluster.Nodes[0], cluster.Nodes[2]);
         await cluster.EnrollWorkerAsync();
-        await ProcessCluster.WriteUntilAsync(old, 50);
+        await ProcessCluster.WriteUntilAsync(oldNode, 50);
         await Task.WhenAll(cluster.Nodes.Select(node => node.KillAsync()));
-        var saved = cluster.DataDirectoryOf(old) + "-saved";
-        Directory.Move(cluster.DataDirectoryOf(old), saved);
+        var saved = cluster.DataDirectoryOf(oldNode) + "-saved";
+        Directory.Move(cluster.DataDirectoryOf(oldNode), saved);
         Directory.Delete(cluster.DataDirectoryOf(first), recursive: true);
         Directory.Delete(cluster.DataDirectoryOf(cluster.Nodes[1]), recursive: true);
         cluster.StartAll();
         await cluster.WaitUntilReadyAsync();
         var uid = await Eventually.ResultAsync(async () => (await first.Operator.GetClusterStatusAsync(new())).ClusterUid, found => found.Length > 0);
-        await old.KillAsync();
-        Directory.Delete(cluster.DataDirectoryOf(old), recursive: true);
-        Directory.Move(saved, cluster.DataDirectoryOf(old));
-        var logged = old.Output.Length;
+        await oldNode.KillAsync();
+        Directory.Delete(cluster.DataDirectoryOf(oldNode), recursive: true);
+        Directory.Move(saved, cluster.DataDirectoryOf(oldNode));
+        var outputLength = oldNode.Output.Length;
 
-        old.Start();
+        oldNode.Start();
 
-        await Eventually.TrueAsync(() => Task.FromResult(old.Output[logged..].Contains(uid, StringComparison.Ordinal)), () => old.Output);
+        await Eventually.TrueAsync(() => Task.FromResult(oldNode.Output[outputLength..].Contains(uid, StringComparison.Ordinal)), () => oldNode.Output);
         await first.WaitUntilReadyAsync();
         (await first.Client.ListWorkersAsync(new())).Workers.Should().BeEmpty();
-        var read = async () => await old.Client.ListWorkersAsync(new(), deadline: DateTime.UtcNow.AddSeconds(2));
+        var read = async () => await oldNode.Client.ListWorkersAsync(new(), deadline: DateTime.UtcNow.AddSeconds(2));
         await read.Should().ThrowAsync<Grpc.Core.RpcException>();
     }
 

@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Cluster.Tests;
 internal sealed class DriverProcess : IAsyncDisposable
 {
     /// <summary>The path of the server program from the current build.</summary>
-    public static readonly string ProgramOfNow = TestedPrograms.Server;
+    public static readonly string CurrentProgram = TestedPrograms.Server;
 
     private readonly IReadOnlyList<string> arguments;
     private readonly HttpClient http;
@@ -63,7 +63,7 @@ internal sealed class DriverProcess : IAsyncDisposable
     public OperationsService.OperationsServiceClient Operations { get; }
 
     /// <summary>The program to run on the next start.</summary>
-    public string Program { get; set; } = ProgramOfNow;
+    public string Program { get; set; } = CurrentProgram;
 
     /// <summary>Extra environment variables for the next start, in addition to those of the test process.</summary>
     public IDictionary<string, string> Environment { get; } = new Dictionary<string, string>(StringComparer.Ordinal);
@@ -76,7 +76,7 @@ internal sealed class DriverProcess : IAsyncDisposable
     public string Output => string.Join('\n', output);
 
     /// <summary>Starts the node and calls <see cref="WaitUntilAnswersAsync"/>.</summary>
-    public Task StartAndAnswerAsync()
+    public Task StartAndWaitForStateAsync()
     {
         Start();
         return WaitUntilAnswersAsync();
@@ -92,8 +92,8 @@ internal sealed class DriverProcess : IAsyncDisposable
 
         // Avoid "ip netns exec": it gives the process its own mount namespace, which keeps the test's file systems
         // busy.
-        var all = networkNamespace is null ? command : ["nsenter", $"--net=/run/netns/{networkNamespace}", .. command];
-        var start = new ProcessStartInfo(all[0], all[1..])
+        var fullCommand = networkNamespace is null ? command : ["nsenter", $"--net=/run/netns/{networkNamespace}", .. command];
+        var start = new ProcessStartInfo(fullCommand[0], fullCommand[1..])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
@@ -105,8 +105,8 @@ internal sealed class DriverProcess : IAsyncDisposable
 
         process?.Dispose();
         process = new Process { StartInfo = start };
-        process.OutputDataReceived += (_, line) => Keep(line.Data);
-        process.ErrorDataReceived += (_, line) => Keep(line.Data);
+        process.OutputDataReceived += (_, line) => RecordOutput(line.Data);
+        process.ErrorDataReceived += (_, line) => RecordOutput(line.Data);
         process.Start();
         process.BeginOutputReadLine();
         process.BeginErrorReadLine();
@@ -168,7 +168,7 @@ internal sealed class DriverProcess : IAsyncDisposable
         process?.Dispose();
     }
 
-    private void Keep(string? line)
+    private void RecordOutput(string? line)
     {
         if (line is not null)
         {

@@ -10,33 +10,33 @@ internal static class Eventually
     /// <summary>Generous timeout for slow machines.</summary>
     public static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(25);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(25);
 
     /// <summary>Polls until the condition is true. An unreachable node counts as false.</summary>
     public static async Task TrueAsync(Func<Task<bool>> condition, Func<string> because)
     {
         var watch = Stopwatch.StartNew();
-        using var pace = new PeriodicTimer(Pause);
+        using var timer = new PeriodicTimer(PollInterval);
         while (!await HoldsAsync(condition))
         {
             if (watch.Elapsed > Limit)
             {
-                throw new TimeoutException($"not within {Limit.TotalSeconds:F0} s: {because()}");
+                throw new TimeoutException($"condition not met within {Limit.TotalSeconds:F0} s: {because()}");
             }
 
-            await pace.WaitForNextTickAsync();
+            await timer.WaitForNextTickAsync();
         }
     }
 
     /// <summary>Polls until the result satisfies a condition, and returns that result.</summary>
-    public static async Task<T> ResultAsync<T>(Func<Task<T>> ask, Func<T, bool> isRight)
+    public static async Task<T> ResultAsync<T>(Func<Task<T>> query, Func<T, bool> isExpected)
     {
         var answers = new List<T>();
         await TrueAsync(
             async () =>
             {
-                answers.Add(await ask());
-                return isRight(answers[^1]);
+                answers.Add(await query());
+                return isExpected(answers[^1]);
             },
             () => $"the first of {answers.Count} answers was {answers.FirstOrDefault()}, and the last was {answers.LastOrDefault()}");
         return answers[^1];

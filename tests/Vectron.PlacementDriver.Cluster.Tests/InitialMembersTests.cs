@@ -13,22 +13,22 @@ public sealed class InitialMembersTests
     public async Task FirstStart_WithDifferentInitialMembers_WaitsUntilAllAgree()
     {
         await using var cluster = ProcessCluster.Plan(3);
-        var members = cluster.Nodes.Select(Entry).ToArray();
-        string[] wrong = [members[0], $"2:127.0.0.1:{FreePorts.Take()}", members[2]];
-        await using var stranger = cluster.ToldOtherwise(cluster.Nodes[2], wrong);
+        var members = cluster.Nodes.Select(MemberEntry).ToArray();
+        string[] wrongMembers = [members[0], $"2:127.0.0.1:{FreePorts.Take()}", members[2]];
+        await using var misconfigured = cluster.WithOtherInitialMembers(cluster.Nodes[2], wrongMembers);
         cluster.Nodes[0].Start();
         cluster.Nodes[1].Start();
-        stranger.Start();
+        misconfigured.Start();
 
-        await SaysAsync(cluster.Nodes[0], $"node 3 at {cluster.Nodes[2].Addresses.Raft} was started with -initial-members {string.Join(',', wrong)}, but this node was started with {string.Join(',', members)}");
-        await SaysAsync(stranger, $"node 1 at {cluster.Nodes[0].Addresses.Raft} was started with -initial-members {string.Join(',', members)}, but this node was started with {string.Join(',', wrong)}");
-        foreach (var node in new[] { cluster.Nodes[0], cluster.Nodes[1], stranger })
+        await WaitForOutputAsync(cluster.Nodes[0], $"node 3 at {cluster.Nodes[2].Addresses.Raft} was started with -initial-members {string.Join(',', wrongMembers)}, but this node was started with {string.Join(',', members)}");
+        await WaitForOutputAsync(misconfigured, $"node 1 at {cluster.Nodes[0].Addresses.Raft} was started with -initial-members {string.Join(',', members)}, but this node was started with {string.Join(',', wrongMembers)}");
+        foreach (var node in new[] { cluster.Nodes[0], cluster.Nodes[1], misconfigured })
         {
-            await RefusesAsync(node);
+            await AssertRefusesCallsAsync(node);
             (await node.StateAsync()).GetProperty("waitingFor").GetString().Should().Contain("-initial-members");
         }
 
-        await stranger.KillAsync();
+        await misconfigured.KillAsync();
         cluster.Nodes[2].Start();
         await cluster.WaitUntilReadyAsync();
         await cluster.EnrollWorkerAsync();
@@ -39,7 +39,7 @@ public sealed class InitialMembersTests
     public async Task FirstStart_WithOneNodeConfiguredAlone_TheOthersKeepWaiting()
     {
         await using var cluster = ProcessCluster.Plan(3);
-        await using var alone = cluster.ToldOtherwise(cluster.Nodes[0], Entry(cluster.Nodes[0]));
+        await using var alone = cluster.WithOtherInitialMembers(cluster.Nodes[0], MemberEntry(cluster.Nodes[0]));
         alone.Start();
         await alone.WaitUntilReadyAsync();
         await cluster.EnrollWorkerAsync(alone);
@@ -49,11 +49,11 @@ public sealed class InitialMembersTests
 
         foreach (var node in cluster.Nodes.Skip(1))
         {
-            await SaysAsync(node, $"node 1 at {cluster.Nodes[0].Addresses.Raft} belongs to a cluster of nodes 1, without this one");
-            await RefusesAsync(node);
+            await WaitForOutputAsync(node, $"node 1 at {cluster.Nodes[0].Addresses.Raft} belongs to a cluster that does not include this node (members: 1)");
+            await AssertRefusesCallsAsync(node);
         }
 
-        (await alone.Client.ListWorkersAsync(new(), deadline: Soon)).Workers.Should().ContainSingle("the node keeps its acknowledged write");
+        (await alone.Client.ListWorkersAsync(new(), deadline: Deadline)).Workers.Should().ContainSingle("the node keeps its acknowledged write");
     }
 
     [Fact]
@@ -68,19 +68,19 @@ public sealed class InitialMembersTests
 
         // The first list has only the node itself, and the second has an unknown node. The third is only reordered,
         // which does not count as a difference.
-        var members = cluster.Nodes.Select(Entry).ToArray();
-        string[] strangers = [members[0], members[1], $"9:127.0.0.1:{FreePorts.Take()}"];
-        await using var alone = cluster.ToldOtherwise(cluster.Nodes[0], members[0]);
-        await using var mixed = cluster.ToldOtherwise(cluster.Nodes[1], strangers);
-        await using var reversed = cluster.ToldOtherwise(cluster.Nodes[2], members.Reverse());
+        var members = cluster.Nodes.Select(MemberEntry).ToArray();
+        string[] withUnknownNode = [members[0], members[1], $"9:127.0.0.1:{FreePorts.Take()}"];
+        await using var alone = cluster.WithOtherInitialMembers(cluster.Nodes[0], members[0]);
+        await using var mixed = cluster.WithOtherInitialMembers(cluster.Nodes[1], withUnknownNode);
+        await using var reversed = cluster.WithOtherInitialMembers(cluster.Nodes[2], members.Reverse());
         alone.Start();
-        await SaysAsync(alone, Warning(members[0], members));
-        await RefusesAsync(alone);
+        await WaitForOutputAsync(alone, Warning(members[0], members));
+        await AssertRefusesCallsAsync(alone);
 
         mixed.Start();
-        await SaysAsync(mixed, Warning(string.Join(',', strangers), members));
+        await WaitForOutputAsync(mixed, Warning(string.Join(',', withUnknownNode), members));
         await alone.WaitUntilReadyAsync();
-        (await alone.Client.ListWorkersAsync(new(), deadline: Soon)).Workers.Should().ContainSingle("nothing is lost");
+        (await alone.Client.ListWorkersAsync(new(), deadline: Deadline)).Workers.Should().ContainSingle("nothing is lost");
         await cluster.EnrollWorkerAsync(mixed);
 
         reversed.Start();
@@ -96,18 +96,18 @@ public sealed class InitialMembersTests
             () => "the other two are a majority of the three");
     }
 
-    private static DateTime Soon => DateTime.UtcNow.AddSeconds(10);
+    private static DateTime Deadline => DateTime.UtcNow.AddSeconds(10);
 
-    private static string Entry(DriverProcess node) => $"{node.NodeId}:{node.Addresses.Raft}";
+    private static string MemberEntry(DriverProcess node) => $"{node.NodeId}:{node.Addresses.Raft}";
 
     // The values as they appear in the JSON log line.
     private static string Warning(string given, string[] members) => $"\"Given\":\"{given}\",\"Members\":\"{string.Join(',', members)}\"";
 
-    private static Task SaysAsync(DriverProcess node, string text) => Eventually.TrueAsync(
-        () => Task.FromResult(node.Output.Contains(text, StringComparison.Ordinal)), () => $"node {node.NodeId} should say: {text}\nIt said:\n{node.Output}");
+    private static Task WaitForOutputAsync(DriverProcess node, string text) => Eventually.TrueAsync(
+        () => Task.FromResult(node.Output.Contains(text, StringComparison.Ordinal)), () => $"node {node.NodeId} should log: {text}\nIt printed:\n{node.Output}");
 
     // Without a majority, the node must refuse both writes and reads.
-    private static async Task RefusesAsync(DriverProcess node)
+    private static async Task AssertRefusesCallsAsync(DriverProcess node)
     {
         await node.WaitUntilAnswersAsync();
         var deadline = DateTime.UtcNow.AddSeconds(2);

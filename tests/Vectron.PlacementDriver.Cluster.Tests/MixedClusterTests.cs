@@ -18,7 +18,7 @@ public sealed class MixedClusterTests
     [MemberData(nameof(Levels))]
     public async Task Nodes_NativeAndJit_ReachEqualStateHashes(int level)
     {
-        Skip.If(TestedPrograms.Folder is null, "this needs VECTRON_BIN to name the folder that .ci/native writes");
+        Skip.If(TestedPrograms.Folder is null, "set VECTRON_BIN to the folder that .ci/native writes");
         await using var cluster = ProcessCluster.Plan(
             3, "-max-feature-level", $"{level}", "-snapshot-interval", $"{SnapshotInterval}", "-unhealthy-after", "1h");
         cluster.Nodes[0].Program = TestedPrograms.JitServer;
@@ -69,7 +69,7 @@ public sealed class MixedClusterTests
 
             var request = new CreateCollectionRequest { Name = $"{name}-{node.NodeId}", Dimension = 4 };
             await Eventually.TrueAsync(
-                async () => (await node.CollectionsAsync()).Contains(request.Name) || (await node.Client.CreateCollectionAsync(request, Soon())).Success,
+                async () => (await node.CollectionsAsync()).Contains(request.Name) || (await node.Client.CreateCollectionAsync(request, WithDeadline())).Success,
                 () => node.Output);
         }
     }
@@ -77,13 +77,13 @@ public sealed class MixedClusterTests
     private static Task EnrollAsync(DriverProcess node, string host) => Eventually.TrueAsync(
         async () =>
         {
-            var worker = await node.Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = $"{host}:1", RaftAddress = $"{host}:2" }, Soon());
-            return (await node.Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = worker.WorkerId }, Soon())).Ok;
+            var worker = await node.Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = $"{host}:1", RaftAddress = $"{host}:2" }, WithDeadline());
+            return (await node.Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = worker.WorkerId }, WithDeadline())).Ok;
         },
         () => node.Output);
 
     private static bool HasSnapshot(string directory) =>
         Directory.EnumerateFiles(Path.Combine(directory, "snapshots")).Any();
 
-    private static CallOptions Soon() => new(deadline: DateTime.UtcNow.AddSeconds(10));
+    private static CallOptions WithDeadline() => new(deadline: DateTime.UtcNow.AddSeconds(10));
 }

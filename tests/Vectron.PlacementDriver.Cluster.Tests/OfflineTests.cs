@@ -10,19 +10,19 @@ public sealed class OfflineTests
     public async Task Inspect_OfAKilledNode_ShowsTheStateThatItServed()
     {
         await using var cluster = await ProcessCluster.StartAsync(1, "-unhealthy-after", "1h");
-        var (_, last) = await FillAsync(cluster, collections: 3);
+        var (_, last) = await CreateCollectionsAsync(cluster, collections: 3);
         var node = cluster.Nodes[0];
         await node.KillAsync();
         var directory = cluster.DataDirectoryOf(node);
-        var before = Fingerprint(directory);
+        var before = LastWriteTimes(directory);
 
         var (code, output, error) = await DriverProgram.RunAsync("inspect", directory);
 
         code.Should().Be(0, error);
-        var shown = JsonDocument.Parse(output).RootElement;
-        shown.GetProperty("stateHash").GetString().Should().Be(last.GetProperty("stateHash").GetString());
-        shown.GetProperty("collections").GetInt32().Should().Be(3);
-        Fingerprint(directory).Should().BeEquivalentTo(before, "inspecting must not change the directory");
+        var report = JsonDocument.Parse(output).RootElement;
+        report.GetProperty("stateHash").GetString().Should().Be(last.GetProperty("stateHash").GetString());
+        report.GetProperty("collections").GetInt32().Should().Be(3);
+        LastWriteTimes(directory).Should().BeEquivalentTo(before, "inspecting must not change the directory");
     }
 
     [Fact]
@@ -44,7 +44,7 @@ public sealed class OfflineTests
     public async Task Inspect_OfADirectoryWithAnotherName_ShowsItsState()
     {
         await using var cluster = await ProcessCluster.StartAsync(1, "-unhealthy-after", "1h");
-        var (_, last) = await FillAsync(cluster, collections: 1);
+        var (_, last) = await CreateCollectionsAsync(cluster, collections: 1);
         await cluster.Nodes[0].KillAsync();
         var saved = Path.Combine(cluster.DataDirectoryOf(cluster.Nodes[0]), "..", "saved");
         Directory.Move(cluster.DataDirectoryOf(cluster.Nodes[0]), saved);
@@ -61,18 +61,18 @@ public sealed class OfflineTests
     public async Task Inspect_AtAnEarlierIndex_ShowsTheStateAtThatIndex()
     {
         await using var cluster = await ProcessCluster.StartAsync(1, "-unhealthy-after", "1h");
-        var (first, last) = await FillAsync(cluster, collections: 3);
+        var (first, last) = await CreateCollectionsAsync(cluster, collections: 3);
         await cluster.Nodes[0].KillAsync();
         var directory = cluster.DataDirectoryOf(cluster.Nodes[0]);
         var (from, to) = ($"{first.GetProperty("appliedIndex")}", $"{last.GetProperty("appliedIndex")}");
 
-        var then = await DriverProgram.RunAsync("inspect", directory, from);
+        var earlier = await DriverProgram.RunAsync("inspect", directory, from);
         var difference = await DriverProgram.RunAsync("diff", directory, from, to);
 
-        JsonDocument.Parse(then.Output).RootElement.GetProperty("stateHash").GetString()
+        JsonDocument.Parse(earlier.Output).RootElement.GetProperty("stateHash").GetString()
             .Should().Be(first.GetProperty("stateHash").GetString());
         difference.Output.Split('\n').Should().Contain(line => line.StartsWith("+ {\"collection\":{\"name\":\"c2\"", StringComparison.Ordinal))
-            .And.NotContain(line => line.Contains("\"name\":\"c0\"", StringComparison.Ordinal), "it was there before");
+            .And.NotContain(line => line.Contains("\"name\":\"c0\"", StringComparison.Ordinal), "c0 already existed at the earlier index");
     }
 
     [Fact]
@@ -92,9 +92,9 @@ public sealed class OfflineTests
         var late = await DriverProgram.RunAsync("inspect", directory, "999999999");
 
         early.Code.Should().Be(3);
-        early.Error.Should().Contain("the state at index 1 is no longer available: the oldest one is at index");
+        early.Error.Should().Contain("the state at index 1 is no longer available: the oldest state is at index");
         late.Code.Should().Be(3);
-        late.Error.Should().Contain("index 999999999 does not exist yet: the last one is");
+        late.Error.Should().Contain("index 999999999 does not exist yet: the last index is");
     }
 
     [Fact]
@@ -102,7 +102,7 @@ public sealed class OfflineTests
     public async Task Salvage_OfASurvivingNode_WritesACompleteBackup()
     {
         await using var cluster = await ProcessCluster.StartAsync(3, "-unhealthy-after", "1h");
-        await FillAsync(cluster, collections: 2);
+        await CreateCollectionsAsync(cluster, collections: 2);
         await cluster.StateHashesAsync();
         foreach (var node in cluster.Nodes)
         {
@@ -112,19 +112,19 @@ public sealed class OfflineTests
         var directory = cluster.DataDirectoryOf(cluster.Nodes[2]);
         var backup = Path.Combine(directory, "..", "salvaged.jsonl");
 
-        var (asked, _, loss) = await DriverProgram.RunAsync("salvage", directory, backup);
+        var (unconfirmedCode, _, warning) = await DriverProgram.RunAsync("salvage", directory, backup);
         var isWritten = File.Exists(backup);
         var (code, _, error) = await DriverProgram.RunAsync("salvage", directory, backup, "--accept-loss");
         var again = await DriverProgram.RunAsync("salvage", directory, backup, "--accept-loss");
         var inspected = await DriverProgram.RunAsync("inspect", backup);
 
-        (asked, isWritten).Should().Be((2, false));
-        loss.Should().Contain("is lost for good").And.Contain("repeat the command with --accept-loss");
+        (unconfirmedCode, isWritten).Should().Be((2, false));
+        warning.Should().Contain("is lost for good").And.Contain("repeat the command with --accept-loss");
         code.Should().Be(0, error);
         error.Should().Contain("is lost for good");
-        var shown = JsonDocument.Parse(inspected.Output).RootElement;
-        shown.GetProperty("kind").GetString().Should().Be("backup");
-        shown.GetProperty("collections").GetInt32().Should().Be(2);
+        var report = JsonDocument.Parse(inspected.Output).RootElement;
+        report.GetProperty("kind").GetString().Should().Be("backup");
+        report.GetProperty("collections").GetInt32().Should().Be(2);
         again.Code.Should().Be(3, "an existing file is never overwritten");
     }
 
@@ -133,18 +133,18 @@ public sealed class OfflineTests
     {
         await using var cluster = await ProcessCluster.StartAsync(1);
         var directory = cluster.DataDirectoryOf(cluster.Nodes[0]);
-        var cut = Path.Combine(directory, "..", "cut.jsonl");
-        await File.WriteAllTextAsync(cut, "{\"version\":1");
+        var truncated = Path.Combine(directory, "..", "cut.jsonl");
+        await File.WriteAllTextAsync(truncated, "{\"version\":1");
 
         (await DriverProgram.RunAsync("inspect", directory)).Error.Should().Contain("is in use by process");
         (await DriverProgram.RunAsync("inspect", "/nowhere")).Error.Should().Contain("/nowhere does not exist");
-        (await DriverProgram.RunAsync("inspect", cut)).Code.Should().Be(3);
+        (await DriverProgram.RunAsync("inspect", truncated)).Code.Should().Be(3);
         (await DriverProgram.RunAsync("inspect", directory, "-5")).Error.Should().Contain("\"-5\" is not an index");
         (await DriverProgram.RunAsync("inspect")).Code.Should().Be(2);
     }
 
     // Returns the state after the first collection and after the last.
-    private static async Task<(JsonElement First, JsonElement Last)> FillAsync(ProcessCluster cluster, int collections)
+    private static async Task<(JsonElement First, JsonElement Last)> CreateCollectionsAsync(ProcessCluster cluster, int collections)
     {
         await cluster.EnrollWorkerAsync();
         JsonElement? first = null;
@@ -157,7 +157,7 @@ public sealed class OfflineTests
         return (first!.Value, await cluster.Nodes[0].StateAsync());
     }
 
-    private static Dictionary<string, DateTime> Fingerprint(string directory) => Directory
+    private static Dictionary<string, DateTime> LastWriteTimes(string directory) => Directory
         .EnumerateFiles(directory, "*", SearchOption.AllDirectories)
         .Where(file => !Path.GetFileName(file).StartsWith("lock", StringComparison.Ordinal))
         .ToDictionary(file => file, File.GetLastWriteTimeUtc);

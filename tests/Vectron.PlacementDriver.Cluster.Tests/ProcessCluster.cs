@@ -80,9 +80,9 @@ internal sealed class ProcessCluster : IAsyncDisposable
             var registered = await through.Client.RegisterWorkerAsync(
                 new RegisterWorkerRequest { GrpcAddress = "127.0.0.1:6201", RaftAddress = "127.0.0.1:7201" },
                 deadline: DateTime.UtcNow.AddSeconds(10));
-            var beat = await through.Client.HeartbeatAsync(
+            var heartbeat = await through.Client.HeartbeatAsync(
                 new HeartbeatRequest { WorkerId = registered.WorkerId }, deadline: DateTime.UtcNow.AddSeconds(10));
-            return beat.Ok;
+            return heartbeat.Ok;
         },
         () => $"a worker should be registered through node {through.NodeId}; it printed:\n{through.Output}");
 
@@ -101,7 +101,7 @@ internal sealed class ProcessCluster : IAsyncDisposable
                 {
                     await EnrollAsync(through);
                 }
-                catch (RpcException moved) when (moved.StatusCode == StatusCode.Unavailable)
+                catch (RpcException error) when (error.StatusCode == StatusCode.Unavailable)
                 {
                     // On a busy machine the leader may change. Writing continues under the next leader.
                 }
@@ -122,7 +122,7 @@ internal sealed class ProcessCluster : IAsyncDisposable
     /// Creates a process that has a node's addresses and data directory, but different initial members.
     /// Does not start it.
     /// </summary>
-    public DriverProcess ToldOtherwise(DriverProcess node, params IEnumerable<string> members) =>
+    public DriverProcess WithOtherInitialMembers(DriverProcess node, params IEnumerable<string> members) =>
         NewNode(node.NodeId, node.Addresses, members);
 
     /// <summary>Creates a new node that is configured to join the given nodes. Does not start it.</summary>
@@ -136,7 +136,7 @@ internal sealed class ProcessCluster : IAsyncDisposable
     /// <summary>
     /// Creates the two nodes that will grow this single-node cluster to three nodes. Does not start them.
     /// </summary>
-    public IReadOnlyList<DriverProcess> NewcomersToOne(params string[] extraArguments)
+    public IReadOnlyList<DriverProcess> CreateSecondAndThirdNodes(params string[] extraArguments)
     {
         var addresses = new[] { NewAddresses(), NewAddresses() };
         string[] initial = [$"{Nodes[0].NodeId}:{Nodes[0].Addresses.Raft}", $"2:{addresses[0].Raft}", $"3:{addresses[1].Raft}"];

@@ -18,16 +18,16 @@ public sealed class ReadmissionTests
         await wiped.KillAsync();
         Directory.Delete(cluster.DataDirectoryOf(wiped), recursive: true);
         wiped.Start();
-        var told = new System.Text.RegularExpressions.Regex($"readmit node {wiped.NodeId} with incarnation ([0-9a-f]{{32}})");
+        var readmitHint = new System.Text.RegularExpressions.Regex($"readmit node {wiped.NodeId} with incarnation ([0-9a-f]{{32}})");
         await Eventually.TrueAsync(
-            () => Task.FromResult(told.IsMatch(wiped.Output)),
+            () => Task.FromResult(readmitHint.IsMatch(wiped.Output)),
             () => $"the wiped node should say how to readmit it; it printed:\n{wiped.Output}");
-        var incarnation = told.Match(wiped.Output).Groups[1].Value;
+        var incarnation = readmitHint.Match(wiped.Output).Groups[1].Value;
 
         (await ReadmitAsync(other, wiped.NodeId, new string('0', 32))).Code.Should().Be(1, "no node has that incarnation");
         (await ReadmitAsync(other, wiped.NodeId, "nonsense")).Code.Should().Be(2);
-        var done = await ReadmitAsync(other, wiped.NodeId, incarnation);
-        done.Code.Should().Be(0, done.Output);
+        var readmitted = await ReadmitAsync(other, wiped.NodeId, incarnation);
+        readmitted.Code.Should().Be(0, readmitted.Output);
         await wiped.WaitUntilReadyAsync();
         var again = await ReadmitAsync(other, wiped.NodeId, incarnation);
         again.Code.Should().Be(0, again.Output);
@@ -44,7 +44,7 @@ public sealed class ReadmissionTests
     }
 
     [Fact]
-    public async Task Wiped_WithEveryOtherNodeServing_IsReadmittedWithoutAnOperator()
+    public async Task WipedNode_WhileAllOthersServe_IsReadmittedAutomatically()
     {
         await using var cluster = await ProcessCluster.StartAsync(3);
         var leader = await cluster.LeaderAsync();

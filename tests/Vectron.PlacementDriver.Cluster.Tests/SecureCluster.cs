@@ -11,7 +11,7 @@ internal sealed class SecureCluster : IAsyncDisposable
 
     private SecureCluster(IReadOnlyDictionary<ulong, string> names, string logLevel)
     {
-        var anna = Authority.Sign("vectron://7/operator/anna");
+        var operatorCertificate = Authority.Sign("vectron://7/operator/anna");
         Authority.Issue("anna", "vectron://7/operator/anna");
         Authority.Write("tokens", $"operator tom {Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Token)))}\n");
         Authority.Write("token", Token + "\n");
@@ -33,7 +33,7 @@ internal sealed class SecureCluster : IAsyncDisposable
                     "-http-addr", node.Value.Http, "-tls-cert", certificate, "-tls-key", key, "-tls-ca", Authority.File,
                     "-auth-tokens", Path.Combine(Authority.Directory, "tokens"), "-log-level", logLevel, "-log-format", "text",
                 ],
-                secure: () => Authority.Handler(anna));
+                secure: () => Authority.Handler(operatorCertificate));
         })];
     }
 

@@ -18,7 +18,7 @@ public sealed class SecureClusterTests
 
         await FluentActions.Awaiting(() => cluster.Nodes[0].Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 }).ResponseAsync)
             .Should().ThrowAsync<RpcException>().Where(failure => failure.StatusCode == StatusCode.FailedPrecondition);
-        await AskWithTokensAsync(cluster);
+        await CallWithTokensAsync(cluster);
         var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
         // The nodes report their certificate expiry to each other. Retry, because a node that answers slowly is
         // omitted.
@@ -27,17 +27,17 @@ public sealed class SecureClusterTests
             status => status.Nodes.Count(node => node.CertificateEndUnixMs > now) == 3);
         var leader = await LeaderAsync(cluster, cluster.Nodes[0]);
         await leader.KillAsync();
-        var left = cluster.Nodes.First(node => node != leader);
+        var survivor = cluster.Nodes.First(node => node != leader);
         await Eventually.TrueAsync(
-            async () => (await LeaderAsync(cluster, left)).IsRunning, () => "another node should lead");
+            async () => (await LeaderAsync(cluster, survivor)).IsRunning, () => "another node should lead");
 
         // The audit log records the operator's refused call, with the caller, the method and the outcome.
-        Says(cluster.Nodes[0], "Audit: operator/anna from ");
-        Says(
+        AssertLogged(cluster.Nodes[0], "Audit: operator/anna from ");
+        AssertLogged(
             cluster.Nodes[0],
             "called /vectron.placementdriver.v1.PlacementService/CreateCollection { \"name\": \"docs\", \"dimension\": 4 }: FailedPrecondition");
-        Says(cluster.Nodes[0], "Audit: operator/tom from ");
-        Says(cluster.Nodes[0], "Rebalance from 127.0.0.1 was refused: the bearer token is not known to this node");
+        AssertLogged(cluster.Nodes[0], "Audit: operator/tom from ");
+        AssertLogged(cluster.Nodes[0], "Rebalance from 127.0.0.1 was refused: the bearer token is not known to this node");
         foreach (var node in cluster.Nodes)
         {
             foreach (var secret in Secrets(cluster))
@@ -56,13 +56,13 @@ public sealed class SecureClusterTests
         var (one, three) = (cluster.Nodes[0], cluster.Nodes[2]);
         (DriverProcess Node, string Text)[] wanted =
         [
-            (one, "of cluster 8; this is cluster 7"),
-            (three, "of cluster 7; this is cluster 8"),
+            (one, "in cluster 8, but this is cluster 7"),
+            (three, "in cluster 7, but this is cluster 8"),
             (one, "A connection to -raft-addr from 127.0.0.1 was refused: the certificate 'CN=vectron test'"),
             (one, "The server at the address of node 3 was refused: the certificate 'CN=vectron test'"),
         ];
         await Eventually.TrueAsync(
-            () => Task.FromResult(wanted.All(says => says.Node.Output.Contains(says.Text, StringComparison.Ordinal))),
+            () => Task.FromResult(wanted.All(expectation => expectation.Node.Output.Contains(expectation.Text, StringComparison.Ordinal))),
             () => $"both should say why; node 1 printed:\n{one.Output}\nnode 3 printed:\n{three.Output}");
     }
 
@@ -74,24 +74,24 @@ public sealed class SecureClusterTests
         var authority = cluster.Authority;
         var node = cluster.Nodes[0];
         string[] trust = ["-cluster-id", "7", "-tls-ca", authority.File];
-        string[] whole =
+        string[] withCertificate =
         [
             .. trust, "-tls-cert", Path.Combine(authority.Directory, "anna.pem"), "-tls-key", Path.Combine(authority.Directory, "anna.key"),
         ];
         string[] readmit = ["readmit", "-grpc-addr", node.Addresses.Grpc];
-        string[] nobody = ["2", new string('0', 32)];
+        string[] unknownIncarnation = ["2", new string('0', 32)];
 
-        (await RunAsync(["healthcheck", "-http-addr", node.Addresses.Http, .. whole])).Should().Be((0, "ready\n"));
-        (await RunAsync([.. readmit, .. whole, .. nobody])).Output.Should().Contain("runs with incarnation");
-        (await RunAsync([.. readmit, .. trust, "-token-file", Path.Combine(authority.Directory, "token"), .. nobody]))
+        (await RunAsync(["healthcheck", "-http-addr", node.Addresses.Http, .. withCertificate])).Should().Be((0, "ready\n"));
+        (await RunAsync([.. readmit, .. withCertificate, .. unknownIncarnation])).Output.Should().Contain("runs with incarnation");
+        (await RunAsync([.. readmit, .. trust, "-token-file", Path.Combine(authority.Directory, "token"), .. unknownIncarnation]))
             .Output.Should().Contain("runs with incarnation");
-        (await RunAsync([.. readmit, .. trust, .. nobody])).Output.Should().Contain("neither a client certificate nor a bearer token");
-        (await RunAsync([.. readmit, "-cluster-id", "8", "-tls-ca", authority.File, .. nobody])).Output.Should().Contain(
+        (await RunAsync([.. readmit, .. trust, .. unknownIncarnation])).Output.Should().Contain("neither a client certificate nor a bearer token");
+        (await RunAsync([.. readmit, "-cluster-id", "8", "-tls-ca", authority.File, .. unknownIncarnation])).Output.Should().Contain(
             "the server is not a node of this cluster");
-        (await RunAsync([.. readmit, "-token-file", "x", .. nobody])).Code.Should().Be(2);
+        (await RunAsync([.. readmit, "-token-file", "x", .. unknownIncarnation])).Code.Should().Be(2);
     }
 
-    private static async Task AskWithTokensAsync(SecureCluster cluster)
+    private static async Task CallWithTokensAsync(SecureCluster cluster)
     {
         foreach (var (token, expected) in new[] { (cluster.Token, StatusCode.OK), ("wrong-" + cluster.Token, StatusCode.Unauthenticated) })
         {
@@ -115,7 +115,7 @@ public sealed class SecureClusterTests
         }
     }
 
-    private static void Says(DriverProcess node, string text) =>
+    private static void AssertLogged(DriverProcess node, string text) =>
         node.Output.Contains(text, StringComparison.Ordinal).Should().BeTrue($"node {node.NodeId} should log: {text}");
 
     // Tokens and the base64 lines of the private keys.

@@ -12,12 +12,12 @@ public sealed class SnapshotTests
     {
         await using var cluster = await ProcessCluster.StartAsync(3, "-snapshot-interval", "2000");
         await cluster.EnrollWorkerAsync();
-        var late = cluster.Nodes.First(node => node.NodeId != 1);
-        await late.KillAsync();
+        var lagging = cluster.Nodes.First(node => node.NodeId != 1);
+        await lagging.KillAsync();
 
         await ProcessCluster.WriteUntilAsync(cluster.Nodes[0], Entries);
-        late.Start();
-        await late.WaitUntilReadyAsync();
+        lagging.Start();
+        await lagging.WaitUntilReadyAsync();
         var hashes = await cluster.StateHashesAsync();
         hashes.Distinct().Should().ContainSingle("a late follower catches up from a snapshot");
 

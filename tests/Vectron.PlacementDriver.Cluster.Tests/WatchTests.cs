@@ -18,7 +18,7 @@ public sealed class WatchTests
     private const int SnapshotInterval = 100;
     private const int ChangesBetweenFaults = 10;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan CallTimeLimit = TimeSpan.FromSeconds(60);
 
     [Fact]
     public async Task Watch_UnderKillPauseAndCompaction_NeverMissesRepeatsOrReorders()
@@ -34,18 +34,18 @@ public sealed class WatchTests
         var acknowledged = new ConcurrentQueue<string>();
         var writing = WriteAsync(client, acknowledged, end.Token);
 
-        await AllSeeChangesAsync();
+        await WaitForChangesAsync();
         var first = await cluster.LeaderAsync();
         var follower = cluster.Nodes.First(node => node != first);
         follower.Signal(Signals.Stop);
-        await GrowsAsync(() => acknowledged.Count, SnapshotInterval, "writes should continue while a node is paused");
+        await WaitForIncreaseAsync(() => acknowledged.Count, SnapshotInterval, "writes should continue while a node is paused");
         follower.Signal(Signals.Continue);
         var leader = await cluster.LeaderAsync();
         await leader.KillAsync();
-        await GrowsAsync(() => acknowledged.Count, SnapshotInterval, "writes should go on under a new leader");
+        await WaitForIncreaseAsync(() => acknowledged.Count, SnapshotInterval, "writes should go on under a new leader");
         leader.Start();
         await cluster.WaitUntilReadyAsync();
-        await AllSeeChangesAsync();
+        await WaitForChangesAsync();
         await end.CancelAsync();
 
         await writing;
@@ -53,29 +53,29 @@ public sealed class WatchTests
         CompareByRevision(watchers);
 
         // A client of any node must see every acknowledged write.
-        using var patience = new CancellationTokenSource(Patience);
-        var now = await client.GetPictureAsync(new WatchRequest(), null, patience.Token);
-        now.Collections.Keys.Should().Contain(acknowledged);
+        using var timeout = new CancellationTokenSource(CallTimeLimit);
+        var finalPicture = await client.GetPictureAsync(new WatchRequest(), null, timeout.Token);
+        finalPicture.Collections.Keys.Should().Contain(acknowledged);
         foreach (var each in clients)
         {
-            (await each.GetPictureAsync(new WatchRequest(), null, patience.Token)).Collections.Keys
+            (await each.GetPictureAsync(new WatchRequest(), null, timeout.Token)).Collections.Keys
                 .Should().Contain(acknowledged, "a picture must include every write that was acknowledged before the request");
             await each.DisposeAsync();
         }
 
-        Task AllSeeChangesAsync() => Task.WhenAll(
-            watchers.Select(watcher => GrowsAsync(() => watcher.Changes, ChangesBetweenFaults, "every watcher should get changes")));
+        Task WaitForChangesAsync() => Task.WhenAll(
+            watchers.Select(watcher => WaitForIncreaseAsync(() => watcher.Changes, ChangesBetweenFaults, "every watcher should get changes")));
 
         // The writer and the watchers finish early only if they fail, so report that failure immediately.
-        async Task GrowsAsync(Func<int> count, int by, string because)
+        async Task WaitForIncreaseAsync(Func<int> count, int increase, string because)
         {
-            var goal = count() + by;
+            var goal = count() + increase;
             await await Task.WhenAny([Eventually.TrueAsync(() => Task.FromResult(count() >= goal), () => because), writing, .. watching]);
         }
     }
 
     [Fact]
-    public async Task Routes_OfACache_MatchTheDriversAnswers()
+    public async Task RouteCache_MatchesTheDriversAnswers()
     {
         await using var cluster = await ProcessCluster.StartAsync(1, "-shards-per-collection", "8");
         await cluster.EnrollWorkerAsync();
@@ -131,7 +131,7 @@ public sealed class WatchTests
         {
             if (!states.TryAdd(revision, state))
             {
-                states[revision].Should().Be(state, "at revision {0} there is one state", revision);
+                states[revision].Should().Be(state, "all watchers must see the same state at revision {0}", revision);
                 compared++;
             }
         }

@@ -29,13 +29,13 @@ public sealed class PlacementStateMachineTests
     [Fact]
     public void Apply_ClockRunsBackwards_KeepsTheLatestTime()
     {
-        var high = cluster.Current.ClockUnixMs;
+        var latestUnixMs = cluster.Current.ClockUnixMs;
         cluster.UnixMs = 5;
 
         cluster.Beat(1);
 
-        cluster.Current.ClockUnixMs.Should().Be(high);
-        cluster.Worker(1).LastHeartbeatUnixMs.Should().Be(high);
+        cluster.Current.ClockUnixMs.Should().Be(latestUnixMs);
+        cluster.Worker(1).LastHeartbeatUnixMs.Should().Be(latestUnixMs);
     }
 
     [Theory]

@@ -92,11 +92,11 @@ internal sealed class TestCluster
     {
         foreach (var id in Current.Workers.Keys)
         {
-            var held = Worker(id).Shards.Select(Shard).ToArray();
+            var hostedShards = Worker(id).Shards.Select(Shard).ToArray();
             Do(Heartbeat(id) with
             {
-                RunningShards = [.. held.Select(shard => shard.Id)],
-                Leaders = [.. held.Select(shard => new ShardLeaderReport(shard.Id, shard.Replicas[0]))],
+                RunningShards = [.. hostedShards.Select(shard => shard.Id)],
+                Leaders = [.. hostedShards.Select(shard => new ShardLeaderReport(shard.Id, shard.Replicas[0]))],
             });
         }
     }

@@ -57,17 +57,17 @@ public static class FuzzTargets
         new("outcomes", () => StateTargets.Golden("outcomes-v1*"), StateTargets.ReadOutcomes),
         new("snapshot", () => StateTargets.Golden("snapshot-v1*"), StateTargets.ReadSnapshot),
         new("backup", () => StateTargets.Golden("snapshot-v1*"), StateTargets.RestoreBackup),
-        new("members", () => [Body(Members())], ReadMembers),
+        new("members", () => [WithoutHeaderLine(Members())], ReadMembers),
         new("snapshot-header", () => [SnapshotFileHeader.For(7, 2, 100, new string('a', 64)).Encode()], ReadSnapshotHeader),
         new("log-seal", () => [Seal()], ReadSeal),
         new("settings", () => [Encoding.UTF8.GetBytes("""{"PlacementDriver":{"NodeId":"2","InitialMembers":"1:a:1,2:b:2,3:[::1]:3","UnhealthyAfter":"1h30m","GrpcAddr":"localhost:6001","MaxQueue":5}}""")], ReadSettings),
         new("tokens", () => [Encoding.UTF8.GetBytes($"# who\nworker w1 {new string('a', 64)}\noperator op {new string('0', 64)}\n")], ReadTokens),
-        new("requests", () => Numbered(Requests), ReadRequest),
-        new("peer-messages", () => Numbered(PeerMessages), ReadPeerMessage),
+        new("requests", () => WithTypeByte(Requests), ReadRequest),
+        new("peer-messages", () => WithTypeByte(PeerMessages), ReadPeerMessage),
     ];
 
     // The first byte selects the message type.
-    private static byte[][] Numbered(IMessage[] messages) => [.. messages.Select((message, i) => (byte[])[(byte)i, .. message.ToByteArray()])];
+    private static byte[][] WithTypeByte(IMessage[] messages) => [.. messages.Select((message, i) => (byte[])[(byte)i, .. message.ToByteArray()])];
 
     private static byte[] Members()
     {
@@ -77,7 +77,7 @@ public static class FuzzTargets
         return bytes.ToArray();
     }
 
-    private static byte[] Body(byte[] file) => file[(Array.IndexOf(file, (byte)'\n') + 1)..];
+    private static byte[] WithoutHeaderLine(byte[] file) => file[(Array.IndexOf(file, (byte)'\n') + 1)..];
 
     private static byte[] Seal()
     {
@@ -99,15 +99,15 @@ public static class FuzzTargets
         }
 
         record.Encode(bytes);
-        var again = LogSealRecord.Decode(bytes)!;
-        if (again with { Vote = record.Vote } != record || !again.Vote.Span.SequenceEqual(record.Vote.Span))
+        var decoded = LogSealRecord.Decode(bytes)!;
+        if (decoded with { Vote = record.Vote } != record || !decoded.Vote.Span.SequenceEqual(record.Vote.Span))
         {
             throw new InvalidOperationException("the seal changed in a round trip");
         }
     }
 
     // Fixes the checksum, so that the fuzzer reaches the parser.
-    private static void ReadMembers(byte[] body) => Refusable<DataDirectoryException>(() =>
+    private static void ReadMembers(byte[] body) => IgnoreRefusal<DataDirectoryException>(() =>
     {
         var heading = $"vectron-members 1 {Convert.ToHexStringLower(SHA256.HashData(body))}\n";
         var list = MemberConfiguration.Decode([.. Encoding.ASCII.GetBytes(heading), .. body], "the list");
@@ -115,7 +115,7 @@ public static class FuzzTargets
     });
 
     private static void ReadSnapshotHeader(byte[] bytes) =>
-        Refusable<DataDirectoryException>(() => _ = SnapshotFileHeader.Decode(bytes, "the snapshot"));
+        IgnoreRefusal<DataDirectoryException>(() => _ = SnapshotFileHeader.Decode(bytes, "the snapshot"));
 
     private static void ReadSettings(byte[] json)
     {
@@ -136,7 +136,7 @@ public static class FuzzTargets
     }
 
     private static void ReadTokens(byte[] text) =>
-        Refusable<CredentialException>(() => _ = TokenList.Parse("tokens", Encoding.UTF8.GetString(text)));
+        IgnoreRefusal<CredentialException>(() => _ = TokenList.Parse("tokens", Encoding.UTF8.GetString(text)));
 
     private static void ReadRequest(byte[] bytes)
     {
@@ -146,7 +146,7 @@ public static class FuzzTargets
         }
 
         Command? command = null;
-        RefusableMessage(() => command = (bytes[0] % Requests.Length) switch
+        IgnoreInvalidMessage(() => command = (bytes[0] % Requests.Length) switch
         {
             0 => WorkerRequests.ToCommand(RegisterWorkerRequest.Parser.ParseFrom(bytes, 1, bytes.Length - 1)),
             1 => WorkerRequests.ToCommand(HeartbeatRequest.Parser.ParseFrom(bytes, 1, bytes.Length - 1)),
@@ -165,7 +165,7 @@ public static class FuzzTargets
     {
         if (bytes.Length > 0)
         {
-            RefusableMessage(() =>
+            IgnoreInvalidMessage(() =>
             {
                 switch (bytes[0] % PeerMessages.Length)
                 {
@@ -183,7 +183,7 @@ public static class FuzzTargets
         }
     }
 
-    private static void RefusableMessage(Action read)
+    private static void IgnoreInvalidMessage(Action read)
     {
         try
         {
@@ -195,7 +195,7 @@ public static class FuzzTargets
         }
     }
 
-    private static void Refusable<TRefusal>(Action read)
+    private static void IgnoreRefusal<TRefusal>(Action read)
         where TRefusal : Exception
     {
         try

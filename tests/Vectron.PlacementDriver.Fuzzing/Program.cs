@@ -38,4 +38,4 @@ switch (args)
 }
 
 static FuzzTarget Find(string name) => FuzzTargets.All.SingleOrDefault(target => target.Name == name)
-    ?? throw new ArgumentException($"there is no target {name}: {string.Join(", ", FuzzTargets.All.Select(target => target.Name))}");
+    ?? throw new ArgumentException($"there is no target {name}; use one of: {string.Join(", ", FuzzTargets.All.Select(target => target.Name))}");

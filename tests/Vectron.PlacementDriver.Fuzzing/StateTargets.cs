@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Fuzzing;
 /// <summary>Fuzz targets for the state machine's inputs and outputs.</summary>
 internal static class StateTargets
 {
-    private static readonly PlacementSnapshot Rich = SnapshotCodec.Read(new MemoryStream(Golden("snapshot-v1*")[0]));
+    private static readonly PlacementSnapshot GoldenState = SnapshotCodec.Read(new MemoryStream(Golden("snapshot-v1*")[0]));
 
     /// <summary>Reads the golden files that match a pattern.</summary>
     public static IReadOnlyList<byte[]> Golden(string pattern) =>
@@ -24,7 +24,7 @@ internal static class StateTargets
     {
         if (Read(() => CommandBatchCodec.Read(new ReadOnlySequence<byte>(bytes))) is { } batch)
         {
-            Apply(Rich, batch);
+            Apply(GoldenState, batch);
         }
     }
 
@@ -52,9 +52,9 @@ internal static class StateTargets
     public static void ReadSnapshot(byte[] bytes)
     {
         _ = Read(() => SnapshotCodec.Read(new MemoryStream(bytes)));
-        if (Read(() => SnapshotCodec.Read(new MemoryStream(Mend(bytes)))) is { } state)
+        if (Read(() => SnapshotCodec.Read(new MemoryStream(FixChecksum(bytes)))) is { } state)
         {
-            RequireSameAfterWriting(state);
+            RequireRoundTrip(state);
         }
     }
 
@@ -66,17 +66,17 @@ internal static class StateTargets
         using var packed = new MemoryStream();
         using (var gzip = new GZipStream(packed, CompressionLevel.Fastest, leaveOpen: true))
         {
-            gzip.Write(Mend(bytes));
+            gzip.Write(FixChecksum(bytes));
         }
 
         var data = packed.ToArray();
         var machine = new PlacementStateMachine();
         _ = Carry(machine, new InitializeCluster(new ClusterIdentity(1, new string('1', 32)), new ClusterSettings()));
-        var begun = Carry(machine, new BeginRestore("fuzz"));
-        _ = Carry(machine, new AddRestorePart(begun.Id, 0, [.. data]));
-        if (Carry(machine, new FinishRestore(begun.Id, 1, Convert.ToHexStringLower(SHA256.HashData(data)))).IsAccepted)
+        var restore = Carry(machine, new BeginRestore("fuzz"));
+        _ = Carry(machine, new AddRestorePart(restore.Id, 0, [.. data]));
+        if (Carry(machine, new FinishRestore(restore.Id, 1, Convert.ToHexStringLower(SHA256.HashData(data)))).IsAccepted)
         {
-            RequireSameAfterWriting(machine.Current);
+            RequireRoundTrip(machine.Current);
         }
     }
 
@@ -84,8 +84,8 @@ internal static class StateTargets
     public static void CarryOut(Command command)
     {
         var entry = new ArrayBufferWriter<byte>();
-        CommandBatchCodec.Write(new CommandBatch(Rich.ClockUnixMs + 1, [new Proposal(Guid.Empty, command)]), FeatureLevels.First, entry);
-        Apply(Rich, CommandBatchCodec.Read(new ReadOnlySequence<byte>(entry.WrittenMemory)));
+        CommandBatchCodec.Write(new CommandBatch(GoldenState.ClockUnixMs + 1, [new Proposal(Guid.Empty, command)]), FeatureLevels.First, entry);
+        Apply(GoldenState, CommandBatchCodec.Read(new ReadOnlySequence<byte>(entry.WrittenMemory)));
     }
 
     private static CommandOutcome Carry(PlacementStateMachine machine, Command command) =>
@@ -97,11 +97,11 @@ internal static class StateTargets
         machine.Restore(state);
         if (machine.Apply(batch, state.AppliedIndex + 1).Any(outcome => outcome.IsAccepted))
         {
-            RequireSameAfterWriting(machine.Current);
+            RequireRoundTrip(machine.Current);
         }
     }
 
-    private static void RequireSameAfterWriting(PlacementSnapshot state)
+    private static void RequireRoundTrip(PlacementSnapshot state)
     {
         using var written = new MemoryStream();
         SnapshotCodec.Write(state, written);
@@ -112,7 +112,7 @@ internal static class StateTargets
         }
     }
 
-    private static byte[] Mend(byte[] bytes)
+    private static byte[] FixChecksum(byte[] bytes)
     {
         var end = bytes.AsSpan().LastIndexOf("{\"end\""u8);
         var before = bytes.AsSpan(0, end < 0 ? bytes.Length : end);

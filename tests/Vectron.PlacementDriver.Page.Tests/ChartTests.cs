@@ -16,7 +16,7 @@ public sealed class ChartTests(Browser browser)
         await using var scene = await PageScene.OpenAsync(browser, time: time);
         for (var second = 0; second < 200; second++)
         {
-            Change(scene, changes: 5, seconds: 1);
+            AdvanceRevision(scene, changes: 5, seconds: 1);
         }
 
         await scene.GoAsync("overview");
@@ -37,8 +37,8 @@ public sealed class ChartTests(Browser browser)
     {
         Browser.Require();
         await using var scene = await PageScene.OpenAsync(browser, time: time);
-        Change(scene, changes: 1_000_000, seconds: 1);
-        Change(scene, changes: 300, seconds: 3);
+        AdvanceRevision(scene, changes: 1_000_000, seconds: 1);
+        AdvanceRevision(scene, changes: 300, seconds: 3);
 
         await scene.GoAsync("overview");
 
@@ -70,7 +70,7 @@ public sealed class ChartTests(Browser browser)
     private static Task<double[]> RatesAsync(PageScene scene) =>
         scene.Page.EvaluateAsync<double[]>("async () => (await import('./store.js')).store.samples.map(sample => sample.rate)");
 
-    private void Change(PageScene scene, int changes, int seconds)
+    private void AdvanceRevision(PageScene scene, int changes, int seconds)
     {
         var now = scene.Replica.Current;
         scene.Replica.Restore(now with { Revision = now.Revision + changes });

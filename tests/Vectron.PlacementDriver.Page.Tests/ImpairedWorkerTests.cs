@@ -18,7 +18,7 @@ public sealed class ImpairedWorkerTests(Browser browser)
 
         scene.Replica.Carry(new MarkHungReplicas([new HungReplicas(2, [shard])]));
 
-        await ExpectAsync(scene, "impaired", "is impaired: it sends heartbeats, but does not serve");
+        await ShouldBeFlaggedAsync(scene, "impaired", "is impaired: it sends heartbeats, but does not serve");
     }
 
     [SkippableFact]
@@ -29,7 +29,7 @@ public sealed class ImpairedWorkerTests(Browser browser)
 
         await scene.Server.Placement.HeartbeatAsync(new HeartbeatRequest { WorkerId = "2", RunningShards = { 9_999 } });
 
-        await ExpectAsync(scene, "impaired", "so it gets empty lists");
+        await ShouldBeFlaggedAsync(scene, "impaired", "so it gets empty lists");
     }
 
     /// <summary>Uses a search-only worker, because its assignment list contains every shard in the cluster.</summary>
@@ -52,10 +52,10 @@ public sealed class ImpairedWorkerTests(Browser browser)
             await scene.Server.Placement.CreateCollectionAsync(new CreateCollectionRequest { Name = $"large-{i}", Dimension = 4 });
         }
 
-        await ExpectAsync(scene, "search:9090", "is longer than the 4 MiB");
+        await ShouldBeFlaggedAsync(scene, "search:9090", "is longer than the 4 MiB");
     }
 
-    private static async Task ExpectAsync(PageScene scene, string row, string problem)
+    private static async Task ShouldBeFlaggedAsync(PageScene scene, string row, string problem)
     {
         await scene.GoAsync("workers");
         await Assertions.Expect(scene.Page.Locator(".row", new() { HasText = row })).ToHaveCountAsync(1);

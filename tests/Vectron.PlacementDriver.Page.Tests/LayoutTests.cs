@@ -24,7 +24,7 @@ public sealed class LayoutTests(Browser browser, StillScenes scenes) : IClassFix
         var sentence = scene.Page.Locator(".row [title]").Last;
         await sentence.EvaluateAsync("e => e.textContent = 'the leader, worker 30000, has yet to report worker 29999 as a member at epoch 1048577'");
 
-        (await IsCutAsync(sentence)).Should().BeFalse();
+        (await IsCutOffAsync(sentence)).Should().BeFalse();
     }
 
     [SkippableFact]
@@ -44,7 +44,7 @@ public sealed class LayoutTests(Browser browser, StillScenes scenes) : IClassFix
         await Assertions.Expect(scene.Page.GetByRole(AriaRole.Dialog)).ToContainTextAsync("As of revision");
 
         await Assertions.Expect(scene.Page.Locator("#shard-1 small")).ToHaveTextAsync("10 11 12");
-        (await IsCutAsync(scene.Page.Locator("#shard-1"))).Should().BeFalse();
+        (await IsCutOffAsync(scene.Page.Locator("#shard-1"))).Should().BeFalse();
     }
 
     [SkippableTheory]
@@ -56,13 +56,13 @@ public sealed class LayoutTests(Browser browser, StillScenes scenes) : IClassFix
         await scene.GoAsync(view);
 
         // Allow 16 px for the search field's clear button.
-        var cut = await scene.Page.EvaluateAsync<string[]>(
+        var cutOffPlaceholders = await scene.Page.EvaluateAsync<string[]>(
             "() => [...document.querySelectorAll('input[placeholder]')].filter(input => { const style = getComputedStyle(input);" +
             " const pen = document.createElement('canvas').getContext('2d'); pen.font = style.font;" +
             " return pen.measureText(input.placeholder).width + 16 > input.clientWidth - parseFloat(style.paddingLeft) - parseFloat(style.paddingRight); })" +
             ".map(input => input.placeholder)");
 
-        cut.Should().BeEmpty();
+        cutOffPlaceholders.Should().BeEmpty();
     }
 
     [SkippableFact]
@@ -73,10 +73,10 @@ public sealed class LayoutTests(Browser browser, StillScenes scenes) : IClassFix
         await scene.GoAsync("overview");
         await Assertions.Expect(scene.Page.Locator(".node")).ToHaveCountAsync(1);
 
-        var free = await scene.Page.Locator(".nodes").EvaluateAsync<double>(
+        var unusedWidth = await scene.Page.Locator(".nodes").EvaluateAsync<double>(
             "nodes => nodes.getBoundingClientRect().right - nodes.lastElementChild.getBoundingClientRect().right");
 
-        free.Should().BeLessThan(1);
+        unusedWidth.Should().BeLessThan(1);
     }
 
     [SkippableTheory]
@@ -97,7 +97,7 @@ public sealed class LayoutTests(Browser browser, StillScenes scenes) : IClassFix
     }
 
     // Whether the text overflows its element.
-    private static Task<bool> IsCutAsync(ILocator element) => element.EvaluateAsync<bool>(
+    private static Task<bool> IsCutOffAsync(ILocator element) => element.EvaluateAsync<bool>(
         "shows => { const box = shows.getBoundingClientRect(); const parts = [...shows.querySelectorAll('b, small')];" +
         " return (parts.length ? parts : [shows]).some(part => { const text = document.createRange(); text.selectNodeContents(part); const of = text.getBoundingClientRect();" +
         " return of.left < box.left - 1 || of.right > box.right + 1 || of.bottom > box.bottom + 1; }); }");

@@ -108,16 +108,16 @@ internal sealed class PageScene : IAsyncDisposable
             await Server.Placement.CreateCollectionAsync(new CreateCollectionRequest { Name = $"collection-{i:000}", Dimension = 128 });
         }
 
-        await LeadAsync();
+        await ReportLeadersAsync();
     }
 
     // Reports the first replica of each shard as its leader.
-    private async Task LeadAsync()
+    private async Task ReportLeadersAsync()
     {
-        var leads = Replica.Current.Shards.Values.ToLookup(shard => shard.Replicas[0], shard => shard.Id);
+        var shardsByLeader = Replica.Current.Shards.Values.ToLookup(shard => shard.Replicas[0], shard => shard.Id);
         foreach (var worker in Replica.Current.Workers.Values)
         {
-            var beat = new HeartbeatRequest
+            var heartbeat = new HeartbeatRequest
             {
                 WorkerId = $"{worker.Id}",
                 CpuUsagePercent = 10 + (worker.Id % 80),
@@ -126,9 +126,9 @@ internal sealed class PageScene : IAsyncDisposable
                 QueriesPerSecond = 12,
                 VectorCount = 1000 * (long)worker.Id,
             };
-            beat.RunningShards.Add(worker.Shards);
-            beat.ShardLeaderInfo.Add(leads[worker.Id].Select(shard => new ShardLeaderInfo { ShardId = shard, LeaderId = worker.Id }));
-            await Server.Placement.HeartbeatAsync(beat);
+            heartbeat.RunningShards.Add(worker.Shards);
+            heartbeat.ShardLeaderInfo.Add(shardsByLeader[worker.Id].Select(shard => new ShardLeaderInfo { ShardId = shard, LeaderId = worker.Id }));
+            await Server.Placement.HeartbeatAsync(heartbeat);
         }
     }
 }

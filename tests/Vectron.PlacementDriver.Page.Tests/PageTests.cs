@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Page.Tests;
 [Collection(Browser.Collection)]
 public sealed class PageTests(Browser browser, StillScenes scenes, ITestOutputHelper output) : IClassFixture<StillScenes>
 {
-    private const int Phone = 390;
+    private const int PhoneWidth = 390;
 
     public static TheoryData<string> Views => ["overview", "shards", "moves", "workers", "collections", "nodes", "activity"];
 
@@ -81,15 +81,15 @@ public sealed class PageTests(Browser browser, StillScenes scenes, ITestOutputHe
         Browser.Require();
         await using var scene = await PageScene.OpenAsync(browser);
         var shard = scene.Replica.Current.Shards[5];
-        var elsewhere = scene.Replica.Current.Workers.Keys.First(worker => !shard.Replicas.Contains(worker));
+        var nonMemberId = scene.Replica.Current.Workers.Keys.First(worker => !shard.Replicas.Contains(worker));
         await scene.GoAsync("shards/5");
         var dialog = scene.Page.GetByRole(AriaRole.Dialog);
 
-        await dialog.GetByLabel("Worker").FillAsync($"{elsewhere}");
+        await dialog.GetByLabel("Worker").FillAsync($"{nonMemberId}");
         await dialog.GetByLabel("Worker").PressAsync("Enter");
 
         await Assertions.Expect(dialog.Locator("table").Last).ToContainTextAsync("Decider");
-        await Assertions.Expect(dialog).ToContainTextAsync($"orker {elsewhere}");
+        await Assertions.Expect(dialog).ToContainTextAsync($"orker {nonMemberId}");
 
         await dialog.GetByLabel("Worker").FillAsync("99");
         await dialog.GetByLabel("Worker").PressAsync("Enter");
@@ -103,7 +103,7 @@ public sealed class PageTests(Browser browser, StillScenes scenes, ITestOutputHe
         Browser.Require();
         await using var scene = await PageScene.OpenAsync(browser);
         await scene.GoAsync("moves");
-        await Assertions.Expect(scene.Page.GetByText("Nothing moves and nothing has to.")).ToBeVisibleAsync();
+        await Assertions.Expect(scene.Page.GetByText("No moves are in progress or needed.")).ToBeVisibleAsync();
 
         await scene.Server.Placement.DrainWorkerAsync(new DrainWorkerRequest { WorkerId = "1" });
         // Start the moves explicitly. A new leader would wait for one heartbeat timeout first.
@@ -207,10 +207,10 @@ public sealed class PageTests(Browser browser, StillScenes scenes, ITestOutputHe
     public async Task View_OnAPhone_NeedsNoSidewaysScrolling(string view)
     {
         Browser.Require();
-        var scene = await scenes.OfAsync(Phone, height: 844);
+        var scene = await scenes.OfAsync(PhoneWidth, height: 844);
         await scene.GoAsync(view);
 
-        (await scene.Page.EvaluateAsync<int>("document.documentElement.scrollWidth")).Should().BeLessThanOrEqualTo(Phone);
+        (await scene.Page.EvaluateAsync<int>("document.documentElement.scrollWidth")).Should().BeLessThanOrEqualTo(PhoneWidth);
     }
 
     [SkippableFact]
@@ -254,10 +254,10 @@ public sealed class PageTests(Browser browser, StillScenes scenes, ITestOutputHe
         output.WriteLine($"to the list of 1,000 workers: {watch.ElapsedMilliseconds} ms");
         (await scene.Page.Locator(".row").CountAsync()).Should().BeLessThan(80);
 
-        var redraw = await scene.Page.EvaluateAsync<double>(
+        var rebuildMs = await scene.Page.EvaluateAsync<double>(
             "async () => { const { model } = await import('./model.js'); const { store } = await import('./store.js');" +
             " const began = performance.now(); for (let i = 0; i < 10; i++) { store.version++; model(); } return (performance.now() - began) / 10; }");
-        output.WriteLine($"rebuilding the model after a change: {redraw:0.0} ms");
+        output.WriteLine($"rebuilding the model after a change: {rebuildMs:0.0} ms");
     }
 
     private static ILocator Tile(PageScene scene, string title) => scene.Page.Locator(".tile", new() { HasText = title });

@@ -7,13 +7,13 @@ namespace Vectron.PlacementDriver.Replication.Tests;
 /// </summary>
 public sealed class SettableTimeProvider(DateTimeOffset start) : FakeTimeProvider(start)
 {
-    private TimeSpan ahead;
+    private TimeSpan wallClockOffset;
 
     /// <summary>Sets the wall clock ahead, or back.</summary>
-    public void SetWall(TimeSpan by) => ahead += by;
+    public void SetWall(TimeSpan by) => wallClockOffset += by;
 
     /// <inheritdoc/>
-    public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + ahead;
+    public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + wallClockOffset;
 
     /// <inheritdoc/>
     public override long GetTimestamp() => base.GetUtcNow().UtcTicks;

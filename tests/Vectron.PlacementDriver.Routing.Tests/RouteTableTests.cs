@@ -43,7 +43,7 @@ public sealed class RouteTableTests
     [Fact]
     public void Create_RangesThatDoNotCoverEveryKeyOnce_Throws()
     {
-        (ulong, KeyRange)[][] wrong =
+        (ulong, KeyRange)[][] invalidTables =
         [
             [],
             [(1, new KeyRange(1, ulong.MaxValue))],
@@ -53,7 +53,7 @@ public sealed class RouteTableTests
             [(1, new KeyRange(0, ulong.MaxValue)), (2, new KeyRange(0, ulong.MaxValue))],
         ];
 
-        foreach (var routes in wrong)
+        foreach (var routes in invalidTables)
         {
             FluentActions.Invoking(() => RouteTable.Create(routes)).Should().Throw<ArgumentException>();
         }

@@ -4,7 +4,7 @@ namespace Vectron.PlacementDriver.Testing;
 public static class Eventually
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(2);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(2);
 
     /// <summary>Waits until the condition is true.</summary>
     /// <exception cref="TimeoutException">The condition did not become true within 30 s.</exception>
@@ -15,10 +15,10 @@ public static class Eventually
         {
             if (timeout.IsCancellationRequested)
             {
-                throw new TimeoutException($"not true within {Limit.TotalSeconds} s");
+                throw new TimeoutException($"condition not met within {Limit.TotalSeconds} s");
             }
 
-            await Task.Delay(Pause, CancellationToken.None).ConfigureAwait(false);
+            await Task.Delay(PollInterval, CancellationToken.None).ConfigureAwait(false);
         }
     }
 }

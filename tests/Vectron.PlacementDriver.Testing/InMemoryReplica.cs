@@ -101,7 +101,7 @@ public sealed class InMemoryReplica : IReplica
         Command command, IdempotencyKey? key, DateTime deadline, CancellationToken cancellationToken)
     {
         LastKey = key;
-        await PassAsync(cancellationToken).ConfigureAwait(false);
+        await ApplyFaultsAsync(cancellationToken).ConfigureAwait(false);
         return Carry(command, key);
     }
 
@@ -110,7 +110,7 @@ public sealed class InMemoryReplica : IReplica
         Interlocked.Increment(ref waitingReads);
         try
         {
-            await PassAsync(cancellationToken).ConfigureAwait(false);
+            await ApplyFaultsAsync(cancellationToken).ConfigureAwait(false);
         }
         finally
         {
@@ -162,7 +162,7 @@ public sealed class InMemoryReplica : IReplica
                 return new CommittedCommand(CommandOutcome.Accepted(worker.Id), current);
             }
 
-            if (Beats.FindNeededBy(current, [new Proposal(Guid.Empty, command)], clock.NowUnixMs) is { } needed)
+            if (Beats.FindRequiredBefore(current, [new Proposal(Guid.Empty, command)], clock.NowUnixMs) is { } needed)
             {
                 Apply(needed, key: null);
             }
@@ -179,7 +179,7 @@ public sealed class InMemoryReplica : IReplica
                 clock.NowUnixMs, [new Proposal(Guid.NewGuid(), command, key)]);
             var index = status.LastIndex + 1;
             var before = machine.Current;
-            var outcome = machine.Apply(ThroughJson(batch, machine.Current.FeatureLevel), index)[0];
+            var outcome = machine.Apply(RoundTrip(batch, machine.Current.FeatureLevel), index)[0];
             observers.ForEach(observer => observer(machine.Current, machine.LastChanges));
             current = machine.Current;
             Applied?.Invoke(before, machine.Current);
@@ -188,7 +188,7 @@ public sealed class InMemoryReplica : IReplica
         }
     }
 
-    private async Task PassAsync(CancellationToken cancellationToken)
+    private async Task ApplyFaultsAsync(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         if (pause is { } waiting)
@@ -202,7 +202,7 @@ public sealed class InMemoryReplica : IReplica
         }
     }
 
-    private static CommandBatch ThroughJson(CommandBatch batch, int featureLevel)
+    private static CommandBatch RoundTrip(CommandBatch batch, int featureLevel)
     {
         var bytes = new ArrayBufferWriter<byte>();
         CommandBatchCodec.Write(batch, featureLevel, bytes);

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Testing;
 /// </summary>
 public sealed class TestAuthority : IAsyncDisposable
 {
-    private static readonly Oid[] BothSides = [new("1.3.6.1.5.5.7.3.1"), new("1.3.6.1.5.5.7.3.2")];
+    private static readonly Oid[] ClientAndServerUsages = [new("1.3.6.1.5.5.7.3.1"), new("1.3.6.1.5.5.7.3.2")];
 
     private readonly ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
     private readonly X509Certificate2 certificate;
@@ -63,7 +63,7 @@ public sealed class TestAuthority : IAsyncDisposable
 
         request.CertificateExtensions.Add(names.Build());
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(false, false, 0, true));
-        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([.. usages ?? BothSides], false));
+        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([.. usages ?? ClientAndServerUsages], false));
         var serial = RandomNumberGenerator.GetBytes(16);
         serial[0] &= 0x7f;
         // Sign with the key instead of the CA certificate. The other overload refuses an expiry later than the CA's.

@@ -33,7 +33,7 @@ internal static class BackupCommand
 
     private static Command Check()
     {
-        var file = new Argument<string>("file") { Description = "A backup" };
+        var file = new Argument<string>("file") { Description = "Backup file" };
         return new Command("check", "Checks a backup without a cluster, and shows what it contains") { file }.Reports(
             (session, _) => Task.FromResult<Report>(new BackupReport(BackupFile.Check(session.GetRequired(file)))));
     }
@@ -52,8 +52,8 @@ internal static class BackupCommand
 
         // Write to a temporary file and rename it, so that a file with the final name is always complete. The temporary
         // name is random to prevent symlink attacks.
-        var unfinished = $"{path}.{Path.GetRandomFileName()}.unfinished";
-        var output = new FileStream(unfinished, NewPrivateFile());
+        var temporaryPath = $"{path}.{Path.GetRandomFileName()}.unfinished";
+        var output = new FileStream(temporaryPath, PrivateFileOptions());
         try
         {
             await using (output)
@@ -61,12 +61,12 @@ internal static class BackupCommand
                 await SaveAsync(session, output, cancellationToken);
             }
 
-            _ = BackupFile.Check(unfinished);
-            File.Move(unfinished, path, overwrite: false);
+            _ = BackupFile.Check(temporaryPath);
+            File.Move(temporaryPath, path, overwrite: false);
         }
         catch
         {
-            File.Delete(unfinished);
+            File.Delete(temporaryPath);
             throw;
         }
 
@@ -74,7 +74,7 @@ internal static class BackupCommand
     }
 
     // A backup contains the whole state, so other users of this machine must not read it.
-    private static FileStreamOptions NewPrivateFile()
+    private static FileStreamOptions PrivateFileOptions()
     {
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, Share = FileShare.None, BufferSize = 1 << 16 };
         if (!OperatingSystem.IsWindows())
@@ -94,14 +94,14 @@ internal static class BackupCommand
         }
 
         var pipe = new Pipe();
-        var checking = Task.Run(
+        var checkTask = Task.Run(
             () =>
             {
-                using var saved = pipe.Reader.AsStream();
+                using var pipeInput = pipe.Reader.AsStream();
                 using var output = OpenStandardOutput();
                 try
                 {
-                    return BackupFile.Check(saved, "standard output", output);
+                    return BackupFile.Check(pipeInput, "standard output", output);
                 }
                 catch (IOException failure)
                 {
@@ -114,7 +114,7 @@ internal static class BackupCommand
             await session.Admin.TakeBackupAsync(saving, cancellationToken);
         }
 
-        return new BackupReport(await checking);
+        return new BackupReport(await checkTask);
     }
 
     // Avoid the console stream for pipes. It ignores broken-pipe errors, so a failed backup would look successful.

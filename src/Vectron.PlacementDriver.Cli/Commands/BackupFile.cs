@@ -34,7 +34,7 @@ internal static class BackupFile
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         using var lines = BackupLines.Read(source, name).GetEnumerator();
         var summary = new BackupSummary(name, 0);
-        var seen = new HashSet<(string Kind, ulong Id)>();
+        var seenIds = new HashSet<(string Kind, ulong Id)>();
         for (var number = 1L; lines.MoveNext(); number++)
         {
             var line = lines.Current;
@@ -48,22 +48,22 @@ internal static class BackupFile
                     summary = summary with { Version = ReadHeader(json.RootElement, name) };
                 }
 
-                if (json.RootElement.TryGetProperty("end", out var end))
+                if (json.RootElement.TryGetProperty("end", out var trailer))
                 {
-                    RequireEnd(end, number, Convert.ToHexStringLower(hash.GetHashAndReset()), name);
+                    ValidateTrailer(trailer, number, Convert.ToHexStringLower(hash.GetHashAndReset()), name);
                     return !lines.MoveNext()
-                        ? summary with { Sha256 = end.GetProperty("sha256").GetString()! }
+                        ? summary with { Sha256 = trailer.GetProperty("sha256").GetString()! }
                         : throw new InvalidDataException($"{name} is damaged: it has data after its checksum");
                 }
 
                 hash.AppendData(line);
                 summary = number == 1 ? summary : summary.Count(json.RootElement);
-                RequireConsistentIds(json.RootElement, seen);
+                ValidateIds(json.RootElement, seenIds);
             }
-            catch (Exception damage) when (damage is InvalidOperationException or KeyNotFoundException or FormatException)
+            catch (Exception exception) when (exception is InvalidOperationException or KeyNotFoundException or FormatException)
             {
                 // Valid JSON with an unexpected structure.
-                throw new InvalidDataException($"{name}: line {number} cannot be read: {damage.Message}", damage);
+                throw new InvalidDataException($"{name}: line {number} cannot be read: {exception.Message}", exception);
             }
         }
 
@@ -76,9 +76,9 @@ internal static class BackupFile
         {
             return JsonDocument.Parse(line);
         }
-        catch (JsonException damage)
+        catch (JsonException exception)
         {
-            throw new InvalidDataException($"{name}: line {number} is damaged: {damage.Message}", damage);
+            throw new InvalidDataException($"{name}: line {number} is damaged: {exception.Message}", exception);
         }
     }
 
@@ -95,31 +95,31 @@ internal static class BackupFile
     }
 
     // Finds duplicate ids and missing shards. The cluster would detect these only after the whole upload.
-    private static void RequireConsistentIds(JsonElement line, HashSet<(string Kind, ulong Id)> seen)
+    private static void ValidateIds(JsonElement line, HashSet<(string Kind, ulong Id)> seenIds)
     {
         foreach (var kind in (string[])["worker", "shard"])
         {
-            if (line.TryGetProperty(kind, out var item) && !seen.Add((kind, item.GetProperty("id").GetUInt64())))
+            if (line.TryGetProperty(kind, out var item) && !seenIds.Add((kind, item.GetProperty("id").GetUInt64())))
             {
                 throw new FormatException($"{kind} {item.GetProperty("id").GetUInt64()} occurs twice");
             }
         }
 
         if (line.TryGetProperty("collection", out var collection)
-            && collection.GetProperty("shardIds").EnumerateArray().FirstOrDefault(id => !seen.Contains(("shard", id.GetUInt64()))) is { ValueKind: JsonValueKind.Number } missing)
+            && collection.GetProperty("shardIds").EnumerateArray().FirstOrDefault(id => !seenIds.Contains(("shard", id.GetUInt64()))) is { ValueKind: JsonValueKind.Number } missing)
         {
             throw new FormatException($"shard {missing.GetUInt64()} of collection '{collection.GetProperty("name").GetString()}' is missing");
         }
     }
 
-    private static void RequireEnd(JsonElement end, long number, string sha256, string name)
+    private static void ValidateTrailer(JsonElement trailer, long number, string sha256, string name)
     {
-        if (end.GetProperty("lines").GetInt64() != number - 1)
+        if (trailer.GetProperty("lines").GetInt64() != number - 1)
         {
-            throw new InvalidDataException($"{name} is damaged: it should have {end.GetProperty("lines").GetInt64()} lines, but has {number - 1}");
+            throw new InvalidDataException($"{name} is damaged: it should have {trailer.GetProperty("lines").GetInt64()} lines, but has {number - 1}");
         }
 
-        if (end.GetProperty("sha256").GetString() != sha256)
+        if (trailer.GetProperty("sha256").GetString() != sha256)
         {
             throw new InvalidDataException($"{name} is damaged: its checksum does not match");
         }

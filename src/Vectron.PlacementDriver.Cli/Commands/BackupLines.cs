@@ -9,16 +9,16 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 /// </summary>
 internal static class BackupLines
 {
-    private const int LongestLine = 64 * 1024 * 1024;
+    private const int MaxLineBytes = 64 * 1024 * 1024;
     private const int BufferBytes = 1 << 16;
 
     /// <summary>Returns the non-empty lines in UTF-8. Each line ends with one line feed.</summary>
     /// <exception cref="InvalidDataException">The file is compressed, or a line is too long.</exception>
     public static IEnumerable<byte[]> Read(Stream source, string name)
     {
-        var start = new byte[2];
-        start = start[..source.ReadAtLeast(start, start.Length, throwOnEndOfStream: false)];
-        var utf16 = start switch
+        var firstBytes = new byte[2];
+        firstBytes = firstBytes[..source.ReadAtLeast(firstBytes, firstBytes.Length, throwOnEndOfStream: false)];
+        var utf16 = firstBytes switch
         {
             [0x1F, 0x8B] => throw new InvalidDataException($"{name} is compressed with gzip: decompress it first"),
             [0xFF, 0xFE] => Encoding.Unicode,
@@ -27,21 +27,21 @@ internal static class BackupLines
         };
         using var input = new BufferedStream(utf16 is null ? source : Encoding.CreateTranscodingStream(source, utf16, Encoding.UTF8), BufferBytes);
         using var line = new MemoryStream();
-        line.Write(utf16 is null ? start : []);
-        for (var next = 0; next >= 0;)
+        line.Write(utf16 is null ? firstBytes : []);
+        for (var nextByte = 0; nextByte >= 0;)
         {
-            next = input.ReadByte();
-            if (next >= 0 && next != '\n')
+            nextByte = input.ReadByte();
+            if (nextByte >= 0 && nextByte != '\n')
             {
-                line.WriteByte((byte)next);
-                if (line.Length > LongestLine)
+                line.WriteByte((byte)nextByte);
+                if (line.Length > MaxLineBytes)
                 {
-                    throw new InvalidDataException($"{name}: a line is longer than {LongestLine} bytes: this is not a backup");
+                    throw new InvalidDataException($"{name}: a line is longer than {MaxLineBytes} bytes: this is not a backup");
                 }
             }
-            else if (FinishLine(line) is { Length: > 1 } whole)
+            else if (FinishLine(line) is { Length: > 1 } completeLine)
             {
-                yield return whole;
+                yield return completeLine;
             }
         }
     }
@@ -49,8 +49,8 @@ internal static class BackupLines
     private static byte[] FinishLine(MemoryStream line)
     {
         var text = line.GetBuffer().AsSpan(0, (int)line.Length).Trim("\r\n"u8);
-        byte[] whole = [.. text.StartsWith(Encoding.UTF8.Preamble) ? text[Encoding.UTF8.Preamble.Length..] : text, (byte)'\n'];
+        byte[] completeLine = [.. text.StartsWith(Encoding.UTF8.Preamble) ? text[Encoding.UTF8.Preamble.Length..] : text, (byte)'\n'];
         line.SetLength(0);
-        return whole;
+        return completeLine;
     }
 }

@@ -46,26 +46,26 @@ internal sealed record BackupSummary(string File, long Bytes)
             "worker" => this with { Workers = Workers + 1 },
             "shard" => this with { Shards = Shards + 1 },
             "collection" => this with { Collections = Collections + 1 },
-            "totals" => Read(content.Value),
+            "totals" => WithTotals(content.Value),
             "settingsRevision" or "peer" or "absent" or "reranker" or "reshape" or "idempotency" or "history" or "restorePart" => this,
             _ => throw new FormatException($"'{content.Name}' is an unknown kind of line for this backup version"),
         };
     }
 
-    private BackupSummary Read(JsonElement totals)
+    private BackupSummary WithTotals(JsonElement totals)
     {
-        var read = this with
+        var summary = this with
         {
             Revision = totals.GetProperty("revision").GetInt64(),
             Index = totals.GetProperty("appliedIndex").GetInt64(),
             ClockUnixMs = totals.GetProperty("clockUnixMs").GetInt64(),
         };
         return totals.TryGetProperty("identity", out var identity)
-            ? read with
+            ? summary with
             {
                 ClusterNumber = identity.GetProperty("number").GetUInt64(),
                 ClusterUid = identity.GetProperty("uid").GetString() ?? "",
             }
-            : read;
+            : summary;
     }
 }

@@ -10,8 +10,8 @@ internal static class CanStopCommand
     /// <summary>Builds the command.</summary>
     public static Command Build()
     {
-        var workers = new Argument<string[]>("worker") { Description = "Ids of workers", Arity = ArgumentArity.ZeroOrMore };
-        var zone = new Option<string>("--zone") { Description = "All workers of this zone" };
+        var workers = new Argument<string[]>("worker") { Description = "Worker ids", Arity = ArgumentArity.ZeroOrMore };
+        var zone = new Option<string>("--zone") { Description = "All workers in this zone" };
         return new Command("can-stop", "Checks whether workers may stop now: quorums, redundancy, space for their replicas") { workers, zone }
             .Reports(async (session, cancellationToken) =>
             {

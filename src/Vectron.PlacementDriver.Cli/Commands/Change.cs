@@ -87,9 +87,9 @@ internal sealed record Change
             return Show(session, await TryAsync(session, cancellationToken), ExitCode.Done);
         }
 
-        if (DescribeDestruction is not null && await DescribeDestruction(session, cancellationToken) is { } cost)
+        if (DescribeDestruction is not null && await DescribeDestruction(session, cancellationToken) is { } consequences)
         {
-            Confirmation.Require(session, cost);
+            Confirmation.Require(session, consequences);
         }
 
         if (DescribeRisk is not null && await DescribeRisk(session, cancellationToken) is { } risk)
@@ -110,13 +110,13 @@ internal sealed record Change
             {
                 messages.Add(done.Message);
             }
-            else if (await Waiting.WaitForCompletionAsync(session, done, cancellationToken) is var end && end.Code != ExitCode.Done)
+            else if (await Waiting.WaitForCompletionAsync(session, done, cancellationToken) is var outcome && outcome.Code != ExitCode.Done)
             {
-                return Show(session, new MessageReport(end.Message), end.Code);
+                return Show(session, new MessageReport(outcome.Message), outcome.Code);
             }
             else
             {
-                messages.Add(end.Message);
+                messages.Add(outcome.Message);
             }
         }
 
@@ -125,13 +125,13 @@ internal sealed record Change
 
     private async Task<DryRunReport> TryAsync(Session session, CancellationToken cancellationToken)
     {
-        var answers = new List<DryRunResponse>();
+        var responses = new List<DryRunResponse>();
         foreach (var request in await BuildRequests(session, cancellationToken))
         {
-            answers.Add(await TryAsync(session, request, cancellationToken));
+            responses.Add(await TryAsync(session, request, cancellationToken));
         }
 
-        return DryRunReport.Of(answers, DryRunNotes is null ? [] : await DryRunNotes(session, cancellationToken));
+        return DryRunReport.Of(responses, DryRunNotes is null ? [] : await DryRunNotes(session, cancellationToken));
     }
 
     // The responses of PlacementService have no field for warnings, so a dry run provides them.
@@ -144,11 +144,11 @@ internal sealed record Change
                 CommandOutput.WriteError($"warning: {warning}");
             }
         }
-        catch (PlacementDriverException slow) when (slow.StatusCode == StatusCode.DeadlineExceeded)
+        catch (PlacementDriverException timeout) when (timeout.StatusCode == StatusCode.DeadlineExceeded)
         {
             CommandOutput.WriteError("warning: the check for risks timed out, so the change is sent unchecked; run vectron-pd doctor afterwards");
         }
-        catch (PlacementDriverException refused) when (refused.StatusCode != StatusCode.Unavailable)
+        catch (PlacementDriverException refusal) when (refusal.StatusCode != StatusCode.Unavailable)
         {
             // Ignore the refusal, because the real call reports its own errors. That call may even succeed: a gateway
             // is allowed to create collections, but not to make dry runs.

@@ -12,14 +12,14 @@ internal static class CollectionsCommand
     public static Command Build() => new Command("collections", "Lists the collections and the state of their shards")
     {
         CreateCollectionCommand.Build(),
-        Delete(),
-        Protect("protect", "Protects a collection from deletion, including by gateways", isProtected: true),
-        Protect("unprotect", "Allows a protected collection to be deleted again", isProtected: false),
+        BuildDelete(),
+        BuildProtect("protect", "Protects a collection from deletion, including by gateways", isProtected: true),
+        BuildProtect("unprotect", "Allows a protected collection to be deleted again", isProtected: false),
     }.Reports(
         async (session, cancellationToken) =>
             CollectionsReport.Of(await Pictures.TakeWithHealthAsync(session, cancellationToken)));
 
-    private static Command Protect(string verb, string description, bool isProtected)
+    private static Command BuildProtect(string verb, string description, bool isProtected)
     {
         var name = new Argument<string>("name") { Description = "Name of the collection" };
         return new Change
@@ -36,7 +36,7 @@ internal static class CollectionsCommand
         }.AttachTo(new Command(verb, description) { name });
     }
 
-    private static Command Delete()
+    private static Command BuildDelete()
     {
         var name = new Argument<string>("name") { Description = "Name of the collection" };
         return new Change
@@ -45,19 +45,19 @@ internal static class CollectionsCommand
             DescribeDestruction = async (session, cancellationToken) =>
             {
                 // Check that the collection exists before asking for confirmation.
-                var question = new GetCollectionStatusRequest { Name = session.GetRequired(name) };
-                await session.Client.GetCollectionStatusAsync(question, null, cancellationToken);
-                return $"{question.Name} and all its vectors will be deleted for good.";
+                var request = new GetCollectionStatusRequest { Name = session.GetRequired(name) };
+                await session.Client.GetCollectionStatusAsync(request, null, cancellationToken);
+                return $"{request.Name} and all its vectors will be deleted for good.";
             },
             Execute = async (session, change, cancellationToken) =>
             {
-                var deleted = change.DeleteCollection.Name;
+                var collectionName = change.DeleteCollection.Name;
                 await session.Client.DeleteCollectionAsync(change.DeleteCollection, null, cancellationToken);
                 return new Change.Done(
-                    $"{deleted} is deleted; its workers are removing its shards",
-                    $"retiring shards of {deleted}",
-                    picture => picture.Shards.Values.Count(shard => shard.Collection == deleted && shard.Retiring),
-                    $"{deleted} is deleted, and its workers have removed its shards");
+                    $"{collectionName} is deleted; its workers are removing its shards",
+                    $"retiring shards of {collectionName}",
+                    picture => picture.Shards.Values.Count(shard => shard.Collection == collectionName && shard.Retiring),
+                    $"{collectionName} is deleted, and its workers have removed its shards");
             },
             IsLongRunning = true,
         }.AttachTo(new Command("delete", "Deletes a collection and all its vectors") { name });

@@ -12,10 +12,10 @@ internal static class CommandAction
     private const long InadequateSecurity = 0xc;
 
     /// <summary>Sets a command's action to a function that returns a report, and prints that report.</summary>
-    public static Command Reports(this Command command, Func<Session, CancellationToken, Task<Report>> ask) =>
+    public static Command Reports(this Command command, Func<Session, CancellationToken, Task<Report>> buildReport) =>
         command.Runs(async (session, cancellationToken) =>
         {
-            var report = await ask(session, cancellationToken);
+            var report = await buildReport(session, cancellationToken);
             CommandOutput.Show(report, session.Json);
             return report.ExitCode;
         });
@@ -59,7 +59,7 @@ internal static class CommandAction
     // Any other exception is a bug and is not caught.
     private static (ExitCode Code, string Message)? Explain(Exception failure) => failure switch
     {
-        PlacementDriverException refused => (CodeOf(refused), Describe(refused)),
+        PlacementDriverException driverError => (ExitCodeOf(driverError), Describe(driverError)),
         NotConfirmedException => (ExitCode.NotConfirmed, failure.Message),
         NotFoundException => (ExitCode.NotFound, failure.Message),
         InvalidDataException => (ExitCode.No, failure.Message),
@@ -70,7 +70,7 @@ internal static class CommandAction
         _ => null,
     };
 
-    private static string Describe(PlacementDriverException failure) => CodeOf(failure) switch
+    private static string Describe(PlacementDriverException failure) => ExitCodeOf(failure) switch
     {
         ExitCode.Unreachable => failure.MayHaveHappened
             ? $"{failure.Message}; it may still have been applied: check before you retry"
@@ -79,7 +79,7 @@ internal static class CommandAction
         _ => failure.Detail.Length > 0 ? failure.Detail : failure.Message,
     };
 
-    private static ExitCode CodeOf(PlacementDriverException failure) => failure.StatusCode switch
+    private static ExitCode ExitCodeOf(PlacementDriverException failure) => failure.StatusCode switch
     {
         StatusCode.InvalidArgument or StatusCode.OutOfRange => ExitCode.WrongUsage,
         StatusCode.NotFound => ExitCode.NotFound,

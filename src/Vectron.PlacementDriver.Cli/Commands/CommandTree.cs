@@ -11,10 +11,10 @@ internal static class CommandTree
     {
         // An argument that begins with @ is a plain value, not a response file.
         var parsed = Build().Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });
-        if (parsed.Action is ParseErrorAction mistake)
+        if (parsed.Action is ParseErrorAction parseError)
         {
             // The full help text would bury the error message, so show the help only if a subcommand may be missing.
-            mistake.ShowHelp = parsed.CommandResult.Command.Subcommands.Count > 0;
+            parseError.ShowHelp = parsed.CommandResult.Command.Subcommands.Count > 0;
         }
 
         var code = await parsed.InvokeAsync();

@@ -36,17 +36,17 @@ internal static class ConfirmCommand
             return ExitCode.Done;
         }
 
-        var scrub = await Scrubber.RunAsync(session.Admin, WithoutOtherSearchOnly(listing, worker), options, dryRun, cancellationToken);
-        if (scrub.Copies.FirstOrDefault(copy => copy.Failure is not null || (copy.WorkerId == worker && copy.Status != CopyStatus.Ok)) is { } obstacle)
+        var scrub = await Scrubber.RunAsync(session.Admin, ExcludeOtherSearchOnlyCopies(listing, worker), options, dryRun, cancellationToken);
+        if (scrub.Copies.FirstOrDefault(copy => copy.Failure is not null || (copy.WorkerId == worker && copy.Status != CopyStatus.Ok)) is { } failedCopy)
         {
             CommandOutput.Show(scrub, session.Json);
-            CommandOutput.WriteError($"worker {worker} is not confirmed: {obstacle.Describe()}");
+            CommandOutput.WriteError($"worker {worker} is not confirmed: {failedCopy.Describe()}");
             return ExitCode.Refused;
         }
 
-        foreach (var other in scrub.Copies.Where(copy => copy.Status != CopyStatus.Ok).DistinctBy(copy => copy.WorkerId))
+        foreach (var otherCopy in scrub.Copies.Where(copy => copy.Status != CopyStatus.Ok).DistinctBy(copy => copy.WorkerId))
         {
-            CommandOutput.WriteError($"warning: {other.Describe()}");
+            CommandOutput.WriteError($"warning: {otherCopy.Describe()}");
         }
 
         var request = new ConfirmCopiesRequest
@@ -74,14 +74,14 @@ internal static class ConfirmCommand
 
     // Leaves out the copies of other search-only workers. They never serve as a reference, so an unreachable
     // search-only worker must not block the confirmation.
-    private static ImmutableArray<ShardCopies> WithoutOtherSearchOnly(CopyListing listing, ulong worker) =>
+    private static ImmutableArray<ShardCopies> ExcludeOtherSearchOnlyCopies(CopyListing listing, ulong worker) =>
     [
         .. listing.Shards.Select(shard =>
         {
-            var kept = shard.Clone();
-            kept.Copies.Clear();
-            kept.Copies.AddRange(shard.Copies.Where(copy => !copy.SearchOnly || copy.WorkerId == worker));
-            return kept;
+            var filteredShard = shard.Clone();
+            filteredShard.Copies.Clear();
+            filteredShard.Copies.AddRange(shard.Copies.Where(copy => !copy.SearchOnly || copy.WorkerId == worker));
+            return filteredShard;
         }),
     ];
 }

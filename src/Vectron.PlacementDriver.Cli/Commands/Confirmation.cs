@@ -29,9 +29,9 @@ internal static class Confirmation
 
     /// <summary>Asks for confirmation, and throws unless the operator agrees.</summary>
     /// <param name="session">The session. Its command must have the option <see cref="Yes"/>.</param>
-    /// <param name="what">Describes the change and its consequences.</param>
+    /// <param name="description">Describes the change and its consequences.</param>
     /// <exception cref="NotConfirmedException">The operator did not agree.</exception>
-    public static void Require(Session session, string what)
+    public static void Require(Session session, string description)
     {
         if (session.Get(Yes))
         {
@@ -40,10 +40,10 @@ internal static class Confirmation
 
         if (!Terminal.IsInteractive)
         {
-            throw new NotConfirmedException($"{what} To confirm, add --yes");
+            throw new NotConfirmedException($"{description} To confirm, add --yes");
         }
 
-        if (!Prompt(what, Console.In, Console.Error))
+        if (!Prompt(description, Console.In, Console.Error))
         {
             throw new NotConfirmedException("nothing was done");
         }
@@ -69,13 +69,13 @@ internal static class Confirmation
     }
 
     /// <summary>Prompts the operator. Only y or yes counts as agreement; the end of input (Ctrl-D) does not.</summary>
-    internal static bool Prompt(string what, TextReader answers, TextWriter questions)
+    internal static bool Prompt(string description, TextReader input, TextWriter output)
     {
-        questions.Write($"{VisibleText.OfLines(what)} Go on? [y/n] (n): ");
-        var answer = answers.ReadLine();
+        output.Write($"{VisibleText.OfLines(description)} Go on? [y/n] (n): ");
+        var answer = input.ReadLine();
         if (answer is null)
         {
-            questions.WriteLine();
+            output.WriteLine();
         }
 
         return answer?.Trim().ToUpperInvariant() is "Y" or "YES";

@@ -16,13 +16,13 @@ internal static class CreateCollectionCommand
     private static readonly Option<bool> Protect = new("--protect") { Description = "Protect the collection from deletion" };
     private static readonly Option<bool> Force = new("--force") { Description = "Allow an even replication factor, and fewer suitable workers than replicas" };
 
-    private static readonly Option[] Custom = [Shards, RuleOptions.Factor, RuleOptions.Require, RuleOptions.UseZone, RuleOptions.AvoidZone, Protect];
+    private static readonly Option[] CustomOptions = [Shards, RuleOptions.Factor, RuleOptions.Require, RuleOptions.UseZone, RuleOptions.AvoidZone, Protect];
 
     /// <summary>Builds the command.</summary>
     public static Command Build()
     {
         var command = new Command("create", "Creates a collection; its shards are placed at once") { Name, Dimension, Distance };
-        foreach (var option in Custom.Append(Force))
+        foreach (var option in CustomOptions.Append(Force))
         {
             command.Options.Add(option);
         }
@@ -31,7 +31,7 @@ internal static class CreateCollectionCommand
     }
 
     // Without custom options, use the call that every version of the driver supports.
-    private static DryRunRequest ToRequest(Session session) => Custom.All(option => session.Parsed.GetResult(option) is null or { Implicit: true })
+    private static DryRunRequest ToRequest(Session session) => CustomOptions.All(option => session.Parsed.GetResult(option) is null or { Implicit: true })
         ? new() { CreateCollection = new CreateCollectionRequest { Name = session.GetRequired(Name), Dimension = session.Get(Dimension), Distance = session.Get(Distance) } }
         : new()
         {
@@ -62,11 +62,11 @@ internal static class CreateCollectionCommand
         await (change.CreateCustomCollection is { } custom
             ? (Task)session.Admin.CreateCustomCollectionAsync(custom, null, cancellationToken)
             : session.Client.CreateCollectionAsync(change.CreateCollection, null, cancellationToken));
-        var created = session.GetRequired(Name);
+        var collectionName = session.GetRequired(Name);
         return new Change.Done(
-            $"{created} is created; to see its shards: vectron-pd shards {created}",
-            $"shards of {created} without a leader",
-            picture => picture.Shards.Values.Count(shard => shard.Collection == created && !shard.Retiring && shard.LeaderId == 0),
-            $"{created} is created, and all its shards have a leader");
+            $"{collectionName} is created; to see its shards, run vectron-pd shards {collectionName}",
+            $"shards of {collectionName} without a leader",
+            picture => picture.Shards.Values.Count(shard => shard.Collection == collectionName && !shard.Retiring && shard.LeaderId == 0),
+            $"{collectionName} is created, and all its shards have a leader");
     }
 }

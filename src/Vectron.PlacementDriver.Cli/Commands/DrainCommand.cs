@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 /// <summary><c>worker drain ID</c>: moves every replica off a worker.</summary>
 internal static class DrainCommand
 {
-    private const int MaxExplained = 3;
+    private const int MaxExplainedMoves = 3;
 
     /// <summary>Builds the command.</summary>
     public static Command Build()
@@ -61,7 +61,7 @@ internal static class DrainCommand
     private static async Task<IEnumerable<string>> ExplainWaitAsync(Session session, ulong worker, CancellationToken cancellationToken)
     {
         var progress = (await session.Admin.GetProgressAsync(new GetProgressRequest(), null, cancellationToken)).Value;
-        if (progress.Moves.Where(move => move.SourceWorkerId == worker).Take(MaxExplained).ToArray() is [_, ..] moves)
+        if (progress.Moves.Where(move => move.SourceWorkerId == worker).Take(MaxExplainedMoves).ToArray() is [_, ..] moves)
         {
             return moves.Select(move => $"shard {move.ShardId} waits: {move.WaitsFor}");
         }
@@ -78,7 +78,7 @@ internal static class DrainCommand
     /// </summary>
     internal static Func<ClusterPicture, string?> DetectUndrain(ulong worker)
     {
-        var seen = false;
+        var wasDraining = false;
         return picture =>
         {
             if (!picture.Workers.TryGetValue(worker, out var view))
@@ -86,8 +86,8 @@ internal static class DrainCommand
                 return null;
             }
 
-            seen |= view.Draining || view.State == "draining";
-            return seen && (view.Health.Length > 0 ? !view.Draining : view.State is "ready" or "joining")
+            wasDraining |= view.Draining || view.State == "draining";
+            return wasDraining && (view.Health.Length > 0 ? !view.Draining : view.State is "ready" or "joining")
                 ? $"worker {worker} is no longer draining: the drain was cancelled, and {view.Replicas} replicas stay"
                 : null;
         };

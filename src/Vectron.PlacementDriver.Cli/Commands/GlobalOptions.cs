@@ -60,7 +60,7 @@ internal static class GlobalOptions
     };
 
     /// <summary>All global options.</summary>
-    public static ImmutableArray<Option> All { get; } = Prepare();
+    public static ImmutableArray<Option> All { get; } = ConfigureOptions();
 
     /// <summary>The driver's addresses, from the command line, the environment or the default.</summary>
     public static ImmutableArray<string> AddressesOf(ParseResult parsed)
@@ -111,7 +111,7 @@ internal static class GlobalOptions
     private static string? FileOf(ParseResult parsed, Option<string> option, string variable) =>
         (parsed.GetValue(option) ?? Environment.GetEnvironmentVariable(variable)) is { Length: > 0 } path ? path : null;
 
-    private static ImmutableArray<Option> Prepare()
+    private static ImmutableArray<Option> ConfigureOptions()
     {
         Output.AcceptOnlyFromAmong("table", Json);
         Timeout.Validators.Add(result => Durations.Check("--timeout", result));

@@ -10,11 +10,11 @@ internal static class HistoryCommand
     /// <summary>Builds the command.</summary>
     public static Command Build()
     {
-        var worker = new Option<string>("--worker") { Description = "Only about this worker" };
-        var shard = new Option<ulong>("--shard") { Description = "Only about this shard" };
-        var collection = new Option<string>("--collection") { Description = "Only about this collection" };
+        var worker = new Option<string>("--worker") { Description = "Only entries about this worker" };
+        var shard = new Option<ulong>("--shard") { Description = "Only entries about this shard" };
+        var collection = new Option<string>("--collection") { Description = "Only entries about this collection" };
         var subject = new Option<string>("--subject") { Description = "Only this subject: worker, collection, move, scheduling or cluster" };
-        var after = new Option<long>("--after") { Description = "Only after this revision" };
+        var after = new Option<long>("--after") { Description = "Only entries after this revision" };
         var limit = new Option<int?>("--limit") { Description = "Show the newest N entries, up to 1000 (default: 100)" };
         return new Command("history", "Shows what happened to workers, collections and shards, and why")
         {

@@ -41,8 +41,8 @@ internal static class ImportCommand
         var source = session.GetRequired(From);
         var replicationFactor = session.Get(ReplicationFactor) ?? await GetReplicationFactorAsync(session, cancellationToken);
         var (cluster, differences) = await ReadAsync(session, source, cancellationToken);
-        var (found, notes) = TakeoverChecks.Run(cluster, replicationFactor);
-        var report = ImportReport.Of(cluster, source, session.Get(Change.DryRun), differences.AddRange(found), notes);
+        var (obstacles, notes) = TakeoverChecks.Run(cluster, replicationFactor);
+        var report = ImportReport.Of(cluster, source, session.Get(Change.DryRun), differences.AddRange(obstacles), notes);
         if (!report.Obstacles.IsEmpty)
         {
             return report;
@@ -78,8 +78,8 @@ internal static class ImportCommand
         var differences = ImmutableArray.CreateBuilder<string>();
         foreach (var address in addresses.Skip(1).Append(addresses[0]))
         {
-            var again = await FormerDriver.ReadAsync(address, timeout, cancellationToken);
-            if (first.FindDifference(again) is { } difference)
+            var otherRead = await FormerDriver.ReadAsync(address, timeout, cancellationToken);
+            if (first.FindDifference(otherRead) is { } difference)
             {
                 differences.Add(address == addresses[0]
                     ? $"{address} changed while it was read, so a move or a creation is in progress: {difference}"
@@ -95,9 +95,9 @@ internal static class ImportCommand
     {
         if (await FormerDriver.ClusterUidAsync(source, timeout, cancellationToken) is { Length: > 0 } uid)
         {
-            var call = new PlacementCallOptions { Consistency = Consistency.Local };
-            var here = await session.Admin.GetClusterStatusAsync(call, cancellationToken);
-            if (here.Value.ClusterUid == uid)
+            var callOptions = new PlacementCallOptions { Consistency = Consistency.Local };
+            var targetStatus = await session.Admin.GetClusterStatusAsync(callOptions, cancellationToken);
+            if (targetStatus.Value.ClusterUid == uid)
             {
                 throw new UsageException($"{source} is a node of the new cluster: give the address of the old driver");
             }
@@ -113,10 +113,10 @@ internal static class ImportCommand
             await session.Admin.ImportClusterAsync(dryRun, null, cancellationToken);
             return null;
         }
-        catch (PlacementDriverException refused) when (refused.StatusCode
+        catch (PlacementDriverException driverError) when (driverError.StatusCode
             is StatusCode.InvalidArgument or StatusCode.FailedPrecondition or StatusCode.ResourceExhausted)
         {
-            return refused.Detail;
+            return driverError.Detail;
         }
     }
 

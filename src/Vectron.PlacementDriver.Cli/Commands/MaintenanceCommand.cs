@@ -10,8 +10,8 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 internal static class MaintenanceCommand
 {
     private static readonly TimeSpan AlmostASecond = TimeSpan.FromMilliseconds(999);
-    private static readonly TimeSpan ShortestRestart = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan Longest = TimeSpan.FromDays(7);
+    private static readonly TimeSpan MinRestartTime = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MaxDuration = TimeSpan.FromDays(7);
 
     /// <summary>Builds the command.</summary>
     public static Command Build()
@@ -61,10 +61,10 @@ internal static class MaintenanceCommand
 
     // Adds almost a second to the duration. The driver applies the request a moment later and rounds the remaining time
     // down, so 10m would otherwise show as 599 s.
-    private static long UntilUnixMs(string text, TimeSpan waited) => text == "0" ? 0
+    private static long UntilUnixMs(string text, TimeSpan routeWait) => text == "0" ? 0
         : Durations.Parse(text) is not { } time ? throw new UsageException($"'{text}' must be a time like 90s, 15m, 2h or 7d, or 0")
-        : waited > TimeSpan.Zero && time < waited + ShortestRestart
+        : routeWait > TimeSpan.Zero && time < routeWait + MinRestartTime
             ? throw new UsageException($"a maintenance of {text} leaves no time for a restart after --wait: give at least a minute more than --route-ttl")
-        : time > Longest ? throw new UsageException($"a maintenance of {text} is longer than 7 days: drain the worker instead")
-        : (TimeProvider.System.GetUtcNow() + (time + AlmostASecond > Longest ? Longest - AlmostASecond : time + AlmostASecond)).ToUnixTimeMilliseconds();
+        : time > MaxDuration ? throw new UsageException($"a maintenance of {text} is longer than 7 days: drain the worker instead")
+        : (TimeProvider.System.GetUtcNow() + (time + AlmostASecond > MaxDuration ? MaxDuration - AlmostASecond : time + AlmostASecond)).ToUnixTimeMilliseconds();
 }

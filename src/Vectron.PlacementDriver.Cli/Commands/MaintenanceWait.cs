@@ -36,16 +36,16 @@ internal sealed class MaintenanceWait(PlacementDriverAdmin admin, string workerI
             }
 
             unroutedSince = forecast.ShardsRouted > 0 ? null : unroutedSince ?? time.GetTimestamp();
-            var left = routeTtl - time.GetElapsedTime(unroutedSince ?? start);
-            report((int)Math.Ceiling(Math.Max(left.TotalSeconds, 0)));
-            if (left <= TimeSpan.Zero)
+            var remaining = routeTtl - time.GetElapsedTime(unroutedSince ?? start);
+            report((int)Math.Ceiling(Math.Max(remaining.TotalSeconds, 0)));
+            if (remaining <= TimeSpan.Zero)
             {
                 return FindObstacle(forecast) is { } obstacle
                     ? (ExitCode.No, $"do not stop worker {workerId}: {obstacle}. To end its maintenance, run vectron-pd worker maintenance {workerId} 0")
                     : (ExitCode.Done, $"worker {workerId} may stop: gateways no longer call it, and it is in maintenance until {Sheet.Time(untilUnixMs)}");
             }
 
-            await Task.Delay(left < PollInterval ? left : PollInterval, time, cancellationToken);
+            await Task.Delay(remaining < PollInterval ? remaining : PollInterval, time, cancellationToken);
         }
     }
 
@@ -57,9 +57,9 @@ internal sealed class MaintenanceWait(PlacementDriverAdmin admin, string workerI
         while (true)
         {
             var listing = await CopyListing.ReadAsync(admin, new DescribeCopiesRequest { WorkerId = workerId }, cancellationToken);
-            var left = listing.CopiesOn(workerId).Count(copy => copy.MayBeStopped || copy.Obstacle.Length > 0);
-            report(left);
-            if (left == 0)
+            var remaining = listing.CopiesOn(workerId).Count(copy => copy.MayBeStopped || copy.Obstacle.Length > 0);
+            report(remaining);
+            if (remaining == 0)
             {
                 return (ExitCode.Done, $"worker {workerId} is no longer in maintenance, and runs its shards");
             }
@@ -72,6 +72,6 @@ internal sealed class MaintenanceWait(PlacementDriverAdmin admin, string workerI
         !forecast.CanStop ? $"{forecast.ShardsLosingQuorum} shards would lose their majority, such as shard {forecast.LosingQuorum[0]}"
         : forecast.ShardsLosingQuorumWithMaintenance > 0
             ? $"{forecast.ShardsLosingQuorumWithMaintenance} shards would lose their majority, because another of their workers is in maintenance too"
-        : forecast.ShardsRouted > 0 ? $"it is still in the routes of {forecast.ShardsRouted} shards, which have no other complete replica that serves"
+        : forecast.ShardsRouted > 0 ? $"it is still in the routes of {forecast.ShardsRouted} shards, which have no other complete, serving replica"
         : null;
 }

@@ -81,10 +81,10 @@ internal static class MembersCommand
                 $"node {old} is not a member, and nothing was changed; the members are {string.Join(", ", members.Select(member => member.NodeId))}");
         }
 
-        var present = members.FirstOrDefault(member => member.NodeId == id);
-        var isHalfDone = old != id && members.Length % 2 == 0
-            && present?.RaftAddress.Equals(address, StringComparison.OrdinalIgnoreCase) == true;
-        if (present is not null && !isHalfDone)
+        var existingMember = members.FirstOrDefault(member => member.NodeId == id);
+        var isInterruptedReplacement = old != id && members.Length % 2 == 0
+            && existingMember?.RaftAddress.Equals(address, StringComparison.OrdinalIgnoreCase) == true;
+        if (existingMember is not null && !isInterruptedReplacement)
         {
             throw new UsageException(
                 $"node {id} is already a member, and nothing was changed: a replacement needs a new id. To readmit a node that lost its directory, use members readmit. To remove a node, use members remove");

@@ -31,7 +31,7 @@ internal static class Numbers
     {
         if (argument is Argument<ulong> id)
         {
-            id.CustomParser = result => Read<ulong>(result, id.Name) ?? 0;
+            id.CustomParser = result => ParseNumber<ulong>(result, id.Name) ?? 0;
         }
     }
 
@@ -40,26 +40,26 @@ internal static class Numbers
         switch (option)
         {
             case Option<ulong> id:
-                id.CustomParser = result => Read<ulong>(result, id.Name) ?? 0;
+                id.CustomParser = result => ParseNumber<ulong>(result, id.Name) ?? 0;
                 break;
             case Option<ulong?> id:
-                id.CustomParser = result => Read<ulong>(result, id.Name);
+                id.CustomParser = result => ParseNumber<ulong>(result, id.Name);
                 break;
             case Option<long> number:
-                number.CustomParser = result => Read<long>(result, number.Name) ?? 0;
+                number.CustomParser = result => ParseNumber<long>(result, number.Name) ?? 0;
                 break;
             case Option<int> number:
-                number.CustomParser = result => Read<int>(result, number.Name) ?? 0;
+                number.CustomParser = result => ParseNumber<int>(result, number.Name) ?? 0;
                 break;
             case Option<int?> number:
-                number.CustomParser = result => Read<int>(result, number.Name);
+                number.CustomParser = result => ParseNumber<int>(result, number.Name);
                 break;
             default:
                 break;
         }
     }
 
-    private static T? Read<T>(ArgumentResult result, string name)
+    private static T? ParseNumber<T>(ArgumentResult result, string name)
         where T : struct, IBinaryInteger<T>, IMinMaxValue<T>
     {
         var text = result.Tokens.Count == 1 ? result.Tokens[0].Value : "";

@@ -11,9 +11,9 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 /// </summary>
 internal static class PlacementCommand
 {
-    private const string Required = "require";
-    private const string Used = "use-zone";
-    private const string Avoided = "avoid-zone";
+    private const string RequireRule = "require";
+    private const string UseZoneRule = "use-zone";
+    private const string AvoidZoneRule = "avoid-zone";
 
     /// <summary>Builds the command.</summary>
     public static Command Build()
@@ -25,7 +25,7 @@ internal static class PlacementCommand
             new Command("show", "Shows the rules of a collection") { collection }.Reports(async (session, cancellationToken) =>
             {
                 var name = session.GetRequired(collection);
-                return PlacementReport.Of(name, "", await GetAsync(session, name, cancellationToken));
+                return PlacementReport.Of(name, "", await GetRulesAsync(session, name, cancellationToken));
             }),
         };
     }
@@ -33,47 +33,47 @@ internal static class PlacementCommand
     private static Command Set()
     {
         var collection = new Argument<string>("collection") { Description = "Name of the collection" };
-        var (factor, required, used, avoided) = (RuleOptions.Factor, RuleOptions.Require, RuleOptions.UseZone, RuleOptions.AvoidZone);
-        var clear = RuleOptions.Many("--clear", $"Rules to remove: {Required}, {Used}, {Avoided}");
-        clear.CompletionSources.Add(Required, Used, Avoided);
+        var (factor, required, allowedZones, forbiddenZones) = (RuleOptions.Factor, RuleOptions.Require, RuleOptions.UseZone, RuleOptions.AvoidZone);
+        var clear = RuleOptions.Many("--clear", $"Rules to remove: {RequireRule}, {UseZoneRule}, {AvoidZoneRule}");
+        clear.CompletionSources.Add(RequireRule, UseZoneRule, AvoidZoneRule);
         clear.Validators.Add(result =>
         {
-            foreach (var rule in result.Tokens.Select(token => token.Value).Where(rule => rule is not (Required or Used or Avoided)))
+            foreach (var rule in result.Tokens.Select(token => token.Value).Where(rule => rule is not (RequireRule or UseZoneRule or AvoidZoneRule)))
             {
-                result.AddError($"--clear is '{rule}', must be {Required}, {Used} or {Avoided}");
+                result.AddError($"--clear is '{rule}', must be {RequireRule}, {UseZoneRule} or {AvoidZoneRule}");
             }
         });
         var force = new Option<bool>("--force") { Description = "Allow an even replication factor, and rules that leave fewer eligible workers than replicas" };
         return new Command("set", "Changes the given rules only. Replicas then move, one at a time for each shard")
         {
-            collection, factor, required, used, avoided, clear, force, Change.DryRun,
+            collection, factor, required, allowedZones, forbiddenZones, clear, force, Change.DryRun,
         }.Reports(async (session, cancellationToken) =>
         {
             var name = session.GetRequired(collection);
-            var rules = await GetAsync(session, name, cancellationToken);
-            var dropped = session.Get(clear) ?? [];
+            var rules = await GetRulesAsync(session, name, cancellationToken);
+            var clearedRules = session.Get(clear) ?? [];
             rules.ReplicationFactor = session.Get(factor) ?? rules.ReplicationFactor;
-            Replace(rules.RequiredCapabilities, session.Get(required), dropped.Contains(Required));
-            Replace(rules.UseZones, session.Get(used), dropped.Contains(Used));
-            Replace(rules.AvoidZones, session.Get(avoided), dropped.Contains(Avoided));
+            Replace(rules.RequiredCapabilities, session.Get(required), clearedRules.Contains(RequireRule));
+            Replace(rules.UseZones, session.Get(allowedZones), clearedRules.Contains(UseZoneRule));
+            Replace(rules.AvoidZones, session.Get(forbiddenZones), clearedRules.Contains(AvoidZoneRule));
             var request = new SetPlacementRequest { Collection = name, Rules = rules, Force = session.Get(force), RequireEnoughWorkers = !session.Get(force) };
             if (session.Get(Change.DryRun))
             {
-                var tried = await Change.TryAsync(session, new DryRunRequest { SetPlacement = request, SkipPlan = true }, cancellationToken);
-                return PlacementReport.Of(name, "nothing was changed; the rules would be", rules) with { Warnings = [.. tried.Warnings] };
+                var dryRun = await Change.TryAsync(session, new DryRunRequest { SetPlacement = request, SkipPlan = true }, cancellationToken);
+                return PlacementReport.Of(name, "nothing was changed; the rules would be", rules) with { Warnings = [.. dryRun.Warnings] };
             }
 
             var changed = (await session.Admin.SetPlacementAsync(request, null, cancellationToken)).Value;
-            return PlacementReport.Of(name, "changed; to see the moves: vectron-pd moves", rules) with { Warnings = [.. changed.Warnings] };
+            return PlacementReport.Of(name, "changed; to see the moves, run vectron-pd moves", rules) with { Warnings = [.. changed.Warnings] };
         });
     }
 
-    private static async Task<PlacementRules> GetAsync(Session session, string collection, CancellationToken cancellationToken) =>
+    private static async Task<PlacementRules> GetRulesAsync(Session session, string collection, CancellationToken cancellationToken) =>
         (await session.Admin.GetPlacementAsync(new GetPlacementRequest { Collection = collection }, null, cancellationToken)).Value.Clone();
 
-    private static void Replace(RepeatedField<string> rule, string[]? values, bool isDropped)
+    private static void Replace(RepeatedField<string> rule, string[]? values, bool isCleared)
     {
-        if (values is { Length: > 0 } || isDropped)
+        if (values is { Length: > 0 } || isCleared)
         {
             rule.Clear();
             rule.AddRange(values ?? []);

@@ -39,19 +39,19 @@ internal static class PlanCommand
                 var plan = session.Get(Waiting.Wait)
                     ? (await session.Admin.PlanMovesAsync(new PlanMovesRequest(), null, cancellationToken)).Value
                     : new PlanMovesResponse();
-                var planned = plan.Moves.Select(move => move.ShardId).ToHashSet();
+                var plannedShardIds = plan.Moves.Select(move => move.ShardId).ToHashSet();
                 var answer = await session.Admin.ApplyPlanAsync(change.ApplyPlan, null, cancellationToken);
-                var begun = answer.Value.Begun switch
+                var startedMessage = answer.Value.Begun switch
                 {
                     0 => "no moves are needed",
                     1 => "1 move has started",
                     var moves => string.Create(CultureInfo.InvariantCulture, $"{moves} moves have started"),
                 };
-                return answer.Value.Begun == 0 ? new Change.Done(begun) : new Change.Done(
-                    begun,
+                return answer.Value.Begun == 0 ? new Change.Done(startedMessage) : new Change.Done(
+                    startedMessage,
                     "moves of the plan",
-                    picture => picture.Shards.Values.Count(shard => shard.Move is not null && planned.Contains(shard.ShardId)),
-                    $"{begun}, and all have finished");
+                    picture => picture.Shards.Values.Count(shard => shard.Move is not null && plannedShardIds.Contains(shard.ShardId)),
+                    $"{startedMessage}, and all have finished");
             },
             IsLongRunning = true,
         }.AttachTo(new Command("apply", "Starts the moves of a plan, if the plan is still current") { hash });

@@ -41,21 +41,21 @@ internal static class RestoreCommand
 
     private static (BackupSummary Backup, Stream File) Open(string path)
     {
-        var isStandard = path == BackupFile.StandardStream;
-        if (isStandard && !Console.IsInputRedirected)
+        var isStandardInput = path == BackupFile.StandardStream;
+        if (isStandardInput && !Console.IsInputRedirected)
         {
             throw new UsageException("standard input is a terminal: redirect it from a backup, or give a file name");
         }
 
         // Keep a copy, so that the cluster gets exactly the lines that were checked. Compressed, even the largest backup that a
         // cluster accepts fits in memory.
-        var kept = new MemoryStream();
-        using var compressor = new GZipStream(kept, CompressionLevel.Fastest, leaveOpen: true);
-        using var input = isStandard ? Console.OpenStandardInput() : File.OpenRead(path);
-        var backup = BackupFile.Check(input, isStandard ? "standard input" : path, compressor);
+        var compressedCopy = new MemoryStream();
+        using var compressor = new GZipStream(compressedCopy, CompressionLevel.Fastest, leaveOpen: true);
+        using var input = isStandardInput ? Console.OpenStandardInput() : File.OpenRead(path);
+        var backup = BackupFile.Check(input, isStandardInput ? "standard input" : path, compressor);
         compressor.Dispose();
-        kept.Position = 0;
-        return (backup, new GZipStream(kept, CompressionMode.Decompress));
+        compressedCopy.Position = 0;
+        return (backup, new GZipStream(compressedCopy, CompressionMode.Decompress));
     }
 
     private static async Task<FinishRestoreResponse> SendAsync(

@@ -9,7 +9,7 @@ internal static class SchedulingCommand
 {
     /// <summary>Builds the <c>scheduling</c> command and its subcommands.</summary>
     public static Command Build() => new Command("scheduling", "Shows, pauses or resumes automatic scheduling") { Pause(), Resume() }
-        .Reports(async (session, cancellationToken) => SchedulingReport.Of(await AskAsync(session, cancellationToken)));
+        .Reports(async (session, cancellationToken) => SchedulingReport.Of(await FetchSchedulingAsync(session, cancellationToken)));
 
     /// <summary>Builds the <c>freeze</c> command and its subcommands.</summary>
     public static Command BuildFreeze() => new("freeze", "Controls the freeze that protects workers from an outdated state") { Declare(), Leave() };
@@ -38,11 +38,11 @@ internal static class SchedulingCommand
         {
             BuildRequests = async (session, cancellationToken) =>
             {
-                var named = session.GetRequired(kind);
-                var kinds = named == "all"
-                    ? (await AskAsync(session, cancellationToken)).Pauses.Select(pause => pause.Kind)
-                    : [named];
-                return [.. kinds.Select(one => new DryRunRequest { ResumeScheduling = new ResumeSchedulingRequest { Kind = one } })];
+                var requestedKind = session.GetRequired(kind);
+                var kinds = requestedKind == "all"
+                    ? (await FetchSchedulingAsync(session, cancellationToken)).Pauses.Select(pause => pause.Kind)
+                    : [requestedKind];
+                return [.. kinds.Select(kindName => new DryRunRequest { ResumeScheduling = new ResumeSchedulingRequest { Kind = kindName } })];
             },
             Execute = async (session, change, cancellationToken) =>
             {
@@ -78,7 +78,7 @@ internal static class SchedulingCommand
             BuildRequests = Change.SingleRequest(session => new DryRunRequest { LeaveFreeze = new LeaveFreezeRequest { Force = session.Get(force) } }),
             DescribeDestruction = (session, cancellationToken) => DescribeConsequencesAsync(session, session.Get(force), cancellationToken),
             DryRunNotes = async (session, cancellationToken) =>
-                await DescribeConsequencesAsync(session, session.Get(force), cancellationToken) is { } cost ? [cost] : [],
+                await DescribeConsequencesAsync(session, session.Get(force), cancellationToken) is { } consequences ? [consequences] : [],
             Execute = async (session, change, cancellationToken) =>
             {
                 await session.Admin.LeaveFreezeAsync(change.LeaveFreeze, null, cancellationToken);
@@ -87,16 +87,16 @@ internal static class SchedulingCommand
         }.AttachTo(new Command("leave", "Ends a freeze; new ids and epochs start above the highest values that workers have reported") { force });
     }
 
-    private static async Task<GetSchedulingResponse> AskAsync(Session session, CancellationToken cancellationToken) =>
+    private static async Task<GetSchedulingResponse> FetchSchedulingAsync(Session session, CancellationToken cancellationToken) =>
         (await session.Admin.GetSchedulingAsync(new GetSchedulingRequest(), null, cancellationToken)).Value;
 
     // Returns null if the driver will refuse the request anyway, so that the operator is not asked to confirm.
     private static async Task<string?> DescribeConsequencesAsync(Session session, bool isForced, CancellationToken cancellationToken) =>
-        (await AskAsync(session, cancellationToken)).Freeze is { } freeze && (freeze.Obstacles.Count == 0 || isForced)
-            ? Consequences(freeze)
+        (await FetchSchedulingAsync(session, cancellationToken)).Freeze is { } freeze && (freeze.Obstacles.Count == 0 || isForced)
+            ? DescribeConsequences(freeze)
             : null;
 
-    private static string Consequences(ClusterFreeze freeze)
+    private static string DescribeConsequences(ClusterFreeze freeze)
     {
         var loss = freeze.Obstacles.Count == 0
             ? ""
@@ -108,9 +108,9 @@ internal static class SchedulingCommand
     }
 
     // This list is used only for help and shell completion. The driver decides which kinds exist.
-    private static Argument<string> Kind(params string[] others)
+    private static Argument<string> Kind(params string[] extraKinds)
     {
-        string[] kinds = ["repair", "drain", "rebalance", "leader-balance", "split", "merge", .. others];
+        string[] kinds = ["repair", "drain", "rebalance", "leader-balance", "split", "merge", .. extraKinds];
         var kind = new Argument<string>("kind") { Description = $"{string.Join(", ", kinds[..^1])} or {kinds[^1]}" };
         kind.CompletionSources.Add(kinds);
         return kind;

@@ -24,7 +24,7 @@ internal static class SettingsCommand
     private static Command Get()
     {
         var name = new Argument<string?>("name") { Description = "Show only this setting", Arity = ArgumentArity.ZeroOrOne };
-        name.CompletionSources.Add(Names);
+        name.CompletionSources.Add(CompleteNames);
         return new Command("get", "Shows the settings with their bounds") { name }.Reports(async (session, cancellationToken) =>
         {
             var answer = await session.Admin.GetSettingsAsync(null, cancellationToken);
@@ -39,7 +39,7 @@ internal static class SettingsCommand
             Description = "Settings and their new values, for example max_workers=500 unhealthy_after_ms=45s",
             Arity = ArgumentArity.OneOrMore,
         };
-        values.CompletionSources.Add(context => Names(context).Select(name => name + "="));
+        values.CompletionSources.Add(context => CompleteNames(context).Select(name => name + "="));
         return new Command("set", "Changes settings atomically") { values, Change.DryRun, Confirmation.Yes }.Reports(
             async (session, cancellationToken) => await SetAsync(
                 session, session.GetRequired(values), session.Get(Change.DryRun), cancellationToken));
@@ -51,7 +51,7 @@ internal static class SettingsCommand
 
     // Call the driver only for shell completion. The help output also asks for completions, but not with a
     // TextCompletionContext.
-    private static IEnumerable<string> Names(CompletionContext context)
+    private static IEnumerable<string> CompleteNames(CompletionContext context)
     {
         if (context is not TextCompletionContext)
         {
@@ -60,7 +60,7 @@ internal static class SettingsCommand
 
         try
         {
-            return Task.Run(() => NamesAsync(context.ParseResult)).GetAwaiter().GetResult();
+            return Task.Run(() => FetchNamesAsync(context.ParseResult)).GetAwaiter().GetResult();
         }
         catch (Exception failure) when (failure is PlacementDriverException or UsageException or ArgumentException)
         {
@@ -68,12 +68,12 @@ internal static class SettingsCommand
         }
     }
 
-    private static async Task<IEnumerable<string>> NamesAsync(ParseResult parsed)
+    private static async Task<IEnumerable<string>> FetchNamesAsync(ParseResult parsed)
     {
         var client = Session.Connect(parsed, GlobalOptions.AddressesOf(parsed));
         await using var scope = client;
-        var call = new PlacementCallOptions { Consistency = Consistency.Local, Timeout = TimeSpan.FromSeconds(1) };
-        return (await client.Admin.GetSettingsAsync(call)).Value.Settings.Select(setting => setting.Name);
+        var callOptions = new PlacementCallOptions { Consistency = Consistency.Local, Timeout = TimeSpan.FromSeconds(1) };
+        return (await client.Admin.GetSettingsAsync(callOptions)).Value.Settings.Select(setting => setting.Name);
     }
 
     private static async Task<Report> SetAsync(
@@ -108,6 +108,6 @@ internal static class SettingsCommand
             : Durations.Parse(value) is { } time && text[..split].EndsWith("_ms", StringComparison.Ordinal)
                 ? (text[..split], (long)time.TotalMilliseconds)
                 : throw new UsageException(
-                    $"'{text}' must be name=value with a whole number, or a time like 45s where the name ends in _ms");
+                    $"'{text}' must be name=value with a whole number, or with a duration like 45s if the name ends in _ms");
     }
 }

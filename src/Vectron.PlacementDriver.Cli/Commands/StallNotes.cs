@@ -5,14 +5,14 @@ using Vectron.PlacementDriver.Shared;
 namespace Vectron.PlacementDriver.Cli.Commands;
 
 /// <summary>Tells a waiting operator why a change makes no progress.</summary>
-/// <param name="ask">Asks the driver for the reasons.</param>
+/// <param name="fetchReasons">Asks the driver for the reasons.</param>
 /// <param name="time">The clock.</param>
-internal sealed class StallNotes(Func<CancellationToken, Task<IEnumerable<string>>> ask, TimeProvider time)
+internal sealed class StallNotes(Func<CancellationToken, Task<IEnumerable<string>>> fetchReasons, TimeProvider time)
 {
     private static readonly TimeSpan InitialDelay = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
 
-    private HashSet<string> shown = [];
+    private HashSet<string> shownReasons = [];
     private int lastLeft = -1;
     private long changedAt;
     private long? askedAt;
@@ -49,9 +49,9 @@ internal sealed class StallNotes(Func<CancellationToken, Task<IEnumerable<string
         askedAt = time.GetTimestamp();
         try
         {
-            string[] reasons = [.. await ask(cancellationToken)];
-            string[] newReasons = [.. reasons.Where(reason => !shown.Contains(reason))];
-            shown = [.. reasons];
+            string[] reasons = [.. await fetchReasons(cancellationToken)];
+            string[] newReasons = [.. reasons.Where(reason => !shownReasons.Contains(reason))];
+            shownReasons = [.. reasons];
             return newReasons;
         }
         catch (PlacementDriverException)

@@ -25,13 +25,13 @@ internal static class StatusCommand
     {
         try
         {
-            return StatusReport.Of(await AskAsync(session, Consistency.Linearizable, cancellationToken));
+            return StatusReport.Of(await FetchStatusAsync(session, Consistency.Linearizable, cancellationToken));
         }
         catch (PlacementDriverException failure) when (failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
         {
-            if (await TryReadLocalStatusAsync(session, cancellationToken) is { } known)
+            if (await TryReadLocalStatusAsync(session, cancellationToken) is { } localStatus)
             {
-                return StatusReport.Of(known, failure.Detail);
+                return StatusReport.Of(localStatus, failure.Detail);
             }
 
             throw;
@@ -42,7 +42,7 @@ internal static class StatusCommand
     {
         try
         {
-            return await AskAsync(session, Consistency.Local, cancellationToken);
+            return await FetchStatusAsync(session, Consistency.Local, cancellationToken);
         }
         catch (PlacementDriverException)
         {
@@ -50,7 +50,7 @@ internal static class StatusCommand
         }
     }
 
-    private static async Task<GetClusterStatusResponse> AskAsync(
+    private static async Task<GetClusterStatusResponse> FetchStatusAsync(
         Session session, Consistency consistency, CancellationToken cancellationToken) =>
         (await session.Admin.GetClusterStatusAsync(
             new PlacementCallOptions

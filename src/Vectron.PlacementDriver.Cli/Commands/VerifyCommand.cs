@@ -50,11 +50,11 @@ internal static class VerifyCommand
         {
             for (var attempt = 1; ; attempt++)
             {
-                var taken = await Task.WhenAll(clients.Select(item => TakeAsync(item.node, item.Item2, cancellationToken)));
-                var pictures = taken.Where(item => item.Picture is not null).Select(item => (item.Node, item.Picture!)).ToList();
+                var results = await Task.WhenAll(clients.Select(item => TakeAsync(item.node, item.Item2, cancellationToken)));
+                var pictures = results.Where(item => item.Picture is not null).Select(item => (item.Node, item.Picture!)).ToList();
                 if (attempt == Attempts || HaveSameRevision(pictures))
                 {
-                    return (pictures, [.. taken.Where(item => item.Problem is not null).Select(item => item.Problem!)]);
+                    return (pictures, [.. results.Where(item => item.Problem is not null).Select(item => item.Problem!)]);
                 }
             }
         }
@@ -76,14 +76,14 @@ internal static class VerifyCommand
         }
         catch (PlacementDriverException failure)
         {
-            var why = failure.Detail.Length > 0 ? failure.Detail : failure.Message;
+            var reason = failure.Detail.Length > 0 ? failure.Detail : failure.Message;
 
             // A node that is down gets only a warning, because it cannot serve wrong data. A running node that cannot
             // be compared is an error, because it may be serving a wrong state.
             return (node, null, new DoctorFinding(
                 node.Problem.Length == 0 ? DoctorSeverity.Error : DoctorSeverity.Warning,
                 "node-silent",
-                $"{NameOf(node)} was not compared: {why}",
+                $"{NameOf(node)} was not compared: {reason}",
                 node.WaitingFor.Length > 0
                     ? "see its log, and vectron-pd doctor"
                     : "run this where the nodes' own addresses can be dialed, for example in a container; see also: vectron-pd doctor"));

@@ -15,7 +15,7 @@ internal static class Waiting
     public static Option<bool> Wait { get; } = new("--wait") { Description = "Wait until the change is complete, and show the progress" };
 
     /// <summary>The <c>--wait-timeout</c> option.</summary>
-    public static Option<string> Limit { get; } = CreateLimit();
+    public static Option<string> Limit { get; } = CreateTimeoutOption();
 
     /// <summary>Waits until the change completes, is aborted, or exceeds the time limit.</summary>
     /// <param name="session">The session. Its command must have the option <see cref="Limit"/>.</param>
@@ -27,21 +27,21 @@ internal static class Waiting
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(Durations.Parse(session.Get(Limit))!.Value);
-        var left = -1;
+        var remaining = -1;
         try
         {
             return await ProgressDisplay.RunAsync(done.Label, FollowAsync);
         }
         catch (OperationCanceledException)
         {
-            var end = string.Create(
-                CultureInfo.InvariantCulture, $"{done.Message}; {(left < 0 ? "the progress is not known" : $"{done.Label}: {left} left")}; the change continues");
+            var message = string.Create(
+                CultureInfo.InvariantCulture, $"{done.Message}; {(remaining < 0 ? "the progress is not known" : $"{done.Label}: {remaining} left")}; the change continues");
             if (!cancellationToken.IsCancellationRequested)
             {
-                return (ExitCode.WaitTimedOut, end);
+                return (ExitCode.WaitTimedOut, message);
             }
 
-            CommandOutput.WriteError(end);
+            CommandOutput.WriteError(message);
             throw;
         }
 
@@ -49,11 +49,11 @@ internal static class Waiting
         {
             return done.Poll is { } poll ? poll(Report, limit.Token) : WatchAsync(session, done, Report, limit.Token);
 
-            void Report(int now)
+            void Report(int current)
             {
-                if (now != left)
+                if (current != remaining)
                 {
-                    show(left = now);
+                    show(remaining = current);
                 }
             }
         }
@@ -65,20 +65,20 @@ internal static class Waiting
         var notes = done.ExplainStall is null ? null : new StallNotes(done.ExplainStall, TimeProvider.System);
         await foreach (var update in session.Client.WatchPicturesAsync(new WatchRequest(), cancellationToken))
         {
-            var left = done.CountRemaining!(update.Picture);
-            report(left);
-            if (left == 0 && (done.HasMoreWork is null || !await done.HasMoreWork(cancellationToken)))
+            var remaining = done.CountRemaining!(update.Picture);
+            report(remaining);
+            if (remaining == 0 && (done.HasMoreWork is null || !await done.HasMoreWork(cancellationToken)))
             {
                 return (ExitCode.Done, done.FinalMessage);
             }
 
-            if (done.FindAbortReason?.Invoke(update.Picture) is { } why)
+            if (done.FindAbortReason?.Invoke(update.Picture) is { } reason)
             {
-                return (ExitCode.Refused, why);
+                return (ExitCode.Refused, reason);
             }
 
             // The watch sends a progress update every second, so this code runs even if the cluster does not change.
-            foreach (var note in notes is null ? [] : await notes.UpdateAsync(left, cancellationToken))
+            foreach (var note in notes is null ? [] : await notes.UpdateAsync(remaining, cancellationToken))
             {
                 StallNotes.Write(note);
             }
@@ -87,7 +87,7 @@ internal static class Waiting
         throw new OperationCanceledException(cancellationToken);
     }
 
-    private static Option<string> CreateLimit()
+    private static Option<string> CreateTimeoutOption()
     {
         var option = new Option<string>("--wait-timeout")
         {

@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 /// <summary><c>worker drain|undrain|maintenance|remove|disk-lost|confirm ID</c>: changes the state of one worker.</summary>
 internal static class WorkerCommand
 {
-    private const int MaxNamed = 5;
+    private const int MaxListedShards = 5;
 
     // A worker cannot start under a new id while it still has its old data.
     private const string RestartAdvice = "start it with an empty data directory to get a new id";
@@ -106,9 +106,9 @@ internal static class WorkerCommand
     {
         (int Shards, string What)[] losses =
         [
-            (forecast.ShardsLosingQuorum, $"lose their quorum, among them {string.Join(", ", forecast.LosingQuorum.Take(MaxNamed))}"),
+            (forecast.ShardsLosingQuorum, $"lose their quorum, among them {string.Join(", ", forecast.LosingQuorum.Take(MaxListedShards))}"),
             (forecast.ShardsLosingRedundancy, "serve with reduced redundancy"),
-            (forecast.ShardsWithoutRefill, "cannot get another replica, because no other worker may hold it"),
+            (forecast.ShardsWithoutRefill, "cannot get another replica, because no other worker is eligible"),
         ];
         return [.. losses.Where(loss => loss.Shards > 0).Select(loss => $"While it is away, {loss.Shards} shards {loss.What}.")];
     }

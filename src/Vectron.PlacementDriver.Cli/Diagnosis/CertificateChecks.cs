@@ -18,31 +18,31 @@ internal static class CertificateChecks
     /// <summary>
     /// Checks when a node's certificate chain expires. The expiry time is 0 if the node has no certificate.
     /// </summary>
-    public static DoctorFinding? CheckNode(string name, long endUnixMs, long nowUnixMs) => endUnixMs == 0 ? null : Find(
-        $"the certificate of {name}", endUnixMs, nowUnixMs, "without a valid certificate, clients and other nodes refuse it", NodeRemedy);
+    public static DoctorFinding? CheckNode(string name, long expiryUnixMs, long nowUnixMs) => expiryUnixMs == 0 ? null : CheckExpiry(
+        $"the certificate of {name}", expiryUnixMs, nowUnixMs, "without a valid certificate, clients and other nodes refuse it", NodeRemedy);
 
     /// <summary>
     /// Checks the operator's own certificate. The file name is null if the operator uses no certificate.
     /// </summary>
     public static IEnumerable<DoctorFinding> CheckCaller(string? certificateFile, long nowUnixMs) =>
-        certificateFile is not null && TryReadEnd(certificateFile) is { } end
-        && Find($"your certificate {certificateFile}", end, nowUnixMs, "without a valid certificate, every node refuses you", "request a new certificate") is { } finding
+        certificateFile is not null && TryReadExpiry(certificateFile) is { } expiry
+        && CheckExpiry($"your certificate {certificateFile}", expiry, nowUnixMs, "without a valid certificate, every node refuses you", "request a new certificate") is { } finding
             ? [finding]
             : [];
 
-    private static DoctorFinding? Find(string what, long endUnixMs, long nowUnixMs, string consequence, string remedy)
+    private static DoctorFinding? CheckExpiry(string subject, long expiryUnixMs, long nowUnixMs, string consequence, string remedy)
     {
-        var left = TimeSpan.FromMilliseconds(endUnixMs - nowUnixMs);
-        return left >= WarningPeriod ? null : new DoctorFinding(
-            left < ErrorPeriod ? DoctorSeverity.Error : DoctorSeverity.Warning,
+        var timeLeft = TimeSpan.FromMilliseconds(expiryUnixMs - nowUnixMs);
+        return timeLeft >= WarningPeriod ? null : new DoctorFinding(
+            timeLeft < ErrorPeriod ? DoctorSeverity.Error : DoctorSeverity.Warning,
             "certificate",
-            string.Create(CultureInfo.InvariantCulture, $"{what} {(left > TimeSpan.Zero ? "expires" : "expired")} {DateTimeOffset.FromUnixTimeMilliseconds(endUnixMs):u}; {consequence}"),
+            string.Create(CultureInfo.InvariantCulture, $"{subject} {(timeLeft > TimeSpan.Zero ? "expires" : "expired")} {DateTimeOffset.FromUnixTimeMilliseconds(expiryUnixMs):u}; {consequence}"),
             remedy);
     }
 
     // The client has already read this file to connect. If the file cannot be read now, it is probably being replaced,
     // so skip the check.
-    private static long? TryReadEnd(string file)
+    private static long? TryReadExpiry(string file)
     {
         try
         {

@@ -17,8 +17,8 @@ internal static class NodeChecks
     public static IEnumerable<DoctorFinding> Run(GetClusterStatusResponse status)
     {
         var members = status.Nodes.Where(node => node.Member).ToArray();
-        return Count(members).Concat(Leader(status)).Concat(members.SelectMany(node => Of(node, status.ClockUnixMs))).Concat(Lag(members))
-            .Concat(Addresses(status.Nodes)).Concat(Versions(members)).Concat(Level(status.FeatureLevel, status.NewestFeatureLevel, members));
+        return Count(members).Concat(CheckLeader(status)).Concat(members.SelectMany(node => CheckSingleNode(node, status.ClockUnixMs))).Concat(CheckLag(members))
+            .Concat(CheckAddresses(status.Nodes)).Concat(CheckVersions(members)).Concat(CheckFeatureLevel(status.FeatureLevel, status.NewestFeatureLevel, members));
     }
 
     private static IEnumerable<DoctorFinding> Count(NodeStatus[] members)
@@ -32,15 +32,15 @@ internal static class NodeChecks
                 members.Length == 2 ? "add a third node" : "remove a node, or finish the replacement that is under way");
         }
 
-        var answering = members.Count(node => node.Problem.Length == 0 && node.WaitingFor.Length == 0);
+        var servingCount = members.Count(node => node.Problem.Length == 0 && node.WaitingFor.Length == 0);
         var majority = (members.Length / 2) + 1;
-        if (members.Length > 1 && answering == majority)
+        if (members.Length > 1 && servingCount == majority)
         {
             yield return new DoctorFinding(
                 DoctorSeverity.Error,
                 "node-redundancy",
-                $"{answering} of {members.Length} nodes serve: one more failure stops the driver",
-                "start the other node again; see members");
+                $"{servingCount} of {members.Length} nodes serve: one more failure stops the driver",
+                "restart the nodes that are down; see vectron-pd members");
         }
 
         if (members.Length == 1)
@@ -50,17 +50,17 @@ internal static class NodeChecks
         }
     }
 
-    private static IEnumerable<DoctorFinding> Leader(GetClusterStatusResponse status)
+    private static IEnumerable<DoctorFinding> CheckLeader(GetClusterStatusResponse status)
     {
         if (status.LeaderNodeId == 0)
         {
             yield return new DoctorFinding(
                 DoctorSeverity.Error, "leader", "no node leads, so writes and linearizable reads fail",
-                "check that a majority of the nodes run and reach one another; their logs say what they are waiting for");
+                "check that a majority of the nodes are running and can reach each other; their logs say what they are waiting for");
         }
     }
 
-    private static IEnumerable<DoctorFinding> Of(NodeStatus node, long nowUnixMs)
+    private static IEnumerable<DoctorFinding> CheckSingleNode(NodeStatus node, long nowUnixMs)
     {
         var name = $"node {node.NodeId} at {node.RaftAddress}";
         if (node.Problem.Length > 0)
@@ -114,9 +114,9 @@ internal static class NodeChecks
             yield return new DoctorFinding(DoctorSeverity.Error, "noticed", notice, $"see the log of {name}");
         }
 
-        if (CertificateChecks.CheckNode(name, node.CertificateEndUnixMs, nowUnixMs) is { } ends)
+        if (CertificateChecks.CheckNode(name, node.CertificateEndUnixMs, nowUnixMs) is { } expiryFinding)
         {
-            yield return ends;
+            yield return expiryFinding;
         }
     }
 
@@ -127,7 +127,7 @@ internal static class NodeChecks
         : node.Problem.Contains("certificate", StringComparison.Ordinal) ? NodeProblem.Certificate
         : NodeProblem.Silent;
 
-    private static IEnumerable<DoctorFinding> Lag(NodeStatus[] members)
+    private static IEnumerable<DoctorFinding> CheckLag(NodeStatus[] members)
     {
         var committed = members.Select(node => node.CommitIndex).DefaultIfEmpty().Max();
         return members.Where(node => node.Problem.Length == 0 && committed - node.AppliedIndex > MaxLag).Select(node => new DoctorFinding(
@@ -137,10 +137,10 @@ internal static class NodeChecks
             "check whether its disk or its network is slow"));
     }
 
-    private static IEnumerable<DoctorFinding> Addresses(IReadOnlyCollection<NodeStatus> nodes)
+    private static IEnumerable<DoctorFinding> CheckAddresses(IReadOnlyCollection<NodeStatus> nodes)
     {
-        var machines = nodes.Select(node => AddressName.HostOf(node.RaftAddress)).Distinct(StringComparer.Ordinal).Count();
-        foreach (var node in nodes.Where(node => machines > 1 && AddressName.IsLoopback(node.GrpcAddress)))
+        var hostCount = nodes.Select(node => AddressName.HostOf(node.RaftAddress)).Distinct(StringComparer.Ordinal).Count();
+        foreach (var node in nodes.Where(node => hostCount > 1 && AddressName.IsLoopback(node.GrpcAddress)))
         {
             yield return new DoctorFinding(
                 DoctorSeverity.Error,
@@ -149,29 +149,29 @@ internal static class NodeChecks
                 "set -advertise-grpc-addr to a name that clients can resolve");
         }
 
-        foreach (var (same, address) in AddressName.FindShared(nodes.Where(node => node.GrpcAddress.Length > 0), node => node.GrpcAddress))
+        foreach (var (duplicates, address) in AddressName.FindShared(nodes.Where(node => node.GrpcAddress.Length > 0), node => node.GrpcAddress))
         {
             yield return new DoctorFinding(
                 DoctorSeverity.Error,
                 "advertised",
-                $"nodes {string.Join(" and ", same.Select(node => node.NodeId))} advertise the same address {address}",
+                $"nodes {string.Join(" and ", duplicates.Select(node => node.NodeId))} advertise the same address {address}",
                 "give each node its own -advertise-grpc-addr");
         }
     }
 
     // A single node that was not upgraded keeps the whole cluster from using new features.
-    private static IEnumerable<DoctorFinding> Level(uint level, uint newest, NodeStatus[] members)
+    private static IEnumerable<DoctorFinding> CheckFeatureLevel(uint level, uint newest, NodeStatus[] members)
     {
-        var held = members.Where(node => node.MaxFeatureLevel <= level).Select(node => node.NodeId).ToArray();
-        if (held.Length > 0 && members.Any(node => node.MaxFeatureLevel > level))
+        var limitingNodeIds = members.Where(node => node.MaxFeatureLevel <= level).Select(node => node.NodeId).ToArray();
+        if (limitingNodeIds.Length > 0 && members.Any(node => node.MaxFeatureLevel > level))
         {
             yield return new DoctorFinding(
                 DoctorSeverity.Warning,
                 "feature-level",
-                $"the cluster stays at feature level {level}: node {string.Join(" and ", held)} supports no higher level, or does not answer",
+                $"the cluster stays at feature level {level}: node {string.Join(" and ", limitingNodeIds)} supports no higher level, or does not answer",
                 "upgrade it, or start it without -max-feature-level; until then every node can be downgraded");
         }
-        else if (newest > level && held.Length == members.Length && level > 0)
+        else if (newest > level && limitingNodeIds.Length == members.Length && level > 0)
         {
             yield return new DoctorFinding(
                 DoctorSeverity.Warning,
@@ -181,7 +181,7 @@ internal static class NodeChecks
         }
     }
 
-    private static IEnumerable<DoctorFinding> Versions(NodeStatus[] members)
+    private static IEnumerable<DoctorFinding> CheckVersions(NodeStatus[] members)
     {
         var versions = members.Where(node => node.Version.Length > 0).GroupBy(node => node.Version).ToArray();
         if (versions.Length > 1)

@@ -26,27 +26,27 @@ internal static class SoundnessChecks
     {
         if (picture.ClusterUid != reference.ClusterUid)
         {
-            return [Differs($"{node} belongs to cluster {picture.ClusterUid}, {other} to {reference.ClusterUid}")];
+            return [MismatchFinding($"{node} belongs to cluster {picture.ClusterUid}, but {other} belongs to {reference.ClusterUid}")];
         }
 
-        var same = picture.Revision == reference.Revision;
+        var isSameRevision = picture.Revision == reference.Revision;
         var shards = picture.Shards.Values
-            .Where(shard => reference.Shards.GetValueOrDefault(shard.ShardId) is { } known
-                && (shard.Epoch == known.Epoch || same)
-                && (!shard.Replicas.Equals(known.Replicas)
-                    || (shard.KeyRangeStart, shard.KeyRangeEnd, shard.Collection) != (known.KeyRangeStart, known.KeyRangeEnd, known.Collection)
-                    || (same && (shard.LeaderId, shard.Epoch) != (known.LeaderId, known.Epoch))))
-            .Select(shard => Differs($"shard {shard.ShardId} at epoch {shard.Epoch} is not the same on {node} as on {other}"));
+            .Where(shard => reference.Shards.GetValueOrDefault(shard.ShardId) is { } counterpart
+                && (shard.Epoch == counterpart.Epoch || isSameRevision)
+                && (!shard.Replicas.Equals(counterpart.Replicas)
+                    || (shard.KeyRangeStart, shard.KeyRangeEnd, shard.Collection) != (counterpart.KeyRangeStart, counterpart.KeyRangeEnd, counterpart.Collection)
+                    || (isSameRevision && (shard.LeaderId, shard.Epoch) != (counterpart.LeaderId, counterpart.Epoch))))
+            .Select(shard => MismatchFinding($"shard {shard.ShardId} at epoch {shard.Epoch} is not the same on {node} as on {other}"));
         var workers = picture.Workers.Values
-            .Where(worker => reference.Workers.GetValueOrDefault(worker.WorkerId) is { } known
-                && (known.RaftAddress != worker.RaftAddress) && same)
-            .Select(worker => Differs($"worker {worker.WorkerId} is at {worker.RaftAddress} on {node}, at {reference.Workers[worker.WorkerId].RaftAddress} on {other}"));
-        var counts = same && !(picture.Shards.Keys.SequenceEqual(reference.Shards.Keys)
+            .Where(worker => reference.Workers.GetValueOrDefault(worker.WorkerId) is { } counterpart
+                && (counterpart.RaftAddress != worker.RaftAddress) && isSameRevision)
+            .Select(worker => MismatchFinding($"worker {worker.WorkerId} is at {worker.RaftAddress} on {node}, but at {reference.Workers[worker.WorkerId].RaftAddress} on {other}"));
+        var membershipFindings = isSameRevision && !(picture.Shards.Keys.SequenceEqual(reference.Shards.Keys)
             && picture.Workers.Keys.SequenceEqual(reference.Workers.Keys)
             && picture.Collections.Keys.SequenceEqual(reference.Collections.Keys))
-            ? [Differs($"{node} and {other} do not have the same workers, collections and shards at revision {picture.Revision}")]
+            ? [MismatchFinding($"{node} and {other} do not have the same workers, collections and shards at revision {picture.Revision}")]
             : Array.Empty<DoctorFinding>();
-        return shards.Concat(workers).Concat(counts);
+        return shards.Concat(workers).Concat(membershipFindings);
     }
 
     private static ShardView[] ServingShardsOf(ClusterPicture picture, string collection) =>
@@ -58,24 +58,24 @@ internal static class SoundnessChecks
 
     private static IEnumerable<DoctorFinding> Keys(CollectionView collection, ShardView[] shards)
     {
-        var next = 0UL;
-        var isWhole = false;
+        var expectedStart = 0UL;
+        var coversLastKey = false;
         foreach (var shard in shards)
         {
-            if (isWhole || shard.KeyRangeStart != next || shard.KeyRangeEnd < shard.KeyRangeStart)
+            if (coversLastKey || shard.KeyRangeStart != expectedStart || shard.KeyRangeEnd < shard.KeyRangeStart)
             {
                 yield return new DoctorFinding(
-                    DoctorSeverity.Error, "keys", $"shard {shard.ShardId} of {collection.Name} begins at {shard.KeyRangeStart:x16}, not at {next:x16}: a gap or an overlap", Remedy);
+                    DoctorSeverity.Error, "keys", $"the key range of shard {shard.ShardId} of {collection.Name} begins at {shard.KeyRangeStart:x16}, not at {expectedStart:x16}: a gap or an overlap", Remedy);
             }
 
-            isWhole = shard.KeyRangeEnd == ulong.MaxValue;
-            next = shard.KeyRangeEnd + 1;
+            coversLastKey = shard.KeyRangeEnd == ulong.MaxValue;
+            expectedStart = shard.KeyRangeEnd + 1;
         }
 
-        if (!isWhole)
+        if (!coversLastKey)
         {
             yield return new DoctorFinding(
-                DoctorSeverity.Error, "keys", $"the shards of {collection.Name} end before the last key", Remedy);
+                DoctorSeverity.Error, "keys", $"the key ranges of {collection.Name} end before the last key", Remedy);
         }
     }
 
@@ -100,5 +100,5 @@ internal static class SoundnessChecks
         }
     }
 
-    private static DoctorFinding Differs(string what) => new(DoctorSeverity.Error, "nodes-differ", what, Remedy);
+    private static DoctorFinding MismatchFinding(string description) => new(DoctorSeverity.Error, "nodes-differ", description, Remedy);
 }

@@ -8,9 +8,9 @@ internal static class WorkerAddressChecks
     /// <summary>Checks the addresses.</summary>
     public static IEnumerable<DoctorFinding> Run(ClusterPicture picture)
     {
-        var machines = picture.Workers.Values.Select(worker => AddressName.HostOf(worker.RaftAddress)).Distinct(StringComparer.Ordinal).Count();
+        var hostCount = picture.Workers.Values.Select(worker => AddressName.HostOf(worker.RaftAddress)).Distinct(StringComparer.Ordinal).Count();
         foreach (var worker in picture.Workers.Values.Where(worker =>
-            machines > 1 && (AddressName.IsLoopback(worker.GrpcAddress) || AddressName.IsLoopback(worker.RaftAddress))))
+            hostCount > 1 && (AddressName.IsLoopback(worker.GrpcAddress) || AddressName.IsLoopback(worker.RaftAddress))))
         {
             yield return new DoctorFinding(
                 DoctorSeverity.Error,
@@ -20,13 +20,13 @@ internal static class WorkerAddressChecks
         }
 
         // A worker with a new disk gets a new id at its old address.
-        var present = picture.Workers.Values.Where(worker => worker.State != "retired").ToArray();
-        foreach (var (same, address) in AddressName.FindShared(present, worker => worker.GrpcAddress).Concat(AddressName.FindShared(present, worker => worker.RaftAddress)))
+        var activeWorkers = picture.Workers.Values.Where(worker => worker.State != "retired").ToArray();
+        foreach (var (duplicates, address) in AddressName.FindShared(activeWorkers, worker => worker.GrpcAddress).Concat(AddressName.FindShared(activeWorkers, worker => worker.RaftAddress)))
         {
             yield return new DoctorFinding(
                 DoctorSeverity.Error,
                 "advertised",
-                $"workers {string.Join(" and ", same.Select(worker => worker.WorkerId))} registered the same address {address}",
+                $"workers {string.Join(" and ", duplicates.Select(worker => worker.WorkerId))} registered the same address {address}",
                 "give each worker its own address; copied containers often share an address");
         }
     }

@@ -8,24 +8,24 @@ namespace Vectron.PlacementDriver.Cli.Output;
 internal static class ProgressDisplay
 {
     /// <summary>Runs work that reports how much is left.</summary>
-    /// <param name="what">The label of the items that are counted.</param>
+    /// <param name="label">The label of the items that are counted.</param>
     /// <param name="work">The work. It receives a callback for reporting the number of remaining items. The callback is
     /// not thread-safe.</param>
-    public static Task<T> RunAsync<T>(string what, Func<Action<int>, Task<T>> work) => Terminal.IsInteractive
+    public static Task<T> RunAsync<T>(string label, Func<Action<int>, Task<T>> work) => Terminal.IsInteractive
         ? Terminal.Errors.Progress()
             .Columns(new TaskDescriptionColumn(), new ProgressBarColumn(), new PercentageColumn(), new RemainingTimeColumn())
-            .StartAsync(context => work(CreateBar(context, what)))
-        : work(left => CommandOutput.Note(string.Create(CultureInfo.InvariantCulture, $"{what}: {left} left")));
+            .StartAsync(context => work(CreateBar(context, label)))
+        : work(remaining => CommandOutput.Note(string.Create(CultureInfo.InvariantCulture, $"{label}: {remaining} left")));
 
-    private static Action<int> CreateBar(ProgressContext context, string what)
+    private static Action<int> CreateBar(ProgressContext context, string label)
     {
-        var task = context.AddTask(Markup.Escape(what));
-        var all = 0;
-        return left =>
+        var task = context.AddTask(Markup.Escape(label));
+        var total = 0;
+        return remaining =>
         {
-            all = Math.Max(all, left);
-            task.MaxValue = Math.Max(all, 1);
-            task.Value = all == 0 ? 1 : all - left;
+            total = Math.Max(total, remaining);
+            task.MaxValue = Math.Max(total, 1);
+            task.Value = total == 0 ? 1 : total - remaining;
         };
     }
 }

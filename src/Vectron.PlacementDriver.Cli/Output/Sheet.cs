@@ -14,10 +14,10 @@ internal static class Sheet
         var table = new Table().Border(TableBorder.Simple);
         foreach (var column in columns)
         {
-            var numbers = column.EndsWith('#');
-            table.AddColumn(new TableColumn(Markup.Escape(numbers ? column[..^1] : column))
+            var isNumeric = column.EndsWith('#');
+            table.AddColumn(new TableColumn(Markup.Escape(isNumeric ? column[..^1] : column))
             {
-                Alignment = numbers ? Justify.Right : Justify.Left,
+                Alignment = isNumeric ? Justify.Right : Justify.Left,
                 NoWrap = true,
             });
         }
@@ -35,10 +35,10 @@ internal static class Sheet
     public static void Write(IAnsiConsole console, Table table)
     {
         var width = console.Profile.Width;
-        var wanted = ((IRenderable)table).Measure(RenderOptions.Create(console), 10_000).Max;
+        var fullWidth = ((IRenderable)table).Measure(RenderOptions.Create(console), 10_000).Max;
         try
         {
-            console.Profile.Width = Math.Max(width, wanted);
+            console.Profile.Width = Math.Max(width, fullWidth);
             console.Write(table);
         }
         finally
@@ -65,10 +65,10 @@ internal static class Sheet
     public static string Age(TimeSpan age) => age switch
     {
         { TotalSeconds: < 1 } => "now",
-        { TotalMinutes: < 2 } => Text(age.TotalSeconds, "s"),
-        { TotalHours: < 2 } => Text(age.TotalMinutes, "m"),
-        { TotalDays: < 2 } => Text(age.TotalHours, "h"),
-        _ => Text(age.TotalDays, "d"),
+        { TotalMinutes: < 2 } => FormatWithUnit(age.TotalSeconds, "s"),
+        { TotalHours: < 2 } => FormatWithUnit(age.TotalMinutes, "m"),
+        { TotalDays: < 2 } => FormatWithUnit(age.TotalHours, "h"),
+        _ => FormatWithUnit(age.TotalDays, "d"),
     };
 
     /// <summary>Formats a number of bytes in the largest suitable unit.</summary>
@@ -84,6 +84,6 @@ internal static class Sheet
         return string.Create(CultureInfo.InvariantCulture, $"{value:0.#} {units[unit]}");
     }
 
-    private static string Text(double value, string unit) =>
+    private static string FormatWithUnit(double value, string unit) =>
         string.Create(CultureInfo.InvariantCulture, $"{Math.Floor(value):0} {unit}");
 }

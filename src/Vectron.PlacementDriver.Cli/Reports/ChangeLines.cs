@@ -34,44 +34,44 @@ internal static class ChangeLines
                 .Select(setting => $"setting {setting.Key}: {before.Settings.GetValueOrDefault(setting.Key)} -> {setting.Value}"))
             .Where(line => line.Length > 0);
 
-    private static string Of(WorkerView now, WorkerView? before)
+    private static string Of(WorkerView after, WorkerView? before)
     {
         if (before is null)
         {
-            return Escape($"worker {now.WorkerId} registered, {now.GrpcAddress}");
+            return Escape($"worker {after.WorkerId} registered, {after.GrpcAddress}");
         }
 
-        var facts = new List<string>();
-        Add(facts, "", StatusOf(before), StatusOf(now));
-        Add(facts, "", before.Draining ? "draining" : "not draining", now.Draining ? "draining" : "not draining");
-        Add(facts, "", before.InMaintenance ? "in maintenance" : "in service", now.InMaintenance ? "in maintenance" : "in service");
-        Add(facts, "clients ", before.GrpcAddress, now.GrpcAddress);
-        Add(facts, "replicas ", $"{before.Replicas}", $"{now.Replicas}");
-        return facts.Count == 0 ? "" : Escape($"worker {now.WorkerId}: {string.Join(", ", facts)}");
+        var differences = new List<string>();
+        Add(differences, "", StatusOf(before), StatusOf(after));
+        Add(differences, "", before.Draining ? "draining" : "not draining", after.Draining ? "draining" : "not draining");
+        Add(differences, "", before.InMaintenance ? "in maintenance" : "in service", after.InMaintenance ? "in maintenance" : "in service");
+        Add(differences, "clients ", before.GrpcAddress, after.GrpcAddress);
+        Add(differences, "replicas ", $"{before.Replicas}", $"{after.Replicas}");
+        return differences.Count == 0 ? "" : Escape($"worker {after.WorkerId}: {string.Join(", ", differences)}");
     }
 
-    private static string Of(ShardView now, ShardView? before)
+    private static string Of(ShardView after, ShardView? before)
     {
-        var replicas = string.Join(',', now.Replicas);
+        var replicas = string.Join(',', after.Replicas);
         if (before is null)
         {
-            return Escape($"shard {now.ShardId} of {now.Collection}: replicas {replicas}");
+            return Escape($"shard {after.ShardId} of {after.Collection}: replicas {replicas}");
         }
 
-        var facts = new List<string>();
-        Add(facts, "leader ", before.LeaderId == 0 ? "-" : $"{before.LeaderId}", $"{now.LeaderId}");
-        Add(facts, "replicas ", string.Join(',', before.Replicas), replicas);
-        Add(facts, "lacks vectors on ", MarkedOn(before), MarkedOn(now));
-        Add(facts, "epoch ", $"{before.Epoch}", $"{now.Epoch}");
-        Add(facts, "", Of(before.Move), Of(now.Move));
-        Add(facts, "", before.Retiring ? "retiring" : "serving", now.Retiring ? "retiring" : "serving");
-        return facts.Count == 0 ? "" : Escape($"shard {now.ShardId} of {now.Collection}: {string.Join(", ", facts)}");
+        var differences = new List<string>();
+        Add(differences, "leader ", before.LeaderId == 0 ? "-" : $"{before.LeaderId}", $"{after.LeaderId}");
+        Add(differences, "replicas ", string.Join(',', before.Replicas), replicas);
+        Add(differences, "lacks vectors on ", MarkedWorkers(before), MarkedWorkers(after));
+        Add(differences, "epoch ", $"{before.Epoch}", $"{after.Epoch}");
+        Add(differences, "", Of(before.Move), Of(after.Move));
+        Add(differences, "", before.Retiring ? "retiring" : "serving", after.Retiring ? "retiring" : "serving");
+        return differences.Count == 0 ? "" : Escape($"shard {after.ShardId} of {after.Collection}: {string.Join(", ", differences)}");
     }
 
     // An older node reports no health.
     private static string StatusOf(WorkerView worker) => worker.Health.Length > 0 ? worker.Health : $"{worker.State}{(worker.Healthy ? "" : " without heartbeats")}";
 
-    private static string MarkedOn(ShardView shard) => shard.MarkedWorkerIds.Count == 0 ? "-" : string.Join(',', shard.MarkedWorkerIds);
+    private static string MarkedWorkers(ShardView shard) => shard.MarkedWorkerIds.Count == 0 ? "-" : string.Join(',', shard.MarkedWorkerIds);
 
     private static string Of(MoveView? move) => move switch
     {
@@ -81,11 +81,11 @@ internal static class ChangeLines
         _ => $"{move.Kind} from {move.SourceWorkerId} to {move.TargetWorkerId} {move.Phase}",
     };
 
-    private static void Add(List<string> facts, string name, string before, string now)
+    private static void Add(List<string> differences, string name, string before, string after)
     {
-        if (before != now)
+        if (before != after)
         {
-            facts.Add($"{name}{before} -> {now}");
+            differences.Add($"{name}{before} -> {after}");
         }
     }
 

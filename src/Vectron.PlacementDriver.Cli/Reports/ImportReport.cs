@@ -88,7 +88,7 @@ internal sealed record ImportReport : Report
 
         if (Obstacles.Length > MaxShown)
         {
-            console.MarkupLineInterpolated($"[red]refused[/] and for {Obstacles.Length - MaxShown} more reasons: see them with --output json");
+            console.MarkupLineInterpolated($"[red]refused[/] {Obstacles.Length - MaxShown} more reasons are not shown; use --output json to see all");
         }
 
         console.WriteLine(Conclusion());
@@ -134,7 +134,7 @@ internal sealed record ImportReport : Report
         _ => $"""
             imported from {Source}, revision {Revision}
             Stop the old driver now. Then start the workers with the addresses of this cluster, one after the other, and after
-            them the gateways. Scheduling is paused until then: "vectron-pd scheduling resume all" once all workers are healthy.
+            them the gateways. Scheduling is paused. Once all workers are healthy, run "vectron-pd scheduling resume all".
             """,
     };
 
@@ -143,11 +143,11 @@ internal sealed record ImportReport : Report
         collection.Dimension,
         collection.Distance,
         collection.Shards.Count,
-        Span(collection.Shards.Select(shard => (ulong)shard.ShardId)),
-        Span(collection.Shards.Select(shard => (ulong)shard.Replicas.Count)),
-        Span(collection.Shards.Select(shard => shard.ShardEpoch)));
+        FormatRange(collection.Shards.Select(shard => (ulong)shard.ShardId)),
+        FormatRange(collection.Shards.Select(shard => (ulong)shard.Replicas.Count)),
+        FormatRange(collection.Shards.Select(shard => shard.ShardEpoch)));
 
-    private static string Span(IEnumerable<ulong> values)
+    private static string FormatRange(IEnumerable<ulong> values)
     {
         var all = values.DefaultIfEmpty().ToArray();
         return all.Min() == all.Max() ? Sheet.Of(all[0]) : $"{Sheet.Of(all.Min())} to {Sheet.Of(all.Max())}";

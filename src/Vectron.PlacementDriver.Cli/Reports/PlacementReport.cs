@@ -46,5 +46,5 @@ internal sealed record PlacementReport(
         }
     }
 
-    private static string Join(ImmutableArray<string> values, string none) => values.IsEmpty ? none : string.Join(", ", values);
+    private static string Join(ImmutableArray<string> values, string emptyText) => values.IsEmpty ? emptyText : string.Join(", ", values);
 }

@@ -18,13 +18,13 @@ internal sealed record RestoreReport(BackupSummary Backup, ulong ClusterNumber, 
         console.WriteLine($"backup    of cluster {Backup.ClusterNumber} ({Backup.ClusterUid}), revision {Backup.Revision}, {Sheet.Time(Backup.ClockUnixMs)}");
         console.WriteLine($"holds     {Backup.Workers} workers, {Backup.Collections} collections, {Backup.Shards} shards");
         console.WriteLine($"into      cluster {ClusterNumber} ({ClusterUid}), which keeps its id and its nodes");
-        if (Restored is not { } now)
+        if (Restored is not { } restored)
         {
-            console.WriteLine("Dry run: nothing was changed. Every id counter and epoch would start 2^20 above the backup's, and the cluster would be frozen.");
+            console.WriteLine("Dry run: nothing was changed. Every id counter and epoch would start 2^20 above its value in the backup, and the cluster would be frozen.");
             return;
         }
 
-        console.WriteLine($"now       revision {now.Revision}, next worker {now.NextWorkerId}, next shard {now.NextShardId}, assignments epoch {now.AssignmentsEpoch}");
+        console.WriteLine($"now       revision {restored.Revision}, next worker {restored.NextWorkerId}, next shard {restored.NextShardId}, assignments epoch {restored.AssignmentsEpoch}");
         console.WriteLine("The cluster is frozen: workers get empty lists, which they ignore, and nothing is placed, moved or removed.");
         console.WriteLine("Point workers and gateways at the cluster. When 'scheduling' shows no more obstacles, run: freeze leave");
     }

@@ -37,7 +37,7 @@ internal sealed record SchedulingReport(
         if (Frozen.Length > 0)
         {
             console.WriteLine($"The cluster is frozen: {Frozen}.");
-            console.WriteLine("Workers get empty lists, which they ignore; nothing is placed, moved or removed. To end the freeze: freeze leave");
+            console.WriteLine("Workers get empty lists, which they ignore; nothing is placed, moved or removed. To end the freeze, run: freeze leave");
         }
 
         if (!DivergingShardIds.IsEmpty)

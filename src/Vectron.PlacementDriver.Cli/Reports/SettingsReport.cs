@@ -15,9 +15,9 @@ internal sealed record SettingsReport(long Revision, ImmutableArray<SettingsRepo
     /// <exception cref="UsageException">No setting has that name.</exception>
     public static SettingsReport Of(GetSettingsResponse answer, string? name)
     {
-        var wanted = answer.Settings.Where(setting => name is null || setting.Name == name).ToArray();
-        return wanted.Length > 0
-            ? new SettingsReport(answer.Revision, [.. wanted.Select(setting => new SettingRow(
+        var matches = answer.Settings.Where(setting => name is null || setting.Name == name).ToArray();
+        return matches.Length > 0
+            ? new SettingsReport(answer.Revision, [.. matches.Select(setting => new SettingRow(
                 setting.Name,
                 setting.Value,
                 setting.DefaultValue,
@@ -27,7 +27,7 @@ internal sealed record SettingsReport(long Revision, ImmutableArray<SettingsRepo
                 setting.Unit,
                 setting.Description))])
             : throw new UsageException(
-                $"setting '{name}' does not exist; there are {string.Join(", ", answer.Settings.Select(setting => setting.Name))}");
+                $"setting '{name}' does not exist; the settings are {string.Join(", ", answer.Settings.Select(setting => setting.Name))}");
     }
 
     /// <inheritdoc/>

@@ -40,7 +40,7 @@ internal sealed record ShardsReport(long Revision, ImmutableArray<ShardsReport.S
         foreach (var shard in Shards)
         {
             table.Add(
-                Sheet.Of(shard.ShardId), shard.Collection, Key(shard.KeyRangeStart), Key(shard.KeyRangeEnd),
+                Sheet.Of(shard.ShardId), shard.Collection, FormatKey(shard.KeyRangeStart), FormatKey(shard.KeyRangeEnd),
                 Sheet.Of(shard.Epoch), shard.LeaderId == 0 ? "-" : Sheet.Of(shard.LeaderId), Sheet.Of(shard.Replicas),
                 shard.Health, shard.Problem == shard.Health ? "" : shard.Problem);
         }
@@ -48,7 +48,7 @@ internal sealed record ShardsReport(long Revision, ImmutableArray<ShardsReport.S
         Sheet.Write(console, table);
     }
 
-    private static string Key(ulong key) => key.ToString("x16", CultureInfo.InvariantCulture);
+    private static string FormatKey(ulong key) => key.ToString("x16", CultureInfo.InvariantCulture);
 
     /// <summary>One shard.</summary>
     internal sealed record ShardRow(

@@ -15,7 +15,7 @@ internal sealed record ScrubOptions(int Searches, int Rate, TimeSpan Timeout)
     /// <summary>The size of the sample.</summary>
     public static Option<int> SearchesOption { get; } = new("--searches")
     {
-        Description = "Random searches of each replica; each samples up to 100 vectors",
+        Description = "Random searches per replica; each search samples up to 100 vectors",
         DefaultValueFactory = _ => 2,
     };
 

@@ -16,7 +16,7 @@ internal static class SearchOnlyCheck
     private const int ReplicaTopK = 10;
     private const float Jitter = 0.01f;
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan RoundDelay = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Checks a copy, and records the findings in its probe.</summary>
     public static async Task RunAsync(
@@ -32,7 +32,7 @@ internal static class SearchOnlyCheck
         copy.Sampled = suspects.Count;
         for (var round = 0; round < Rounds && suspects.Count > 0 && copy.Failure is null; round++)
         {
-            await Task.Delay(round == 0 ? TimeSpan.Zero : Pause, time, cancellationToken);
+            await Task.Delay(round == 0 ? TimeSpan.Zero : RoundDelay, time, cancellationToken);
             foreach (var (id, vector) in suspects.ToArray())
             {
                 // Vary the query and k: the index would miss the same vector again for the same query, and the worker

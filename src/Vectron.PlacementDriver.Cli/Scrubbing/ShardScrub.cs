@@ -15,7 +15,7 @@ internal static class ShardScrub
     // How often a difference is read before it counts. Reads are linearizable, so a difference caused by a concurrent
     // write normally disappears on the next read. Concurrent writes are very unlikely to cause the same difference this
     // many times in a row.
-    private const int Readings = 16;
+    private const int ConfirmationReads = 16;
 
     private const int SearchOnlyVectorsPerSearch = 16;
 
@@ -51,7 +51,7 @@ internal static class ShardScrub
         for (var i = 0; i < searches; i++)
         {
             var found = await Task.WhenAll(replicas.Select(replica => replica.SearchAsync(RandomQuery(dimension), MaxResults, cancellationToken)));
-            ids.UnionWith(found.SelectMany(some => some));
+            ids.UnionWith(found.SelectMany(resultIds => resultIds));
         }
 
         string[] sample = [.. ids];
@@ -61,13 +61,13 @@ internal static class ShardScrub
 
     // GetVector reads the store, but gateways search the index. A refill does not copy the index, so check the index
     // separately.
-    private static async Task CheckIndexAsync(CopyProbe replica, Vector held, CancellationToken cancellationToken)
+    private static async Task CheckIndexAsync(CopyProbe replica, Vector storedVector, CancellationToken cancellationToken)
     {
         if (!replica.HasFoundAny
-            && await replica.SearchAsync(held.Vector_, MaxResults, cancellationToken) is []
-            && await replica.GetAsync(held.Id, cancellationToken) is not null)
+            && await replica.SearchAsync(storedVector.Vector_, MaxResults, cancellationToken) is []
+            && await replica.GetAsync(storedVector.Id, cancellationToken) is not null)
         {
-            replica.Fail($"its searches find nothing, although it holds '{held.Id}'");
+            replica.Fail($"its searches find nothing, although it holds '{storedVector.Id}'");
         }
     }
 
@@ -77,7 +77,7 @@ internal static class ShardScrub
     private static async Task<Vector?> CompareAsync(CopyProbe[] replicas, string id, CancellationToken cancellationToken)
     {
         var comparison = await VectorComparison.ReadAsync(replicas, id, cancellationToken);
-        for (var reading = 1; reading < Readings && FindEvidence(comparison).Any(evidence => evidence.NeedsProof); reading++)
+        for (var reading = 1; reading < ConfirmationReads && FindEvidence(comparison).Any(evidence => evidence.NeedsProof); reading++)
         {
             comparison = comparison.Intersect(await VectorComparison.ReadAsync(replicas, id, cancellationToken));
         }

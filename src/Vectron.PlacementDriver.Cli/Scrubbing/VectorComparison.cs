@@ -19,14 +19,14 @@ internal sealed record VectorComparison(Vector? Expected, IReadOnlyList<CopyProb
         var all = await Task.WhenAll(replicas.Select(async replica => (Replica: replica, Vector: await replica.GetAsync(id, cancellationToken))));
         var answers = all.Where(answer => answer.Replica.Failure is null).ToArray();
         var holders = answers.Where(answer => answer.Vector is not null).ToArray();
-        var proven = replicas.Count(replica => replica.Copy.Proven);
+        var provenCount = replicas.Count(replica => replica.Copy.Proven);
         var votesFor = holders.Count(holder => holder.Replica.Copy.Proven);
         var votesAgainst = answers.Count(answer => answer.Replica.Copy.Proven) - votesFor;
-        var exists = proven == 0
+        var exists = provenCount == 0
             || 2 * holders.Length > replicas.Count
-            || 2 * votesFor > proven
-            || (2 * votesFor == proven && 2 * holders.Length == replicas.Count);
-        if (!exists && 2 * votesAgainst < proven)
+            || 2 * votesFor > provenCount
+            || (2 * votesFor == provenCount && 2 * holders.Length == replicas.Count);
+        if (!exists && 2 * votesAgainst < provenCount)
         {
             // Undecided: the result depends on proven replicas that did not answer.
             return new VectorComparison(null, [], []);
@@ -35,8 +35,8 @@ internal sealed record VectorComparison(Vector? Expected, IReadOnlyList<CopyProb
         var expected = !exists
             ? null
             : holders.GroupBy(holder => holder.Vector)
-                .OrderByDescending(same => same.Count())
-                .ThenByDescending(same => same.Any(holder => holder.Replica.Copy.Proven))
+                .OrderByDescending(sameValue => sameValue.Count())
+                .ThenByDescending(sameValue => sameValue.Any(holder => holder.Replica.Copy.Proven))
                 .FirstOrDefault()?.Key;
         return new VectorComparison(
             expected,

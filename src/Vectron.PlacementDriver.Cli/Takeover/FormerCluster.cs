@@ -28,8 +28,8 @@ internal sealed record FormerCluster(
     /// </summary>
     public string? FindDifference(FormerCluster other)
     {
-        var (here, there) = (Facts(), other.Facts());
-        var differing = here.Except(there).Concat(there.Except(here)).Take(MaxDifferences).ToArray();
+        var (ownFacts, otherFacts) = (Facts(), other.Facts());
+        var differing = ownFacts.Except(otherFacts).Concat(otherFacts.Except(ownFacts)).Take(MaxDifferences).ToArray();
         return differing.Length == 0 ? null : differing[0];
     }
 

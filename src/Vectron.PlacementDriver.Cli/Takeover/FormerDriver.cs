@@ -31,12 +31,12 @@ internal static class FormerDriver
         ImmutableArray<string> names = [.. listed.Value.Collections.Order(StringComparer.Ordinal)];
         var statuses = await ForEachAsync(names, name => client.GetCollectionStatusAsync(
             new GetCollectionStatusRequest { Name = name }, null, cancellationToken), cancellationToken);
-        var alive = FindLiveCollections(workers.Value.Workers, statuses.Select(status => status.Value));
+        var liveCollections = FindLiveCollections(workers.Value.Workers, statuses.Select(status => status.Value));
         var rerankers = await IfSupportedAsync(
             "ListRerankers", () => client.ListRerankersAsync(new ListRerankersRequest(), null, cancellationToken), unsupported);
         var addresses = await IfSupportedAsync(
             "ListWorkersForCollection",
-            () => ForEachAsync(names, name => alive.Contains(name)
+            () => ForEachAsync(names, name => liveCollections.Contains(name)
                 ? client.ListWorkersForCollectionAsync(new ListWorkersForCollectionRequest { Collection = name }, null, cancellationToken)
                 : Task.FromResult(NoWorkers), cancellationToken),
             unsupported);
@@ -71,22 +71,22 @@ internal static class FormerDriver
     }
 
     private static async Task<T[]> ForEachAsync<T>(
-        ImmutableArray<string> names, Func<string, Task<T>> ask, CancellationToken cancellationToken)
+        ImmutableArray<string> names, Func<string, Task<T>> send, CancellationToken cancellationToken)
     {
         var answers = new T[names.Length];
         var limits = new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrentCalls, CancellationToken = cancellationToken };
         await Parallel.ForAsync(0, names.Length, limits, async (i, _) =>
-            answers[i] = await ask(names[i]));
+            answers[i] = await send(names[i]));
         return answers;
     }
 
     private static async Task<T?> IfSupportedAsync<T>(
-        string call, Func<Task<T>> ask, ImmutableArray<string>.Builder? unsupported)
+        string call, Func<Task<T>> send, ImmutableArray<string>.Builder? unsupported)
         where T : class
     {
         try
         {
-            return await ask();
+            return await send();
         }
         catch (PlacementDriverException failure) when (failure.StatusCode == StatusCode.Unimplemented)
         {

@@ -16,7 +16,7 @@ internal sealed class TakeoverChecks
     private readonly ImmutableArray<string>.Builder obstacles = ImmutableArray.CreateBuilder<string>();
     private readonly ImmutableArray<string>.Builder notes = ImmutableArray.CreateBuilder<string>();
     private readonly SortedDictionary<ulong, WorkerInfo> workers = [];
-    private readonly SortedDictionary<ulong, SortedSet<string>> held = [];
+    private readonly SortedDictionary<ulong, SortedSet<string>> collectionsByWorker = [];
 
     private TakeoverChecks(FormerCluster cluster, int replicationFactor)
     {
@@ -84,21 +84,21 @@ internal sealed class TakeoverChecks
 
     private void CheckRanges(GetCollectionStatusResponse collection)
     {
-        UInt128 next = 0;
+        UInt128 expectedStart = 0;
         foreach (var shard in collection.Shards.OrderBy(shard => shard.KeyRangeStart).ThenBy(shard => shard.ShardId))
         {
-            if (shard.KeyRangeStart != next || shard.KeyRangeEnd < shard.KeyRangeStart)
+            if (shard.KeyRangeStart != expectedStart || shard.KeyRangeEnd < shard.KeyRangeStart)
             {
-                Refuse($"key ranges of collection '{collection.Name}' {(shard.KeyRangeStart < next ? "overlap" : "leave a gap")}: shard {shard.ShardId} covers {shard.KeyRangeStart} to {shard.KeyRangeEnd}, but should start at {next}");
+                Refuse($"key ranges of collection '{collection.Name}' {(shard.KeyRangeStart < expectedStart ? "overlap" : "leave a gap")}: shard {shard.ShardId} covers {shard.KeyRangeStart} to {shard.KeyRangeEnd}, but should start at {expectedStart}");
                 return;
             }
 
-            next = (UInt128)shard.KeyRangeEnd + 1;
+            expectedStart = (UInt128)shard.KeyRangeEnd + 1;
         }
 
-        if (next != (UInt128)ulong.MaxValue + 1)
+        if (expectedStart != (UInt128)ulong.MaxValue + 1)
         {
-            Refuse($"key ranges of collection '{collection.Name}' do not cover the key space: they end at {next}");
+            Refuse($"key ranges of collection '{collection.Name}' do not cover the key space: they end at {expectedStart}");
         }
     }
 
@@ -107,7 +107,7 @@ internal sealed class TakeoverChecks
         var name = string.Create(CultureInfo.InvariantCulture, $"shard {shard.ShardId} of '{collection}'");
         if (shard.ShardId == 0 || shard.ShardId > ImportParts.HighestId)
         {
-            Refuse($"{name} has an id that is not from 1 to {ImportParts.HighestId}");
+            Refuse($"{name} has an id outside the range 1 to {ImportParts.HighestId}");
         }
 
         if (!shard.Ready || shard.LeaderId == 0)
@@ -144,13 +144,13 @@ internal sealed class TakeoverChecks
             return;
         }
 
-        held.TryAdd(id, new SortedSet<string>(StringComparer.Ordinal));
-        if (held[id].Count == 0)
+        collectionsByWorker.TryAdd(id, new SortedSet<string>(StringComparer.Ordinal));
+        if (collectionsByWorker[id].Count == 0)
         {
             CheckHost(worker);
         }
 
-        held[id].Add(collection);
+        collectionsByWorker[id].Add(collection);
         if (FormerCluster.IsSearchOnly(worker))
         {
             Refuse($"{name} has a replica on worker {id}, which only serves searches");
@@ -179,7 +179,7 @@ internal sealed class TakeoverChecks
     {
         if (workers.TryGetValue(shard.LeaderId, out var leader) && shard.LeaderGrpcAddress.Length > 0 && shard.LeaderGrpcAddress != leader.GrpcAddress)
         {
-            Refuse($"{name} is led at {shard.LeaderGrpcAddress}, but worker {shard.LeaderId} is at {leader.GrpcAddress}");
+            Refuse($"{name} has its leader at {shard.LeaderGrpcAddress}, but worker {shard.LeaderId} is at {leader.GrpcAddress}");
         }
 
         if (shard.ReplicaGrpcAddresses.Count == 0)
@@ -205,17 +205,17 @@ internal sealed class TakeoverChecks
     {
         foreach (var (id, worker) in workers.Where(worker => !FormerCluster.IsSearchOnly(worker.Value)))
         {
-            var known = held.GetValueOrDefault(id) ?? [];
-            if (worker.Collections.Count > 0 && !known.SetEquals(worker.Collections))
+            var heldCollections = collectionsByWorker.GetValueOrDefault(id) ?? [];
+            if (worker.Collections.Count > 0 && !heldCollections.SetEquals(worker.Collections))
             {
-                Refuse($"worker {id} is listed with [{string.Join(", ", worker.Collections.Order(StringComparer.Ordinal))}], but holds shards of [{string.Join(", ", known)}]");
+                Refuse($"worker {id} is listed with [{string.Join(", ", worker.Collections.Order(StringComparer.Ordinal))}], but holds shards of [{string.Join(", ", heldCollections)}]");
             }
         }
 
         for (var i = 0; i < cluster.Addresses?.Length; i++)
         {
             var name = cluster.Names[i];
-            foreach (var address in cluster.Addresses.Value[i].Where(address => !IsExpected(address, id => held.GetValueOrDefault(id)?.Contains(name) == true)))
+            foreach (var address in cluster.Addresses.Value[i].Where(address => !IsExpected(address, id => collectionsByWorker.GetValueOrDefault(id)?.Contains(name) == true)))
             {
                 Refuse($"collection '{name}' is listed at {address}, where it has no replica");
             }
@@ -226,28 +226,28 @@ internal sealed class TakeoverChecks
     {
         foreach (var call in cluster.UnsupportedCalls)
         {
-            notes.Add($"the driver does not support {call}, so that was not compared");
+            notes.Add($"the driver does not support {call}, so the check that needs this call was skipped");
         }
 
-        var few = cluster.Collections.SelectMany(collection => collection.Shards).Count(shard => shard.Replicas.Count < replicationFactor);
-        if (few > 0)
+        var underReplicatedCount = cluster.Collections.SelectMany(collection => collection.Shards).Count(shard => shard.Replicas.Count < replicationFactor);
+        if (underReplicatedCount > 0)
         {
-            notes.Add(string.Create(CultureInfo.InvariantCulture, $"{few} shards have fewer than {replicationFactor} replicas: the missing replicas are added once repair is resumed"));
+            notes.Add(string.Create(CultureInfo.InvariantCulture, $"{underReplicatedCount} shards have fewer than {replicationFactor} replicas: the missing replicas are added once repair is resumed"));
         }
 
-        foreach (var (id, worker) in workers.Where(worker => !held.ContainsKey(worker.Key) && !worker.Value.Healthy))
+        foreach (var (id, worker) in workers.Where(worker => !collectionsByWorker.ContainsKey(worker.Key) && !worker.Value.Healthy))
         {
             notes.Add(string.Create(CultureInfo.InvariantCulture, $"worker {id} at {worker.RaftAddress} is not alive and holds nothing: it keeps its id"));
         }
     }
 
-    private void RefuseDuplicates(string what, IEnumerable<string> values)
+    private void RefuseDuplicates(string label, IEnumerable<string> values)
     {
         foreach (var repeated in values.GroupBy(value => value, StringComparer.Ordinal).Where(group => group.Skip(1).Any()))
         {
-            Refuse($"{what} {repeated.Key} is listed twice");
+            Refuse($"{label} {repeated.Key} is listed twice");
         }
     }
 
-    private void Refuse(FormattableString why) => obstacles.Add(FormattableString.Invariant(why));
+    private void Refuse(FormattableString reason) => obstacles.Add(FormattableString.Invariant(reason));
 }

@@ -15,8 +15,8 @@ internal sealed class CompressedParts : IAsyncDisposable
     private readonly GZipStream compressor;
     private readonly IncrementalHash hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private readonly byte[] buffer = new byte[ReadBytes];
-    private int taken;
-    private bool ended;
+    private int returnedBytes;
+    private bool isInputExhausted;
 
     /// <summary>Prepares to compress a file. The input stream is read to its end but not closed.</summary>
     /// <param name="start">The bytes that were already read from the file.</param>
@@ -39,22 +39,22 @@ internal sealed class CompressedParts : IAsyncDisposable
     /// <summary>Returns the next part, which is never empty, or null at the end.</summary>
     public async ValueTask<ByteString?> NextAsync(CancellationToken cancellationToken)
     {
-        while (!ended && compressed.Length - taken < partBytes)
+        while (!isInputExhausted && compressed.Length - returnedBytes < partBytes)
         {
             await CompressAsync(cancellationToken).ConfigureAwait(false);
         }
 
-        var length = (int)Math.Min(partBytes, compressed.Length - taken);
+        var length = (int)Math.Min(partBytes, compressed.Length - returnedBytes);
         if (length == 0)
         {
             return null;
         }
 
-        var part = ByteString.CopyFrom(compressed.GetBuffer(), taken, length);
-        taken += length;
-        if (taken == compressed.Length)
+        var part = ByteString.CopyFrom(compressed.GetBuffer(), returnedBytes, length);
+        returnedBytes += length;
+        if (returnedBytes == compressed.Length)
         {
-            compressed.SetLength(taken = 0);
+            compressed.SetLength(returnedBytes = 0);
         }
 
         hash.AppendData(part.Span);
@@ -76,13 +76,13 @@ internal sealed class CompressedParts : IAsyncDisposable
     private async ValueTask CompressAsync(CancellationToken cancellationToken)
     {
         // Drop the bytes that were already returned, to make room for new bytes.
-        if (taken > 0)
+        if (returnedBytes > 0)
         {
-            var rest = compressed.GetBuffer().AsMemory(taken, (int)compressed.Length - taken);
+            var rest = compressed.GetBuffer().AsMemory(returnedBytes, (int)compressed.Length - returnedBytes);
             rest.CopyTo(compressed.GetBuffer());
             compressed.SetLength(rest.Length);
             compressed.Position = rest.Length;
-            taken = 0;
+            returnedBytes = 0;
         }
 
         var read = await input.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
@@ -93,7 +93,7 @@ internal sealed class CompressedParts : IAsyncDisposable
         }
         else
         {
-            ended = true;
+            isInputExhausted = true;
             await compressor.DisposeAsync().ConfigureAwait(false);
         }
     }

@@ -56,16 +56,16 @@ internal sealed class CallRunner : IDisposable
         var headers = CallMetadata.Headers(call?.Consistency ?? options.Consistency, key);
         var pending = new PendingCall(method, kind, key, options.Addresses.Length, cancellationToken);
 
-        using var overall = new CancellationTokenSource(timeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(overall.Token, cancellationToken);
-        var context = ResilienceContextPool.Shared.Get(either.Token);
+        using var timeoutSource = new CancellationTokenSource(timeout, time);
+        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeoutSource.Token, cancellationToken);
+        var context = ResilienceContextPool.Shared.Get(linkedSource.Token);
         context.Properties.Set(PendingKey, pending);
         try
         {
             return await retries.ExecuteAsync(
-                (attempt, state) => AttemptAsync(rpc, state.request, state.pending, state.headers, state.attemptTimeout, state.end, attempt),
+                (attempt, state) => AttemptAsync(rpc, state.request, state.pending, state.headers, state.attemptTimeout, state.callDeadline, attempt),
                 context,
-                (request, pending, headers, attemptTimeout, end: time.GetUtcNow() + timeout)).ConfigureAwait(false);
+                (request, pending, headers, attemptTimeout, callDeadline: time.GetUtcNow() + timeout)).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -75,7 +75,7 @@ internal sealed class CallRunner : IDisposable
         {
             throw new OperationCanceledException(cancellationToken);
         }
-        catch (RpcException) when (overall.IsCancellationRequested)
+        catch (RpcException) when (timeoutSource.IsCancellationRequested)
         {
             throw pending.ToTimeoutException(timeout);
         }
@@ -100,15 +100,15 @@ internal sealed class CallRunner : IDisposable
         PendingCall pending,
         Metadata headers,
         TimeSpan attemptTimeout,
-        DateTimeOffset end,
+        DateTimeOffset callDeadline,
         ResilienceContext context)
     {
         var node = pending.Leader is { } leader && NodeAddress.TryParse(leader, options.Security is not null, out _)
             ? nodes.At(leader)
             : nodes.Current;
         pending.BeginAttempt(node);
-        var soon = time.GetUtcNow() + attemptTimeout;
-        var deadline = (soon < end ? soon : end).UtcDateTime;
+        var attemptDeadline = time.GetUtcNow() + attemptTimeout;
+        var deadline = (attemptDeadline < callDeadline ? attemptDeadline : callDeadline).UtcDateTime;
         try
         {
             using var call = rpc(node, request, new CallOptions(headers, deadline, context.CancellationToken));

@@ -3,9 +3,9 @@ namespace Vectron.PlacementDriver.Client.Calls;
 /// <summary>Validates a client's options and reports all problems at once.</summary>
 internal static class ClientOptionsValidator
 {
-    private static readonly TimeSpan LongestCall = TimeSpan.FromHours(1);
-    private static readonly TimeSpan ShortestBackoff = TimeSpan.FromMilliseconds(1);
-    private static readonly TimeSpan ShortestPing = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxTimeout = TimeSpan.FromHours(1);
+    private static readonly TimeSpan MinBackoff = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan MinPingTime = TimeSpan.FromSeconds(1);
 
     /// <exception cref="ArgumentException">
     /// Some options are invalid. The message lists each invalid option with its value and the allowed values.
@@ -66,29 +66,29 @@ internal static class ClientOptionsValidator
             (nameof(options.ConnectTimeout), options.ConnectTimeout),
         })
         {
-            if (value <= TimeSpan.Zero || value > LongestCall)
+            if (value <= TimeSpan.Zero || value > MaxTimeout)
             {
-                yield return $"{name} is {value}, must be above 0 and at most {LongestCall}";
+                yield return $"{name} is {value}, must be above 0 and at most {MaxTimeout}";
             }
         }
 
-        if (options.InitialBackoff < ShortestBackoff || options.InitialBackoff > LongestCall)
+        if (options.InitialBackoff < MinBackoff || options.InitialBackoff > MaxTimeout)
         {
             yield return $"{nameof(options.InitialBackoff)} is {options.InitialBackoff}, "
-                + $"must be {ShortestBackoff} to {LongestCall}";
+                + $"must be {MinBackoff} to {MaxTimeout}";
         }
 
-        if (options.MaxBackoff < options.InitialBackoff || options.MaxBackoff > LongestCall)
+        if (options.MaxBackoff < options.InitialBackoff || options.MaxBackoff > MaxTimeout)
         {
             yield return $"{nameof(options.MaxBackoff)} is {options.MaxBackoff}, "
-                + $"must be {nameof(options.InitialBackoff)} to {LongestCall}";
+                + $"must be {nameof(options.InitialBackoff)} to {MaxTimeout}";
         }
 
-        if (options.KeepAlivePingDelay < ShortestPing || options.KeepAlivePingTimeout < ShortestPing)
+        if (options.KeepAlivePingDelay < MinPingTime || options.KeepAlivePingTimeout < MinPingTime)
         {
             yield return $"{nameof(options.KeepAlivePingDelay)} is {options.KeepAlivePingDelay} and "
                 + $"{nameof(options.KeepAlivePingTimeout)} is {options.KeepAlivePingTimeout}, "
-                + $"each must be at least {ShortestPing}";
+                + $"each must be at least {MinPingTime}";
         }
     }
 }

@@ -7,8 +7,8 @@ namespace Vectron.PlacementDriver.Client.Calls;
 /// </summary>
 internal static class NodeAddress
 {
-    private const string PlainText = "http://";
-    private const string Secure = "https://";
+    private const string HttpPrefix = "http://";
+    private const string HttpsPrefix = "https://";
 
     public static Uri ToUri(string address, bool secure) =>
         TryParse(address, secure, out var uri)
@@ -23,7 +23,7 @@ internal static class NodeAddress
             return false;
         }
 
-        var text = address.Contains("://", StringComparison.Ordinal) ? address : (secure ? Secure : PlainText) + address;
+        var text = address.Contains("://", StringComparison.Ordinal) ? address : (secure ? HttpsPrefix : HttpPrefix) + address;
         // The port is required: a default of 80 would hide a typo.
         return Uri.TryCreate(text, UriKind.Absolute, out uri)
             && (uri.Scheme == Uri.UriSchemeHttp || uri.Scheme == Uri.UriSchemeHttps)

@@ -22,7 +22,7 @@ internal sealed class NodeRing(IEnumerable<string> addresses, Func<string, Drive
     /// </summary>
     public DriverNode At(string address) =>
         Array.Find(nodes, node => node.Address.Equals(address, StringComparison.OrdinalIgnoreCase))
-        ?? leaders.GetOrAdd(address, unknown => new Lazy<DriverNode>(() => connect(unknown))).Value;
+        ?? leaders.GetOrAdd(address, newAddress => new Lazy<DriverNode>(() => connect(newAddress))).Value;
 
     /// <summary>
     /// Advances to the next node, unless another call has already moved on from the failed node. This way, many calls

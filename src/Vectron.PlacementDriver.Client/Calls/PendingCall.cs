@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Client.Calls;
 /// <summary>The state of one call across its attempts.</summary>
 internal sealed class PendingCall(string method, CallKind kind, string idempotencyKey, int nodes, CancellationToken caller)
 {
-    private readonly HashSet<string> unusable = [];
+    private readonly HashSet<string> unusableAddresses = [];
     private DriverNode? lastNode;
     private RpcException? lastFailure;
     private bool mayBeWritten;
@@ -42,7 +42,7 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
 
         if (ConnectionFault.IsPermanent(failure))
         {
-            unusable.Add(lastNode!.Address);
+            unusableAddresses.Add(lastNode!.Address);
         }
 
         mayBeWritten |= !NothingWritten(failure);
@@ -55,7 +55,7 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
     public bool ShouldRetry(Exception? failure) =>
         failure is RpcException rpc
         && IsNodeFailure(rpc)
-        && unusable.Count < nodes
+        && unusableAddresses.Count < nodes
         && (kind != CallKind.Write || idempotencyKey.Length > 0 || NothingWritten(rpc));
 
     public PlacementDriverException ToException() => Describe(
@@ -88,7 +88,7 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
         }
         || ConnectionFault.IsPermanent(failure);
 
-    private PlacementDriverException Describe(string what)
+    private PlacementDriverException Describe(string summary)
     {
         var status = lastFailure is null ? StatusCode.DeadlineExceeded
             : ConnectionFault.IsPermanent(lastFailure) ? StatusCode.Unavailable
@@ -96,7 +96,7 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
         var detail = lastFailure is null ? "" : ConnectionFault.Describe(lastFailure) is { } fault
             ? $"{lastNode?.Address}: {fault}"
             : lastFailure.Status.Detail;
-        return new PlacementDriverException(PlacementDriverException.Format(what, status, detail), status, detail, lastFailure)
+        return new PlacementDriverException(PlacementDriverException.Format(summary, status, detail), status, detail, lastFailure)
         {
             Node = lastNode?.Address ?? "",
             Attempts = Attempts,

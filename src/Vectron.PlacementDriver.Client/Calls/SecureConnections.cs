@@ -14,7 +14,7 @@ internal sealed class SecureConnections(ClientSecurity security, TimeProvider ti
     private readonly Lock sync = new();
     private X509Certificate2? certificate;
     private string token = "";
-    private long tokenRead;
+    private long tokenReadAt;
 
     /// <summary>The credentials sent with each call; null without a token.</summary>
     public ChannelCredentials? Credentials => security.TokenFile is null ? null : ChannelCredentials.Create(
@@ -31,7 +31,7 @@ internal sealed class SecureConnections(ClientSecurity security, TimeProvider ti
         EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
         CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
         LocalCertificateSelectionCallback = security.CertificateFile is null ? null : (_, _, _, _, _) => Certificate()!,
-        RemoteCertificateValidationCallback = (_, presented, chain, errors) => IsDriver(presented, chain, errors),
+        RemoteCertificateValidationCallback = (_, presented, chain, errors) => VerifyDriverCertificate(presented, chain, errors),
     };
 
     /// <summary>Reads all files once, so that errors are reported before the first call.</summary>
@@ -49,7 +49,7 @@ internal sealed class SecureConnections(ClientSecurity security, TimeProvider ti
     }
 
     // I/O errors already name the file. Parse errors do not, so add the file name to their message.
-    private static T ReadOrThrow<T>(Func<T> read, string otherwise)
+    private static T ReadOrThrow<T>(Func<T> read, string parseErrorMessage)
     {
         try
         {
@@ -61,7 +61,7 @@ internal sealed class SecureConnections(ClientSecurity security, TimeProvider ti
         }
         catch (Exception exception) when (exception is CryptographicException or ArgumentException)
         {
-            throw new ArgumentException($"{otherwise}: {exception.Message}", exception);
+            throw new ArgumentException($"{parseErrorMessage}: {exception.Message}", exception);
         }
     }
 
@@ -69,13 +69,13 @@ internal sealed class SecureConnections(ClientSecurity security, TimeProvider ti
     {
         lock (sync)
         {
-            if (token.Length == 0 || time.GetElapsedTime(tokenRead) > TokenCacheTime)
+            if (token.Length == 0 || time.GetElapsedTime(tokenReadAt) > TokenCacheTime)
             {
-                var found = File.ReadAllText(security.TokenFile!).Trim();
-                token = found.Length > 0 && found.All(letter => letter is > ' ' and <= '~')
-                    ? found
+                var content = File.ReadAllText(security.TokenFile!).Trim();
+                token = content.Length > 0 && content.All(character => character is > ' ' and <= '~')
+                    ? content
                     : throw new IOException($"{security.TokenFile} must hold one token: visible ASCII characters, without spaces or line breaks inside");
-                tokenRead = time.GetTimestamp();
+                tokenReadAt = time.GetTimestamp();
             }
 
             return token;
@@ -104,7 +104,7 @@ internal sealed class SecureConnections(ClientSecurity security, TimeProvider ti
         }
     }
 
-    private bool IsDriver(X509Certificate? presented, X509Chain? chain, SslPolicyErrors errors)
+    private bool VerifyDriverCertificate(X509Certificate? presented, X509Chain? chain, SslPolicyErrors errors)
     {
         if (presented is not X509Certificate2 driver || errors.HasFlag(SslPolicyErrors.RemoteCertificateNotAvailable))
         {
@@ -113,19 +113,19 @@ internal sealed class SecureConnections(ClientSecurity security, TimeProvider ti
 
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
         {
-            throw new AuthenticationException($"the driver's certificate \"{driver.Subject}\" is not for the host name that was dialled");
+            throw new AuthenticationException($"the driver's certificate \"{driver.Subject}\" does not match the host name");
         }
 
-        using var own = CreateTrustChain();
+        using var trustChain = CreateTrustChain();
         if (chain is not null)
         {
-            own.ChainPolicy.ExtraStore.AddRange(chain.ChainPolicy.ExtraStore);
+            trustChain.ChainPolicy.ExtraStore.AddRange(chain.ChainPolicy.ExtraStore);
         }
 
-        return own.Build(driver)
+        return trustChain.Build(driver)
             ? true
             : throw new AuthenticationException(
-                $"the driver's certificate \"{driver.Subject}\" is not accepted: {string.Join("; ", own.ChainStatus.Select(status => status.StatusInformation.Trim()))}");
+                $"the driver's certificate \"{driver.Subject}\" is not accepted: {string.Join("; ", trustChain.ChainStatus.Select(status => status.StatusInformation.Trim()))}");
     }
 
     private X509Chain CreateTrustChain()

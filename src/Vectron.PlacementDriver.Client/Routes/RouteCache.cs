@@ -10,9 +10,9 @@ public sealed class RouteCache : IAsyncDisposable
 {
     private readonly PlacementDriverClient client;
     private readonly RouteCacheOptions options;
-    private readonly CancellationTokenSource end = new();
+    private readonly CancellationTokenSource stopSource = new();
     private readonly TaskCompletionSource ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly Task watching;
+    private readonly Task watchTask;
     private volatile RoutingTable? current;
     private long confirmedAt;
 
@@ -32,7 +32,7 @@ public sealed class RouteCache : IAsyncDisposable
                 nameof(options));
         }
 
-        watching = Task.Run(WatchAsync);
+        watchTask = Task.Run(WatchAsync);
     }
 
     /// <summary>
@@ -77,9 +77,9 @@ public sealed class RouteCache : IAsyncDisposable
     /// <summary>Ends the watch.</summary>
     public async ValueTask DisposeAsync()
     {
-        await end.CancelAsync().ConfigureAwait(false);
-        await watching.ConfigureAwait(false);
-        end.Dispose();
+        await stopSource.CancelAsync().ConfigureAwait(false);
+        await watchTask.ConfigureAwait(false);
+        stopSource.Dispose();
     }
 
     private async Task WatchAsync()
@@ -93,7 +93,7 @@ public sealed class RouteCache : IAsyncDisposable
         };
         try
         {
-            await foreach (var update in client.WatchPicturesAsync(request, end.Token).ConfigureAwait(false))
+            await foreach (var update in client.WatchPicturesAsync(request, stopSource.Token).ConfigureAwait(false))
             {
                 current = builder.Take(update);
 

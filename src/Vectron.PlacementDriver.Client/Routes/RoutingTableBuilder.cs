@@ -26,7 +26,7 @@ internal sealed class RoutingTableBuilder
         }
 
         var (picture, changes) = (update.Picture, update.Changes);
-        var affected = Affected(changes);
+        var affected = FindAffectedCollections(changes);
         foreach (var name in affected)
         {
             Build(name, picture);
@@ -38,7 +38,7 @@ internal sealed class RoutingTableBuilder
         return current = new RoutingTable(picture.Revision, picture.ClusterUid, routes);
     }
 
-    private HashSet<string> Affected(StateView changes)
+    private HashSet<string> FindAffectedCollections(StateView changes)
     {
         var affected = new HashSet<string>(changes.RemovedCollections, StringComparer.Ordinal);
         affected.UnionWith(changes.Collections.Select(collection => collection.Name));

@@ -63,5 +63,5 @@ public sealed record ClusterPicture
     private static ImmutableSortedDictionary<TKey, T> Take<TKey, T>(
         ImmutableSortedDictionary<TKey, T> known, IEnumerable<T> changed, Func<T, TKey> key, IEnumerable<TKey> removed)
         where TKey : notnull =>
-        known.SetItems(changed.Select(thing => KeyValuePair.Create(key(thing), thing))).RemoveRange(removed);
+        known.SetItems(changed.Select(item => KeyValuePair.Create(key(item), item))).RemoveRange(removed);
 }

@@ -12,27 +12,27 @@ namespace Vectron.PlacementDriver.Client.Watching;
 /// </param>
 public sealed record PictureUpdate(WatchStep Step, ClusterPicture Picture, StateView Changes)
 {
-    private static readonly StateView Nothing = new();
+    private static readonly StateView NoChanges = new();
 
     /// <summary>Combines the messages of a watch into snapshots.</summary>
     internal static async IAsyncEnumerable<PictureUpdate> FoldAsync(
         IAsyncEnumerable<WatchResponse> responses, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var picture = ClusterPicture.Empty;
-        StateView whole = new();
+        StateView fullState = new();
         await foreach (var response in responses.WithCancellation(cancellationToken).ConfigureAwait(false))
         {
             switch (response.Step)
             {
                 case WatchStep.Picture:
-                    whole = response.First ? new StateView() : whole;
-                    whole.MergeFrom(response.State);
+                    fullState = response.First ? new StateView() : fullState;
+                    fullState.MergeFrom(response.State);
                     if (!response.Last)
                     {
                         continue;
                     }
 
-                    picture = ClusterPicture.Empty.With(whole);
+                    picture = ClusterPicture.Empty.With(fullState);
                     break;
                 case WatchStep.Changes:
                     picture = picture.With(response.State);
@@ -45,7 +45,7 @@ public sealed record PictureUpdate(WatchStep Step, ClusterPicture Picture, State
             yield return new PictureUpdate(
                 response.Step,
                 picture,
-                response.Step switch { WatchStep.Picture => whole, WatchStep.Changes => response.State, _ => Nothing });
+                response.Step switch { WatchStep.Picture => fullState, WatchStep.Changes => response.State, _ => NoChanges });
         }
     }
 }

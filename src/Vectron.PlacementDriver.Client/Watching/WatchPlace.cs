@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Client.Watching;
 /// <summary>Tracks the position of a watch, so that another node can continue from there, and detects gaps between messages.</summary>
 internal sealed class WatchPlace(WatchRequest first)
 {
-    private bool inPicture;
+    private bool isInPartialSnapshot;
 
     /// <summary>The request for the next node.</summary>
     public WatchRequest Request { get; private set; } = first.Clone();
@@ -15,25 +15,25 @@ internal sealed class WatchPlace(WatchRequest first)
     /// </summary>
     public bool Take(WatchResponse response)
     {
-        var follows = response.Step switch
+        var isContiguous = response.Step switch
         {
-            WatchStep.Picture => response.First || (inPicture && response.Revision == Request.AfterRevision),
-            WatchStep.Changes => !inPicture && response.FromRevision == Request.AfterRevision && IsSameCluster(response),
-            _ => !inPicture && response.Revision >= Request.AfterRevision && IsSameCluster(response),
+            WatchStep.Picture => response.First || (isInPartialSnapshot && response.Revision == Request.AfterRevision),
+            WatchStep.Changes => !isInPartialSnapshot && response.FromRevision == Request.AfterRevision && IsSameCluster(response),
+            _ => !isInPartialSnapshot && response.Revision >= Request.AfterRevision && IsSameCluster(response),
         };
-        inPicture = response.Step == WatchStep.Picture && !response.Last;
+        isInPartialSnapshot = response.Step == WatchStep.Picture && !response.Last;
         Request = Request.Clone();
-        (Request.AfterRevision, Request.ClusterUid) = follows ? (response.Revision, response.ClusterUid) : (0, "");
-        return follows;
+        (Request.AfterRevision, Request.ClusterUid) = isContiguous ? (response.Revision, response.ClusterUid) : (0, "");
+        return isContiguous;
     }
 
     /// <summary>Discards an incomplete snapshot after the stream ended.</summary>
     public void DiscardPartialSnapshot()
     {
-        if (inPicture)
+        if (isInPartialSnapshot)
         {
             Request = Request.Clone();
-            (Request.AfterRevision, Request.ClusterUid, inPicture) = (0, "", false);
+            (Request.AfterRevision, Request.ClusterUid, isInPartialSnapshot) = (0, "", false);
         }
     }
 

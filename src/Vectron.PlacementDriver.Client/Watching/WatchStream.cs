@@ -15,7 +15,7 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
     private RpcException? lastFailure;
     private string lastNode = "";
     private int attempts;
-    private TimeSpan longestSilence;
+    private TimeSpan maxSilence;
 
     /// <summary>Watches until cancelled.</summary>
     public async IAsyncEnumerable<WatchResponse> RunAsync(
@@ -23,8 +23,8 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
     {
         var place = new WatchPlace(request);
         var interval = TimeSpan.FromMilliseconds(request.ProgressIntervalMs > 0 ? request.ProgressIntervalMs : DefaultIntervalMs);
-        longestSilence = options.AttemptTimeout + (MaxMissedProgressReports * interval);
-        var pause = options.InitialBackoff;
+        maxSilence = options.AttemptTimeout + (MaxMissedProgressReports * interval);
+        var backoff = options.InitialBackoff;
         while (true)
         {
             var node = nodes.Current;
@@ -38,15 +38,15 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
                     break;
                 }
 
-                pause = options.InitialBackoff;
+                backoff = options.InitialBackoff;
                 yield return response;
             }
 
             cancellationToken.ThrowIfCancellationRequested();
             place.DiscardPartialSnapshot();
             nodes.AdvancePast(node);
-            await Task.Delay(pause, time, cancellationToken).ConfigureAwait(false);
-            pause = pause * 2 < options.MaxBackoff ? pause * 2 : options.MaxBackoff;
+            await Task.Delay(backoff, time, cancellationToken).ConfigureAwait(false);
+            backoff = backoff * 2 < options.MaxBackoff ? backoff * 2 : options.MaxBackoff;
         }
     }
 
@@ -71,7 +71,7 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
         AsyncServerStreamingCall<WatchResponse> call, CancellationTokenSource silence, CancellationToken cancellationToken)
     {
         using var timer = time.CreateTimer(
-            static state => ((CancellationTokenSource)state!).Cancel(), silence, longestSilence, Timeout.InfiniteTimeSpan);
+            static state => ((CancellationTokenSource)state!).Cancel(), silence, maxSilence, Timeout.InfiniteTimeSpan);
         try
         {
             return await call.ResponseStream.MoveNext(silence.Token).ConfigureAwait(false) ? call.ResponseStream.Current : null;
@@ -86,13 +86,13 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
         {
             return null;
         }
-        catch (RpcException refused)
+        catch (RpcException refusal)
         {
             throw new PlacementDriverException(
-                PlacementDriverException.Format($"Watch was refused by {lastNode}", refused.StatusCode, refused.Status.Detail),
-                refused.StatusCode,
-                refused.Status.Detail,
-                refused)
+                PlacementDriverException.Format($"Watch was refused by {lastNode}", refusal.StatusCode, refusal.Status.Detail),
+                refusal.StatusCode,
+                refusal.Status.Detail,
+                refusal)
             {
                 Node = lastNode,
                 Attempts = attempts,

@@ -17,15 +17,15 @@ internal static class AssignmentsReader
         try
         {
             using var document = JsonDocument.Parse(list);
-            return [.. document.RootElement.EnumerateArray().Select(ReadOne)];
+            return [.. document.RootElement.EnumerateArray().Select(ReadAssignment)];
         }
-        catch (Exception wrong) when (wrong is JsonException or InvalidOperationException or FormatException or KeyNotFoundException)
+        catch (Exception exception) when (exception is JsonException or InvalidOperationException or FormatException or KeyNotFoundException)
         {
-            throw new InvalidDataException($"the list of assignments cannot be read: {wrong.Message}", wrong);
+            throw new InvalidDataException($"the list of assignments cannot be read: {exception.Message}", exception);
         }
     }
 
-    private static ShardAssignment ReadOne(JsonElement element)
+    private static ShardAssignment ReadAssignment(JsonElement element)
     {
         var info = element.GetProperty("shard_info");
         return new ShardAssignment(

@@ -11,13 +11,13 @@ namespace Vectron.PlacementDriver.Client.Workers;
 /// </summary>
 public sealed class PlacementWorker
 {
-    private static readonly TimeSpan RegistrationPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RegistrationRetryDelay = TimeSpan.FromSeconds(1);
 
     private readonly PlacementDriverClient client;
     private readonly WorkerCallbacks callbacks;
     private readonly TimeSpan interval;
     private ulong newestEpoch;
-    private string applied = "";
+    private string appliedList = "";
 
     /// <summary>Prepares a worker; nothing is sent before <see cref="RunAsync"/>.</summary>
     /// <param name="client">The client to call the driver with; must outlive this worker.</param>
@@ -43,21 +43,21 @@ public sealed class PlacementWorker
     {
         await RegisterAsync(cancellationToken).ConfigureAwait(false);
         using var changed = new SemaphoreSlim(0);
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var watching = WatchAsync(changed, ending.Token);
+        using var stopSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var watchTask = WatchAsync(changed, stopSource.Token);
         try
         {
             while (true)
             {
-                var began = client.Time.GetTimestamp();
-                await BeatAsync(cancellationToken).ConfigureAwait(false);
-                await WaitForNextBeatAsync(interval - client.Time.GetElapsedTime(began), changed, cancellationToken).ConfigureAwait(false);
+                var startedAt = client.Time.GetTimestamp();
+                await SendHeartbeatAsync(cancellationToken).ConfigureAwait(false);
+                await WaitForNextHeartbeatAsync(interval - client.Time.GetElapsedTime(startedAt), changed, cancellationToken).ConfigureAwait(false);
             }
         }
         finally
         {
-            await ending.CancelAsync().ConfigureAwait(false);
-            await watching.ConfigureAwait(false);
+            await stopSource.CancelAsync().ConfigureAwait(false);
+            await watchTask.ConfigureAwait(false);
         }
     }
 
@@ -74,19 +74,19 @@ public sealed class PlacementWorker
             catch (PlacementDriverException failure) when (failure.StatusCode
                 is Grpc.Core.StatusCode.Unavailable or Grpc.Core.StatusCode.DeadlineExceeded or Grpc.Core.StatusCode.Internal)
             {
-                await Task.Delay(RegistrationPause, client.Time, cancellationToken).ConfigureAwait(false);
+                await Task.Delay(RegistrationRetryDelay, client.Time, cancellationToken).ConfigureAwait(false);
             }
         }
     }
 
-    private async Task BeatAsync(CancellationToken cancellationToken)
+    private async Task SendHeartbeatAsync(CancellationToken cancellationToken)
     {
-        var beat = callbacks.Report();
-        beat.WorkerId = WorkerId.ToString(CultureInfo.InvariantCulture);
+        var heartbeat = callbacks.Report();
+        heartbeat.WorkerId = WorkerId.ToString(CultureInfo.InvariantCulture);
         HeartbeatResponse answer;
         try
         {
-            answer = (await client.HeartbeatAsync(beat, null, cancellationToken).ConfigureAwait(false)).Value;
+            answer = (await client.HeartbeatAsync(heartbeat, null, cancellationToken).ConfigureAwait(false)).Value;
         }
         catch (PlacementDriverException)
         {
@@ -107,7 +107,7 @@ public sealed class PlacementWorker
         }
 
         newestEpoch = answer.AssignmentsEpoch;
-        if (answer.Message != applied && AssignmentsReader.Read(answer.Message) is { IsEmpty: false } list)
+        if (answer.Message != appliedList && AssignmentsReader.Read(answer.Message) is { IsEmpty: false } list)
         {
             await ApplyAsync(list, answer.Message, cancellationToken).ConfigureAwait(false);
         }
@@ -119,7 +119,7 @@ public sealed class PlacementWorker
         try
         {
             await callbacks.Apply(list, cancellationToken).ConfigureAwait(false);
-            applied = text;
+            appliedList = text;
         }
 #pragma warning disable CA1031 // Heartbeats must continue, or the worker would be considered dead. The list is retried.
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
@@ -129,12 +129,12 @@ public sealed class PlacementWorker
         }
     }
 
-    private async Task WaitForNextBeatAsync(TimeSpan rest, SemaphoreSlim changed, CancellationToken cancellationToken)
+    private async Task WaitForNextHeartbeatAsync(TimeSpan remaining, SemaphoreSlim changed, CancellationToken cancellationToken)
     {
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var waiting = changed.WaitAsync(either.Token);
-        await Task.WhenAny(waiting, Task.Delay(rest > TimeSpan.Zero ? rest : TimeSpan.Zero, client.Time, either.Token)).ConfigureAwait(false);
-        await either.CancelAsync().ConfigureAwait(false);
+        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var waiting = changed.WaitAsync(linkedSource.Token);
+        await Task.WhenAny(waiting, Task.Delay(remaining > TimeSpan.Zero ? remaining : TimeSpan.Zero, client.Time, linkedSource.Token)).ConfigureAwait(false);
+        await linkedSource.CancelAsync().ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
     }
 
@@ -152,7 +152,7 @@ public sealed class PlacementWorker
                 }
             }
         }
-        catch (Exception over) when (over is OperationCanceledException or PlacementDriverException)
+        catch (Exception exception) when (exception is OperationCanceledException or PlacementDriverException)
         {
             // Without the watch, heartbeats continue at their normal interval.
         }

@@ -31,7 +31,7 @@ public static class BalanceSentences
         }
 
         return Sentence.Of($"worker {donor.Id} holds {donor.Load} replicas and worker {target.Id} holds {target.Load}, but none can move: ")
-            + (planning.IsFullForBalance
+            + (planning.IsBalancingLimitReached
                 ? Sentence.Of($"{planning.Context.InFlight.Total} moves are in progress, and balancing leaves half of max_moves to repairs and drains")
                 : FindObstacle(planning, donor, target));
     }

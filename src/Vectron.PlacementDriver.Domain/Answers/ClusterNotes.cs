@@ -11,7 +11,7 @@ internal static class ClusterNotes
     /// <returns>The lines, and whether any finding calls for a move.</returns>
     public static (string[] Lines, bool NeedsMoves) Of(PlacementSnapshot snapshot)
     {
-        var findings = HealthReport.Of(snapshot, checker => checker.MendedBy is not null || checker.BlocksMoves).Findings;
+        var findings = HealthReport.Of(snapshot, checker => checker.FixedBy is not null || checker.BlocksMoves).Findings;
         return (
             [.. findings.Select(finding => $"{Wording.AsSentence(finding.Problem)} {finding.Outlook}".TrimEnd())],
             findings.Any(finding => finding.Outlook.Length > 0));

@@ -15,10 +15,10 @@ public static class Explainer
     /// <summary>Explains a shard.</summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="shard">A shard of that state.</param>
-    /// <param name="there">
+    /// <param name="candidate">
     /// An optional worker of that state. If given, the answer also explains why the shard is or is not on that worker.
     /// </param>
-    public static ShardExplanation Explain(PlacementSnapshot snapshot, Shard shard, Worker? there = null)
+    public static ShardExplanation Explain(PlacementSnapshot snapshot, Shard shard, Worker? candidate = null)
     {
         var sentences = ImmutableArray.CreateBuilder<string>();
         sentences.Add(DescribeShard(snapshot, shard));
@@ -36,9 +36,9 @@ public static class Explainer
         sentences.AddRange(LoadSentences.Of(snapshot, shard));
         sentences.AddRange(ShardOutlook.Of(snapshot, shard));
         ImmutableArray<Decision> decisions = [];
-        if (there is not null)
+        if (candidate is not null)
         {
-            (var answer, decisions) = ExplainWorker(snapshot, shard, there);
+            (var answer, decisions) = ExplainWorker(snapshot, shard, candidate);
             sentences.Add(answer);
         }
 
@@ -93,19 +93,19 @@ public static class Explainer
         : null;
 
     private static (string Answer, ImmutableArray<Decision> Decisions) ExplainWorker(
-        PlacementSnapshot snapshot, Shard shard, Worker there)
+        PlacementSnapshot snapshot, Shard shard, Worker candidate)
     {
-        if (shard.IsHost(there.Id))
+        if (shard.IsHost(candidate.Id))
         {
             return (
-                snapshot.Freeze is not null ? Sentence.Of($"Worker {there.Id} should hold it, but gets empty lists while the cluster is frozen.")
-                    : FindReasonForNoList(snapshot, there) is { } reason ? Sentence.Of($"Worker {there.Id} should hold it, but gets no list, {reason}.")
-                    : Sentence.Of($"Worker {there.Id} has it in its list."),
+                snapshot.Freeze is not null ? Sentence.Of($"Worker {candidate.Id} should hold it, but gets empty lists while the cluster is frozen.")
+                    : FindReasonForNoList(snapshot, candidate) is { } reason ? Sentence.Of($"Worker {candidate.Id} should hold it, but gets no list, {reason}.")
+                    : Sentence.Of($"Worker {candidate.Id} has the shard in its assignment list."),
                 []);
         }
 
         var context = new PlacementContext(snapshot);
-        var question = new PlacementQuestion(context, there, shard, MoveKind.Rebalance, FindMostLoadedReplica(context, shard));
+        var question = new PlacementQuestion(context, candidate, shard, MoveKind.Rebalance, FindMostLoadedReplica(context, shard));
         if (FindMostUrgentMove(snapshot, shard) is { } urgent)
         {
             question = question with { Kind = urgent.Kind, SourceId = urgent.SourceId };
@@ -113,8 +113,8 @@ public static class Explainer
 
         var decisions = DeciderChain.Explain(question);
         return decisions.FirstOrDefault(decision => decision.Verdict != Verdict.Yes) is { } refusal
-            ? ($"Not on worker {Sentence.Of($"{there.Id}")}{(refusal.Verdict == Verdict.Throttle ? " now" : "")}: {refusal.Sentence}.", decisions)
-            : (Sentence.Of($"Worker {there.Id} may take it, and holds {context.InFlight.ReplicasOf(there)} replicas. When a replica has to move, it goes to the eligible worker with the least load for its capacity."), decisions);
+            ? ($"Not on worker {Sentence.Of($"{candidate.Id}")}{(refusal.Verdict == Verdict.Throttle ? " now" : "")}: {refusal.Sentence}.", decisions)
+            : (Sentence.Of($"Worker {candidate.Id} may take it, and holds {context.InFlight.ReplicasOf(candidate)} replicas. When a replica has to move, it goes to the eligible worker with the least load for its capacity."), decisions);
     }
 
     // The most urgent reason to place a replica on another worker.

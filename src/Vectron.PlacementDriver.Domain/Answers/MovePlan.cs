@@ -25,17 +25,17 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
 
     /// <summary>All moves until nothing is left to do, regardless of the limits on concurrent moves.</summary>
     public static MovePlan Whole(PlacementSnapshot snapshot) =>
-        Of(snapshot, snapshot.Freeze is null ? MovePlanner.PlanWhole(snapshot with { Pauses = [] }) : []);
+        Of(snapshot, snapshot.Freeze is null ? MovePlanner.PlanAll(snapshot with { Pauses = [] }) : []);
 
     /// <summary>Describes the plan in sentences.</summary>
     /// <param name="snapshot">The present state.</param>
-    /// <param name="supposed">The state that the plan is for, if that is a hypothetical state.</param>
-    public ImmutableArray<string> Describe(PlacementSnapshot snapshot, PlacementSnapshot? supposed = null)
+    /// <param name="hypothetical">The state that the plan is for, if that is a hypothetical state.</param>
+    public ImmutableArray<string> Describe(PlacementSnapshot snapshot, PlacementSnapshot? hypothetical = null)
     {
         var sentences = ImmutableArray.CreateBuilder<string>();
         var kinds = Moves.GroupBy(move => move.Kind).OrderBy(group => group.Key)
             .Select(group => Sentence.Of($"{group.Count()} {MoveName.Of(group.Key)}"));
-        var (notes, needsMoves) = ClusterNotes.Of(supposed ?? snapshot);
+        var (notes, needsMoves) = ClusterNotes.Of(hypothetical ?? snapshot);
         sentences.Add(!Moves.IsEmpty ? $"{Wording.Count(Moves.Length, "move")}: {string.Join(", ", kinds)}."
             : !snapshot.MovingShards.IsEmpty ? "No further move can start now."
             : needsMoves ? "No move can start now."
@@ -56,7 +56,7 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
             sentences.Add(Sentence.Of($"A {ReshapeName.Of(waiting)} waits: {obstacle}."));
         }
 
-        if (SpareSentences.After(supposed ?? snapshot, Moves) is { } spare)
+        if (SpareSentences.After(hypothetical ?? snapshot, Moves) is { } spare)
         {
             sentences.Add(Wording.AsSentence(spare));
         }
@@ -84,11 +84,11 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
         foreach (var id in down)
         {
             Change(id, worker => worker with { Healthy = false, DownSinceUnixMs = Math.Max(snapshot.ClockUnixMs, 1) });
-            foreach (var led in snapshot.Workers.GetValueOrDefault(id)?.Shards ?? [])
+            foreach (var shardId in snapshot.Workers.GetValueOrDefault(id)?.Shards ?? [])
             {
                 // The remaining replicas elect a leader among themselves and no longer report the dead leader.
-                var shard = shards[led];
-                shards[led] = shard.LeaderId == id && shard.Replicas.FirstOrDefault(replica => !down.Contains(replica)) is var next and not 0
+                var shard = shards[shardId];
+                shards[shardId] = shard.LeaderId == id && shard.Replicas.FirstOrDefault(replica => !down.Contains(replica)) is var next and not 0
                     ? shard with { LeaderId = next, LeaderViews = [] }
                     : shard;
             }

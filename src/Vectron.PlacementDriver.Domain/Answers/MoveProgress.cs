@@ -11,21 +11,21 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 /// <param name="Revision">The revision of the state.</param>
 /// <param name="OnTheirWay">Shards with a move in progress, ascending.</param>
 /// <param name="Wanted">Number of moves that the state requires and that have not started.</param>
-/// <param name="CompletedLately">Number of moves completed in the last <see cref="LatelyMs"/>, as far as the history goes back.</param>
+/// <param name="CompletedLately">Number of moves completed in the last <see cref="RecentPeriodMs"/>, as far as the history goes back.</param>
 /// <param name="BytesLeft">Bytes still to be copied, estimated from the memory that members use per replica; 0 when unknown.</param>
 /// <param name="MsLeft">Estimated milliseconds left at the recent pace; 0 when nothing is left, -1 when unknown.</param>
 public sealed record MoveProgress(
     long Revision, ImmutableArray<Shard> OnTheirWay, int Wanted, int CompletedLately, long BytesLeft, long MsLeft)
 {
     /// <summary>The longest period over which the pace is measured.</summary>
-    public const long LatelyMs = 600_000;
+    public const long RecentPeriodMs = 600_000;
 
     /// <summary>Measures the progress in a state.</summary>
     public static MoveProgress Of(PlacementSnapshot snapshot)
     {
         ImmutableArray<Shard> moving = [.. snapshot.MovingShards.Select(id => snapshot.Shards[id]).Where(shard => shard.IsMoving)];
         var wanted = MovePlan.Whole(snapshot).Moves;
-        var (completed, pace) = (CountCompleted(snapshot), MovePace.Of(snapshot, LatelyMs));
+        var (completed, pace) = (CountCompleted(snapshot), MovePace.Of(snapshot, RecentPeriodMs));
         var left = moving.Length + wanted.Length;
         var bytes = moving.Where(shard => shard.Move!.TargetId != 0).Sum(shard => BytesOf(snapshot, shard.Id))
             + wanted.Where(move => move.TargetId != 0).Sum(move => BytesOf(snapshot, move.ShardId));
@@ -44,8 +44,8 @@ public sealed record MoveProgress(
         var sentences = ImmutableArray.CreateBuilder<string>();
         var (notes, needsMoves) = ClusterNotes.Of(snapshot);
         sentences.Add(OnTheirWay.IsEmpty && Wanted == 0 && snapshot.Reshapes.IsEmpty
-            ? needsMoves ? "No move can start now." : "Nothing moves and nothing has to."
-            : Sentence.Of($"{Wording.Count(OnTheirWay.Length, "move")} in progress, {Wanted} more planned, {CompletedLately} completed in the last {Wording.Duration(LatelyMs)}."));
+            ? needsMoves ? "No move can start now." : "No moves are in progress or needed."
+            : Sentence.Of($"{Wording.Count(OnTheirWay.Length, "move")} in progress, {Wanted} more planned, {CompletedLately} completed in the last {Wording.Duration(RecentPeriodMs)}."));
         if (BytesLeft > 0)
         {
             sentences.Add($"About {Wording.Bytes(BytesLeft)} remain to be copied.");
@@ -82,7 +82,7 @@ public sealed record MoveProgress(
         MoveObstacle.Find(snapshot, shard) ?? "the next heartbeat of the shard's leader";
 
     private static int CountCompleted(PlacementSnapshot snapshot) => snapshot.History.Entries.Count(entry =>
-        entry.Subject == HistorySubject.Move && entry.UnixMs > snapshot.ClockUnixMs - LatelyMs && entry.Text.SaysCompleted);
+        entry.Subject == HistorySubject.Move && entry.UnixMs > snapshot.ClockUnixMs - RecentPeriodMs && entry.Text.SaysCompleted);
 
     // The memory of a member divided by its number of replicas, because workers do not report bytes per shard.
     private static long BytesOf(PlacementSnapshot snapshot, ulong shardId)

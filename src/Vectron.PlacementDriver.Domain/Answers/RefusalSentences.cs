@@ -32,8 +32,8 @@ internal static class RefusalSentences
         }
 
         var counts = refusals.GroupBy(refusal => refusal)
-            .OrderByDescending(same => same.Key.Many.StartsWith("already", StringComparison.Ordinal))
-            .Select(same => Sentence.Of($"{same.Count()} {(same.Count() == 1 ? same.Key.One : same.Key.Many)}"));
+            .OrderByDescending(reasonGroup => reasonGroup.Key.Many.StartsWith("already", StringComparison.Ordinal))
+            .Select(reasonGroup => Sentence.Of($"{reasonGroup.Count()} {(reasonGroup.Count() == 1 ? reasonGroup.Key.One : reasonGroup.Key.Many)}"));
         return $"No eligible worker: {string.Join(", ", counts)}.";
     }
 
@@ -45,12 +45,12 @@ internal static class RefusalSentences
         MessageCode.WorkersWithFullDisk or MessageCode.WorkersWithoutSpace => ("has too little disk space", "have too little disk space"),
         MessageCode.WorkersWithFullList => ("has a full assignment list", "have a full assignment list"),
         MessageCode.WorkersThatFailed => ("recently failed to start a shard", "recently failed to start a shard"),
-        MessageCode.WorkersAgainstRules => Are("excluded by the collection's rules"),
-        MessageCode.WorkersStaying => Are(worker.IsDraining ? "draining" : "in maintenance"),
+        MessageCode.WorkersAgainstRules => WithIsOrAre("excluded by the collection's rules"),
+        MessageCode.WorkersStaying => WithIsOrAre(worker.IsDraining ? "draining" : "in maintenance"),
         MessageCode.WorkersUnhealthy or MessageCode.WorkersJoining or MessageCode.WorkersHanging or MessageCode.WorkersOfAnotherHistory =>
-            Are(HealthNames.Of(HealthOf.Worker(worker))),
-        _ => Are(refusal),
+            WithIsOrAre(HealthNames.Of(HealthOf.Worker(worker))),
+        _ => WithIsOrAre(refusal),
     };
 
-    private static (string One, string Many) Are(string adjective) => ("is " + adjective, "are " + adjective);
+    private static (string One, string Many) WithIsOrAre(string adjective) => ("is " + adjective, "are " + adjective);
 }

@@ -17,10 +17,10 @@ internal static class ShardOutlook
             ? [.. CheckerList.All.OfType<ShardChecker>().Where(checker => checker.IsViolated(planning.Health, tally))]
             : [];
         return violated.Select(checker => Wording.AsSentence(checker.Summarize(planning.Health, [shard.Id]).Problem))
-            .Concat(OfWorkInProgress(snapshot, shard) ?? OfPlannedMove(snapshot, shard) ?? OfWaits(planning, shard, violated));
+            .Concat(DescribeWorkInProgress(snapshot, shard) ?? DescribePlannedMove(snapshot, shard) ?? DescribeWaits(planning, shard, violated));
     }
 
-    private static string[]? OfWorkInProgress(PlacementSnapshot snapshot, Shard shard)
+    private static string[]? DescribeWorkInProgress(PlacementSnapshot snapshot, Shard shard)
     {
         if (snapshot.Freeze is { } freeze)
         {
@@ -49,13 +49,13 @@ internal static class ShardOutlook
                 $"A {MoveName.Of(shard.Id, move)} started {Ago(move.StartedUnixMs)}, because {move.Reason}.",
                 $"The phase {MoveName.Of(move.Phase)} started {Ago(move.PhaseSinceUnixMs)} and waits: {MoveObstacle.Find(snapshot, shard) ?? "for the next heartbeat of the shard's leader"}.",
             ]
-            : shard.Bootstrapped ? null : [WaitSentences.OfUnled(snapshot, shard)];
+            : shard.Bootstrapped ? null : [WaitSentences.ExplainLeaderless(snapshot, shard)];
 
         string Ago(long unixMs) => Wording.Duration(snapshot.ClockUnixMs - unixMs) + " ago";
     }
 
-    private static string[]? OfPlannedMove(PlacementSnapshot snapshot, Shard shard) =>
-        MovePlanner.PlanWhole(snapshot with { Pauses = [] }).FirstOrDefault(start => start.ShardId == shard.Id) is { } planned
+    private static string[]? DescribePlannedMove(PlacementSnapshot snapshot, Shard shard) =>
+        MovePlanner.PlanAll(snapshot with { Pauses = [] }).FirstOrDefault(start => start.ShardId == shard.Id) is { } planned
             ?
             [
                 $"A {MoveName.Of(planned.ShardId, planned.Kind, planned.SourceId, planned.TargetId)} is due: {planned.Reason}.",
@@ -65,14 +65,14 @@ internal static class ShardOutlook
             ]
             : null;
 
-    private static IEnumerable<string> OfWaits(MovePlanning planning, Shard shard, ShardChecker[] violated)
+    private static IEnumerable<string> DescribeWaits(MovePlanning planning, Shard shard, ShardChecker[] violated)
     {
-        var ofWorkers =
+        var workerWaits =
             from checker in CheckerList.All.OfType<WorkerChecker>()
             from worker in shard.Replicas.Select(id => planning.Snapshot.Workers[id])
             where checker.FindShardsToMove(planning, worker).Any(other => other.Id == shard.Id)
             select checker.Mend(planning, worker, shard);
-        return violated.Select(checker => checker.Mend(planning, shard)).Concat(ofWorkers)
+        return violated.Select(checker => checker.Mend(planning, shard)).Concat(workerWaits)
             .OfType<Wait>()
             .Select(wait => WaitSentences.Of(planning.Snapshot, wait))
             .Distinct(StringComparer.Ordinal)

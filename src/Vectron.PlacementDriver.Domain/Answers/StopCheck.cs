@@ -21,7 +21,7 @@ public static class StopCheck
         var context = new PlacementContext(snapshot, isLimited: false);
         ImmutableArray<Worker> others = [.. context.Eligible.Where(worker => !workerIds.Contains(worker.Id))];
         var affected = new SortedSet<ulong>(workerIds.SelectMany(id => snapshot.Workers[id].Shards));
-        var (loses, weakened, without, stuck, kept) = (NewIdList(), NewIdList(), NewIdList(), NewIdList(), NewIdList());
+        var (losesQuorum, losesRedundancy, withoutQuorum, cannotRefill, keepsReplicas) = (NewIdList(), NewIdList(), NewIdList(), NewIdList(), NewIdList());
         var (shards, losesWithMaintenance) = (0, 0);
         foreach (var id in affected)
         {
@@ -32,19 +32,19 @@ public static class StopCheck
 
             shards++;
             var live = CountServing(snapshot, shard, _ => true);
-            var left = CountServing(snapshot, shard, member => !workerIds.Contains(member));
+            var liveAfterStop = CountServing(snapshot, shard, member => !workerIds.Contains(member));
             var majority = (shard.MemberCount / 2) + 1;
-            var list = live < majority ? without : left < majority ? loses : left < live ? weakened : null;
+            var list = live < majority ? withoutQuorum : liveAfterStop < majority ? losesQuorum : liveAfterStop < live ? losesRedundancy : null;
             list?.Add(id);
             var staying = CountServing(snapshot, shard, member => !workerIds.Contains(member) && !snapshot.Workers[member].MayBeStopped);
             losesWithMaintenance += live >= majority && staying < majority ? 1 : 0;
-            if (shard.Replicas.Any(member => workerIds.Contains(member) && CopyRule.IsKeptInSilence(snapshot, shard, member)))
+            if (shard.Replicas.Any(member => workerIds.Contains(member) && CopyRule.IsKeptWhileSilent(snapshot, shard, member)))
             {
-                kept.Add(id);
+                keepsReplicas.Add(id);
             }
             else if (!CanRefill(context, others, shard, workerIds))
             {
-                stuck.Add(id);
+                cannotRefill.Add(id);
             }
         }
 
@@ -52,11 +52,11 @@ public static class StopCheck
         {
             WorkerIds = [.. workerIds],
             Shards = shards,
-            LosesQuorum = loses.ToImmutable(),
-            LosesRedundancy = weakened.ToImmutable(),
-            WithoutQuorum = without.ToImmutable(),
-            CannotRefill = stuck.ToImmutable(),
-            KeepsReplicas = kept.ToImmutable(),
+            LosesQuorum = losesQuorum.ToImmutable(),
+            LosesRedundancy = losesRedundancy.ToImmutable(),
+            WithoutQuorum = withoutQuorum.ToImmutable(),
+            CannotRefill = cannotRefill.ToImmutable(),
+            KeepsReplicas = keepsReplicas.ToImmutable(),
             Routed = CountRouted(snapshot, workerIds),
             LosesQuorumWithMaintenance = losesWithMaintenance,
             Sentences = [],
@@ -71,12 +71,12 @@ public static class StopCheck
 
     private static ImmutableArray<ulong>.Builder NewIdList() => ImmutableArray.CreateBuilder<ulong>();
 
-    private static int CountServing(PlacementSnapshot snapshot, Shard shard, Func<ulong, bool> counts)
+    private static int CountServing(PlacementSnapshot snapshot, Shard shard, Func<ulong, bool> isCounted)
     {
-        var serving = shard.LeavingId != 0 && Serves(shard.LeavingId) && counts(shard.LeavingId) ? 1 : 0;
+        var serving = shard.LeavingId != 0 && Serves(shard.LeavingId) && isCounted(shard.LeavingId) ? 1 : 0;
         foreach (var replica in shard.Replicas)
         {
-            serving += Serves(replica) && counts(replica) ? 1 : 0;
+            serving += Serves(replica) && isCounted(replica) ? 1 : 0;
         }
 
         return serving;

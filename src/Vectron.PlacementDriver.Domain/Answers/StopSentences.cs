@@ -9,10 +9,10 @@ internal static class StopSentences
 {
     public static ImmutableArray<string> Of(PlacementSnapshot snapshot, StopForecast forecast, ImmutableArray<Worker> others)
     {
-        var who = Wording.Workers(forecast.WorkerIds);
+        var workerNames = Wording.Workers(forecast.WorkerIds);
         var sentences = ImmutableArray.CreateBuilder<string>();
         sentences.Add(Sentence.Of(
-            $"If {who} stopped now, {forecast.Shards} of {snapshot.Shards.Values.Count(shard => !shard.Retiring)} shards would lose at least one replica."));
+            $"If {workerNames} stopped now, {forecast.Shards} of {snapshot.Shards.Values.Count(shard => !shard.Retiring)} shards would lose at least one replica."));
         sentences.Add(forecast.LosesQuorum.IsEmpty
             ? "No shard would lose its quorum."
             : Wording.AsSentence($"{Wording.Shards(forecast.LosesQuorum, "would lose its", "would lose their")} majority and stop serving until one of the workers is back"));
@@ -28,7 +28,7 @@ internal static class StopSentences
 
         if (forecast.Routed > 0)
         {
-            sentences.Add($"Gateways are sent there for {Wording.Count(forecast.Routed, "shard")}. To stop a worker without failed calls, first run worker maintenance ID TIME --wait.");
+            sentences.Add($"Gateways are routed to these workers for {Wording.Count(forecast.Routed, "shard")}. To stop a worker without failed calls, first run worker maintenance ID TIME --wait.");
         }
 
         sentences.AddRange(DescribeRefill(snapshot, forecast, others));
@@ -54,13 +54,13 @@ internal static class StopSentences
         }
 
         yield return forecast.CannotRefill.IsEmpty
-            ? Sentence.Of($"If they stayed away, the {others.Length} other eligible workers could take over every {(forecast.KeepsReplicas.IsEmpty ? "lost" : "other")} replica.")
-            : Sentence.Of($"If they stayed away, {Wording.Shards(forecast.CannotRefill)} could not be refilled: {others.Length} other workers are eligible, and too few of them may hold these shards.");
-        var lost = forecast.WorkerIds.Select(id => snapshot.Workers[id]).ToArray();
-        if (lost.All(HasKnownDisk) && others.Length > 0 && others.All(HasKnownDisk))
+            ? Sentence.Of($"If they did not return, the {others.Length} other eligible workers could take over every {(forecast.KeepsReplicas.IsEmpty ? "lost" : "other")} replica.")
+            : Sentence.Of($"If they did not return, {Wording.Shards(forecast.CannotRefill)} could not be refilled: {others.Length} other workers are eligible, and too few of them may hold these shards.");
+        var stopping = forecast.WorkerIds.Select(id => snapshot.Workers[id]).ToArray();
+        if (stopping.All(HasKnownDisk) && others.Length > 0 && others.All(HasKnownDisk))
         {
-            var needed = lost.Sum(UsedBytes);
-            var free = others.Sum(worker => Math.Max(0, RoomBytes(worker, snapshot.Settings.DiskHighWaterMilliPercent)));
+            var needed = stopping.Sum(UsedBytes);
+            var free = others.Sum(worker => Math.Max(0, FreeBytes(worker, snapshot.Settings.DiskHighWaterMilliPercent)));
             yield return Sentence.Of($"They use about {Wording.Bytes(needed)} of disk; the others have {Wording.Bytes(free)} left below their high-water mark")
                 + (free >= needed ? "." : ", which is too little.");
         }
@@ -87,6 +87,6 @@ internal static class StopSentences
 
     private static long UsedBytes(Worker worker) => (long)((UInt128)(ulong)worker.Resources.DiskBytes * (uint)worker.Load.DiskMilliPercent / 100_000U);
 
-    private static long RoomBytes(Worker worker, int highWater) =>
+    private static long FreeBytes(Worker worker, int highWater) =>
         (long)((Int128)worker.Resources.DiskBytes * (highWater - worker.Load.DiskMilliPercent) / 100_000);
 }

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 /// <summary>Formats ids, counts, sizes and durations for answers.</summary>
 internal static class Wording
 {
-    private const int MaxNamed = 5;
+    private const int MaxListedIds = 5;
 
     /// <summary>"worker 3" or "workers 3, 5 and 7".</summary>
     public static string Workers(IReadOnlyCollection<ulong> ids) => List("worker", ids);
@@ -15,8 +15,8 @@ internal static class Wording
     /// <summary>"shard 3" or "12 shards (3, 5, 7, 9, 11 and 7 more)".</summary>
     public static string Shards(IReadOnlyCollection<ulong> ids) => ids.Count == 1
         ? Sentence.Of($"shard {ids.First()}")
-        : Sentence.Of($"{ids.Count} shards ({string.Join(", ", ids.Take(MaxNamed))}")
-            + (ids.Count > MaxNamed ? Sentence.Of($" and {ids.Count - MaxNamed} more)") : ")");
+        : Sentence.Of($"{ids.Count} shards ({string.Join(", ", ids.Take(MaxListedIds))}")
+            + (ids.Count > MaxListedIds ? Sentence.Of($" and {ids.Count - MaxListedIds} more)") : ")");
 
     /// <summary>The shards followed by a verb in the singular or the plural: "shard 3 has".</summary>
     public static string Shards(IReadOnlyCollection<ulong> ids, string singular, string plural) => $"{Shards(ids)} {(ids.Count == 1 ? singular : plural)}";
@@ -29,7 +29,7 @@ internal static class Wording
         DateTimeOffset.FromUnixTimeMilliseconds(Math.Clamp(unixMs, 0, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds())).ToString("u", CultureInfo.InvariantCulture);
 
     /// <summary>"1 move" or "3 moves".</summary>
-    public static string Count(int count, string what) => Sentence.Of($"{count} {what}{(count == 1 ? "" : "s")}");
+    public static string Count(int count, string noun) => Sentence.Of($"{count} {noun}{(count == 1 ? "" : "s")}");
 
     /// <summary>A size in the most readable unit, with one decimal.</summary>
     public static CodedMessage Bytes(long bytes)
@@ -56,10 +56,10 @@ internal static class Wording
         _ => Sentence.Of($"{ms / 1_000} s"),
     };
 
-    private static string List(string what, IReadOnlyCollection<ulong> ids) => ids.Count switch
+    private static string List(string noun, IReadOnlyCollection<ulong> ids) => ids.Count switch
     {
-        1 => Sentence.Of($"{what} {ids.First()}"),
-        <= MaxNamed * 2 => Sentence.Of($"{what}s {string.Join(", ", ids.SkipLast(1))} and {ids.Last()}"),
-        _ => Sentence.Of($"{ids.Count} {what}s"),
+        1 => Sentence.Of($"{noun} {ids.First()}"),
+        <= MaxListedIds * 2 => Sentence.Of($"{noun}s {string.Join(", ", ids.SkipLast(1))} and {ids.Last()}"),
+        _ => Sentence.Of($"{ids.Count} {noun}s"),
     };
 }

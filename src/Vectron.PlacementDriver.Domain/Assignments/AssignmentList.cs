@@ -49,9 +49,9 @@ public static class AssignmentList
                 }
             }
         }
-        else if (worker is { Shards.IsEmpty: true, LastShard: { } only })
+        else if (worker is { Shards.IsEmpty: true, LastShard: { } lastShard })
         {
-            WriteReplica(json, snapshot, only, worker.Id);
+            WriteReplica(json, snapshot, lastShard, worker.Id);
         }
         else
         {

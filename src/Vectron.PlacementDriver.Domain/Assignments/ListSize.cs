@@ -23,7 +23,7 @@ public static class ListSize
     internal const long MaxBytes = ClientLimitBytes - (128 << 10);
 
     /// <summary>This many shards always fit, whatever their names and addresses are.</summary>
-    internal const int AlwaysFit = 1_000;
+    internal const int ShardsThatAlwaysFit = 1_000;
 
     // The JSON size of a shard without its collection name, numbers and members, plus the maximum size of the fields
     // that change.
@@ -53,11 +53,11 @@ public static class ListSize
     internal static bool IsUndeliverable(PlacementSnapshot snapshot, Worker worker) => Measure(snapshot, worker) > ClientLimitBytes;
 
     /// <summary>
-    /// Approximate size of a worker's list in bytes; 0 if the worker has fewer than <see cref="AlwaysFit"/> shards.
+    /// Approximate size of a worker's list in bytes; 0 if the worker has fewer than <see cref="ShardsThatAlwaysFit"/> shards.
     /// </summary>
     internal static long Of(IPlacementState state, Worker worker)
     {
-        if (worker.Shards.Count < AlwaysFit)
+        if (worker.Shards.Count < ShardsThatAlwaysFit)
         {
             return 0;
         }

@@ -15,7 +15,7 @@ namespace Vectron.PlacementDriver.Domain.Collections;
 public sealed record CollectionPlacement(
     ImmutableArray<string> RequiredCapabilities, ImmutableArray<string> UseZones, ImmutableArray<string> AvoidZones)
 {
-    private const int MaxWords = 64;
+    private const int MaxListLength = 64;
 
     /// <summary>No restrictions.</summary>
     public static CollectionPlacement Anywhere { get; } = new([], [], []);
@@ -57,7 +57,7 @@ public sealed record CollectionPlacement(
         AllowsAll ? workers : workers.RemoveAll(worker => FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is not null);
 
     /// <summary>Returns the same rules with every list sorted and deduplicated.</summary>
-    internal CollectionPlacement Normalize() => new(InOrder(RequiredCapabilities), InOrder(UseZones), InOrder(AvoidZones));
+    internal CollectionPlacement Normalize() => new(SortDistinct(RequiredCapabilities), SortDistinct(UseZones), SortDistinct(AvoidZones));
 
     /// <summary>Returns an error message for the first invalid rule; null when all are valid.</summary>
     internal string? Validate() =>
@@ -65,9 +65,9 @@ public sealed record CollectionPlacement(
 
     private static string? Validate(string what, ImmutableArray<string> words)
     {
-        if (words.IsDefault || words.Length > MaxWords)
+        if (words.IsDefault || words.Length > MaxListLength)
         {
-            return string.Create(CultureInfo.InvariantCulture, $"at most {MaxWords} of {what} are allowed");
+            return string.Create(CultureInfo.InvariantCulture, $"at most {MaxListLength} of {what} are allowed");
         }
 
         foreach (var word in words)
@@ -81,6 +81,6 @@ public sealed record CollectionPlacement(
         return null;
     }
 
-    private static ImmutableArray<string> InOrder(ImmutableArray<string> words) =>
+    private static ImmutableArray<string> SortDistinct(ImmutableArray<string> words) =>
         [.. words.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
 }

@@ -55,7 +55,7 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
             return freeze.Refuse(MessageCode.CollectionNotCreated.With(Name));
         }
 
-        if (FindLimit(draft) is { } limit)
+        if (FindExceededLimit(draft) is { } limit)
         {
             return CommandOutcome.Rejected(RejectionReason.LimitReached, limit);
         }
@@ -65,22 +65,22 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
         {
             return CommandOutcome.Rejected(
                 RejectionReason.FailedPrecondition,
-                MessageCode.NoWorkerForCollection.With(Name, eligible.ExplainOthers()));
+                MessageCode.NoWorkerForCollection.With(Name, eligible.ExplainIneligible()));
         }
 
         // Replicas that are added later may be empty, so there must be enough suitable workers right now.
         var suitable = Options?.Placement.Filter(eligible.Workers) ?? eligible.Workers;
-        if (suitable.IsEmpty || (Options is { Forced: false } && suitable.Length < FactorIn(draft)))
+        if (suitable.IsEmpty || (Options is { Forced: false } && suitable.Length < GetReplicationFactor(draft)))
         {
             return CommandOutcome.Rejected(
                 RejectionReason.FailedPrecondition,
-                MessageCode.TooFewWorkersForCollection.With(Name, FactorIn(draft), suitable.Length, eligible.Workers.Length));
+                MessageCode.TooFewWorkersForCollection.With(Name, GetReplicationFactor(draft), suitable.Length, eligible.Workers.Length));
         }
 
         var sets = ReplicaPlacer.Place(
-            SteadyDecider.Prefer(draft, suitable, FactorIn(draft)),
-            ShardsIn(draft),
-            FactorIn(draft),
+            SteadyDecider.Prefer(draft, suitable, GetReplicationFactor(draft)),
+            GetShardCount(draft),
+            GetReplicationFactor(draft),
             draft.FindShard,
             MovesInFlight.Of(draft).ReplicasOf,
             draft.FeatureLevel);
@@ -94,13 +94,13 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
         return CommandOutcome.Accepted();
     }
 
-    private int ShardsIn(PlacementDraft draft) => Options?.Shards > 0 ? Options.Shards : draft.Settings.ShardsPerCollection;
+    private int GetShardCount(PlacementDraft draft) => Options?.Shards > 0 ? Options.Shards : draft.Settings.ShardsPerCollection;
 
-    private int FactorIn(PlacementDraft draft) => Options?.ReplicationFactor > 0 ? Options.ReplicationFactor : draft.Settings.ReplicationFactor;
+    private int GetReplicationFactor(PlacementDraft draft) => Options?.ReplicationFactor > 0 ? Options.ReplicationFactor : draft.Settings.ReplicationFactor;
 
-    private CodedMessage? FindLimit(PlacementDraft draft)
+    private CodedMessage? FindExceededLimit(PlacementDraft draft)
     {
-        var (settings, shards) = (draft.Settings, ShardsIn(draft));
+        var (settings, shards) = (draft.Settings, GetShardCount(draft));
         if (draft.CollectionCount >= settings.MaxCollections)
         {
             return MessageCode.TooManyCollections.With(draft.CollectionCount, settings.MaxCollections);
@@ -134,7 +134,7 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
             Name = Name,
             Dimension = Dimension,
             Distance = Distance,
-            ReplicationFactor = FactorIn(draft),
+            ReplicationFactor = GetReplicationFactor(draft),
             Placement = Options?.Placement.Normalize() ?? CollectionPlacement.Anywhere,
             ChosenShards = Options?.Shards > 0 ? Options.Shards : null,
             IsDeleteProtected = Options?.DeleteProtected == true,
@@ -155,7 +155,7 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
         Distance = Distance,
         Range = range,
         Epoch = 1,
-        ReplicationFactor = FactorIn(draft),
+        ReplicationFactor = GetReplicationFactor(draft),
         Replicas = set.Replicas,
         BootstrapMembers = set.Replicas,
         PlacementReason = draft.Keep(set.Reason),

@@ -22,21 +22,21 @@ public static class DistanceName
     public static bool TryParse(string name, out Distance distance)
     {
         distance = Distance.Cosine;
-        if (name.Length == 0 || Is(name, Distance.Cosine))
+        if (name.Length == 0 || IsNameOf(name, Distance.Cosine))
         {
             return true;
         }
 
         distance = Distance.Euclidean;
-        if (Is(name, distance))
+        if (IsNameOf(name, distance))
         {
             return true;
         }
 
         distance = Distance.Dot;
-        return Is(name, distance);
+        return IsNameOf(name, distance);
     }
 
-    private static bool Is(string name, Distance distance) =>
+    private static bool IsNameOf(string name, Distance distance) =>
         string.Equals(name, Of(distance), StringComparison.OrdinalIgnoreCase);
 }

@@ -56,6 +56,6 @@ public sealed record SetCollectionPlacement(
         return CommandOutcome.Accepted();
     }
 
-    private static CodedMessage Describe(MessageCode what, ImmutableArray<string> words) =>
-        words.IsEmpty ? CodedMessage.Empty : what.With(words);
+    private static CodedMessage Describe(MessageCode code, ImmutableArray<string> words) =>
+        words.IsEmpty ? CodedMessage.Empty : code.With(words);
 }

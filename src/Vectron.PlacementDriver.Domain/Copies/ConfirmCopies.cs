@@ -45,13 +45,13 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
             return CommandOutcome.Rejected(RejectionReason.NotFound, WorkerRule.NotFound(WorkerId));
         }
 
-        ImmutableArray<Shard> held = [.. WorkerCopies.ShardsOf(draft, worker)];
-        if ((FindWorkerChange(draft, worker) ?? FindShardChange(worker, held)) is { } change)
+        ImmutableArray<Shard> heldShards = [.. WorkerCopies.ShardsOf(draft, worker)];
+        if ((FindWorkerChange(draft, worker) ?? FindShardChange(worker, heldShards)) is { } change)
         {
             return CommandOutcome.Rejected(RejectionReason.Outdated, change);
         }
 
-        foreach (var shard in held)
+        foreach (var shard in heldShards)
         {
             if (shard.IsMarkedOn(WorkerId) || !(worker.IsSearchOnly || shard.IsCompleteOn(WorkerId)))
             {
@@ -63,8 +63,8 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
         // The applied indexes from before a restart no longer matter. A later outage is compared with the shards'
         // current indexes.
         draft.Put(worker with { EarlierIndexes = null, Indexes = worker.IsSearchOnly ? worker.Indexes : FindIndexes(draft, worker) });
-        draft.Note(HistorySubject.Worker, MessageCode.CopiesConfirmed.With(WorkerId, held.Length), WorkerId);
-        return CommandOutcome.Accepted((ulong)held.Length);
+        draft.Note(HistorySubject.Worker, MessageCode.CopiesConfirmed.With(WorkerId, heldShards.Length), WorkerId);
+        return CommandOutcome.Accepted((ulong)heldShards.Length);
     }
 
     private static ImmutableArray<ReplicaIndex> FindIndexes(PlacementDraft draft, Worker worker) =>
@@ -84,15 +84,15 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
         }
 
         var history = draft.History;
-        if (history.Entries.FirstOrDefault(entry => entry.Revision > Revision && entry.WorkerId == WorkerId) is { } since)
+        if (history.Entries.FirstOrDefault(entry => entry.Revision > Revision && entry.WorkerId == WorkerId) is { } laterEntry)
         {
-            return MessageCode.ConfirmedWorkerChanged.With(WorkerId, since.Text);
+            return MessageCode.ConfirmedWorkerChanged.With(WorkerId, laterEntry.Text);
         }
 
         return history.Entries.FirstOrDefault()?.Revision <= Revision ? null : MessageCode.ConfirmedWorkerUnknown.With(WorkerId);
     }
 
-    private CodedMessage? FindShardChange(Worker worker, ImmutableArray<Shard> held)
+    private CodedMessage? FindShardChange(Worker worker, ImmutableArray<Shard> heldShards)
     {
         var epochs = new SortedDictionary<ulong, ulong>();
         foreach (var (id, epoch) in Shards)
@@ -100,7 +100,7 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
             epochs[id] = epoch;
         }
 
-        foreach (var shard in held)
+        foreach (var shard in heldShards)
         {
             MessageCode? change = !epochs.TryGetValue(shard.Id, out var epoch) ? MessageCode.ConfirmedShardUnchecked
                 : epoch != shard.Epoch || shard.Move is { Phase: MovePhase.Adding or MovePhase.CatchingUp or MovePhase.Removing }

@@ -23,10 +23,10 @@ public static class CopyProof
     /// <summary>
     /// The log index at which workers start to compact a group's log. Until then, a new member receives the whole log.
     /// </summary>
-    public const ulong CompactedFrom = 100;
+    public const ulong CompactionStartIndex = 100;
 
     /// <summary>The maximum number of entries that a member can miss and still catch up from the log.</summary>
-    internal const ulong MaxMissed = 50;
+    internal const ulong MaxMissedEntries = 50;
 
     /// <summary>Whether replicas have to be proven complete at all.</summary>
     internal static bool IsRequired(IPlacementState state) =>
@@ -91,7 +91,7 @@ public static class CopyProof
     /// Whether a replica at the given applied index is so far behind that it may get a snapshot instead of log entries.
     /// </summary>
     internal static bool MayNeedSnapshot(IPlacementState state, Shard shard, ulong workerId, ulong applied) =>
-        HighestIndex(state, shard, exceptId: workerId) is >= CompactedFrom and var highest && highest > applied + MaxMissed;
+        HighestIndex(state, shard, exceptId: workerId) is >= CompactionStartIndex and var highest && highest > applied + MaxMissedEntries;
 
     /// <summary>
     /// Whether nothing was ever written to a shard: no replica reports progress, and an initial member has been running
@@ -149,7 +149,7 @@ public static class CopyProof
         return IsUnwritten(state, shard)
             || (worker.HasFullSnapshots && shard.Move is { SentVectors: true, TargetId: var target } && target == workerId)
             || ((applied == 0 || !MayNeedSnapshot(state, shard, workerId, applied))
-                && (applied is > 0 and < CompactedFrom || HasHighestVectorCount(state, shard, worker)));
+                && (applied is > 0 and < CompactionStartIndex || HasHighestVectorCount(state, shard, worker)));
     }
 
     // The vector count of an offline or hung replica is stale. A replica that started empty could reach that count
@@ -161,7 +161,7 @@ public static class CopyProof
     // replica must report a count, and the worker's count must be the highest.
     private static bool HasHighestVectorCount(IPlacementState state, Shard shard, Worker worker)
     {
-        if (worker.CountVectors(shard.Id) is not { } held)
+        if (worker.CountVectors(shard.Id) is not { } vectorCount)
         {
             return false;
         }
@@ -173,7 +173,7 @@ public static class CopyProof
             if (id != worker.Id && (isNoneComplete || state.IsComplete(shard, id)))
             {
                 var count = state.FindWorker(id)?.CountVectors(shard.Id);
-                if (count > held)
+                if (count > vectorCount)
                 {
                     return false;
                 }

@@ -146,7 +146,7 @@ internal static class FreezeEvidence
                 : shardId != 0 ? MessageCode.LaterShardSeen.With(sender, shardId)
                 : MessageCode.LaterShardEpochSeen.With(sender, epoch))),
         };
-        var now = freeze with
+        var updated = freeze with
         {
             SeenWorkerId = Math.Max(freeze.SeenWorkerId, workerId),
             SeenShardId = Math.Max(freeze.SeenShardId, shardId),
@@ -154,9 +154,9 @@ internal static class FreezeEvidence
         };
         if (before is null)
         {
-            draft.Note(HistorySubject.Cluster, MessageCode.ClusterFrozen.With(now.Reason));
+            draft.Note(HistorySubject.Cluster, MessageCode.ClusterFrozen.With(updated.Reason));
         }
 
-        draft.SetFreeze(now);
+        draft.SetFreeze(updated);
     }
 }

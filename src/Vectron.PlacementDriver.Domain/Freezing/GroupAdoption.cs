@@ -104,16 +104,16 @@ internal static class GroupAdoption
         return state.FindWorker(workerId) is { IsRetired: false, IsSearchOnly: false };
     }
 
-    private static bool HaveSameIds(ImmutableArray<ulong> some, ImmutableArray<ulong> others)
+    private static bool HaveSameIds(ImmutableArray<ulong> left, ImmutableArray<ulong> right)
     {
-        foreach (var id in some)
+        foreach (var id in left)
         {
-            if (!others.Contains(id))
+            if (!right.Contains(id))
             {
                 return false;
             }
         }
 
-        return some.Length == others.Length;
+        return left.Length == right.Length;
     }
 }

@@ -52,10 +52,10 @@ public sealed record LeaveFreeze(bool Force) : Command
             return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, MessageCode.ClusterStaysFrozen.With(overflow));
         }
 
-        var ended = LostEnd.Find(draft, freeze);
+        var completedReshapes = LostEnd.Find(draft, freeze);
         draft.LeaveFreeze(workerId + Margin, shardId + Margin, AssignmentsEpochMargin, Force);
         UpdateShards(draft, freeze);
-        foreach (var reshape in ended)
+        foreach (var reshape in completedReshapes)
         {
             ReshapeSteps.Complete(draft, reshape);
         }

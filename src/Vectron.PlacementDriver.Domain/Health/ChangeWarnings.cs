@@ -27,12 +27,12 @@ public static class ChangeWarnings
     [
         .. command switch
         {
-            DrainWorker drain => OfMoves(
+            DrainWorker drain => WarnAboutMoves(
                 before, after, SchedulingKind.Drain, planning => new FindingBuilder(planning).Build(new DrainChecker(), [planning.Snapshot.Workers[drain.WorkerId]])),
-            UndrainWorker undrain => OfUndrain(after, undrain.WorkerId),
+            UndrainWorker undrain => WarnAboutUndrain(after, undrain.WorkerId),
             SetCollectionPlacement rule when after.FindCollection(rule.Name) is { } collection =>
-                OfRules(after, collection).Concat(OfMoves(before, after, SchedulingKind.Rebalance, planning => FindUnmended(planning, collection))),
-            CreateCollection creation when after.FindCollection(creation.Name) is { } collection => OfCreation(after, collection),
+                WarnAboutRules(after, collection).Concat(WarnAboutMoves(before, after, SchedulingKind.Rebalance, planning => FindRemainingViolations(planning, collection))),
+            CreateCollection creation when after.FindCollection(creation.Name) is { } collection => WarnAboutCreation(after, collection),
             _ => [],
         },
     ];
@@ -48,37 +48,37 @@ public static class ChangeWarnings
             : null;
     }
 
-    private static IEnumerable<string> OfRules(PlacementSnapshot snapshot, Collection collection)
+    private static IEnumerable<string> WarnAboutRules(PlacementSnapshot snapshot, Collection collection)
     {
         var context = new HealthContext(snapshot);
         var unknown = collection.Placement.AllowsAll ? [] : UnknownNameChecker.Describe(collection.Placement, UnknownNameChecker.FindNames(context));
         return unknown.Append(NarrowRuleChecker.Describe(context, collection.Placement, collection.ReplicationFactor)).OfType<string>().Select(Wording.AsSentence);
     }
 
-    private static IEnumerable<string> OfCreation(PlacementSnapshot snapshot, Collection collection)
+    private static IEnumerable<string> WarnAboutCreation(PlacementSnapshot snapshot, Collection collection)
     {
         var context = new HealthContext(snapshot);
         var hasZones = context.WorkersFor(CollectionPlacement.Anywhere).Known.Zones > 1;
         Shard[] shards = [.. collection.Routes.ShardIds.Select(id => snapshot.Shards[id])];
-        return OfRules(snapshot, collection).Concat(Describe(
+        return WarnAboutRules(snapshot, collection).Concat(Describe(
             shards.Where(shard => shard.Replicas.Length < shard.ReplicationFactor),
             shards.Where(shard => hasZones && shard.Replicas.Length > 1 && !Topology.SurvivesAnyZone(snapshot, shard)),
             crowded: [],
             shards.Where(shard => shard.ReplicationFactor > 1 && !context.WorkersFor(shard).HasSpare(shard))));
     }
 
-    private static IEnumerable<string> OfUndrain(PlacementSnapshot snapshot, ulong workerId)
+    private static IEnumerable<string> WarnAboutUndrain(PlacementSnapshot snapshot, ulong workerId)
     {
         var context = new HealthContext(snapshot);
-        Shard[] left = [.. context.Shards.Where(shard => shard.WasMember(workerId) || shard.Move?.SourceId == workerId)];
-        if (left.Length == 0)
+        Shard[] formerShards = [.. context.Shards.Where(shard => shard.WasMember(workerId) || shard.Move?.SourceId == workerId)];
+        if (formerShards.Length == 0)
         {
             yield break;
         }
 
-        yield return Sentence.Of($"Worker {workerId} cannot get {Wording.Shards([.. left.Select(shard => shard.Id)])} back: former members cannot rejoin a shard. ")
+        yield return Sentence.Of($"Worker {workerId} cannot get {Wording.Shards([.. formerShards.Select(shard => shard.Id)])} back: former members cannot rejoin a shard. ")
             + Sentence.Of($"To use it for all shards, drain it, empty its data directory and run worker disk-lost {workerId}, so that it gets a new id.");
-        if (left.Where(shard => !context.WorkersFor(shard).HasSpare(shard)).Select(shard => shard.Id).ToArray() is [_, ..] withoutSpare)
+        if (formerShards.Where(shard => !context.WorkersFor(shard).HasSpare(shard)).Select(shard => shard.Id).ToArray() is [_, ..] withoutSpare)
         {
             yield return Wording.AsSentence($"{Wording.Shards(withoutSpare, "has", "have")} no spare worker: {SpareChecker.Consequence}");
         }
@@ -86,40 +86,40 @@ public static class ChangeWarnings
 
     // Compares both states as they will be after all planned moves, so that moves that were due anyway are not blamed
     // on the change.
-    private static IEnumerable<string> OfMoves(PlacementSnapshot before, PlacementSnapshot after, SchedulingKind kind, Func<MovePlanning, IEnumerable<Finding>> findUnmended)
+    private static IEnumerable<string> WarnAboutMoves(PlacementSnapshot before, PlacementSnapshot after, SchedulingKind kind, Func<MovePlanning, IEnumerable<Finding>> findRemainingViolations)
     {
-        var (was, will) = (new HealthContext(PlacementForecast.Settle(before)), new HealthContext(PlacementForecast.Settle(after)));
-        (Shard Old, Shard New)[] shards = [.. will.Shards.Select(shard => (Old: was.Snapshot.FindShard(shard.Id) ?? shard, New: shard))];
-        var closer = shards.Where(one => one.New.Replicas != one.Old.Replicas && one.New.Replicas.Length > 1).ToLookup(one =>
-            Topology.SurvivesAnyZone(was.Snapshot, one.Old) && !Topology.SurvivesAnyZone(will.Snapshot, one.New) ? Spread.Exposed
-            : one.New.Replicas.Length <= one.Old.Replicas.Length
-                && Topology.CountMostTogether(will.Snapshot, one.New).CompareTo(Topology.CountMostTogether(was.Snapshot, one.Old)) > 0 ? Spread.Crowded
+        var (oldContext, newContext) = (new HealthContext(PlacementForecast.Settle(before)), new HealthContext(PlacementForecast.Settle(after)));
+        (Shard Old, Shard New)[] shards = [.. newContext.Shards.Select(shard => (Old: oldContext.Snapshot.FindShard(shard.Id) ?? shard, New: shard))];
+        var shardsBySpread = shards.Where(pair => pair.New.Replicas != pair.Old.Replicas && pair.New.Replicas.Length > 1).ToLookup(pair =>
+            Topology.SurvivesAnyZone(oldContext.Snapshot, pair.Old) && !Topology.SurvivesAnyZone(newContext.Snapshot, pair.New) ? Spread.Exposed
+            : pair.New.Replicas.Length <= pair.Old.Replicas.Length
+                && Topology.CountMaxColocated(newContext.Snapshot, pair.New).CompareTo(Topology.CountMaxColocated(oldContext.Snapshot, pair.Old)) > 0 ? Spread.Crowded
             : Spread.Unchanged,
-            one => one.New);
-        var stuck = findUnmended(new MovePlanning(will.Snapshot, isLimited: false));
-        var hold = shards.Any(one => !one.New.Replicas.SequenceEqual(one.Old.Replicas)) ? WaitSentences.FindHold(after, kind) : null;
+            pair => pair.New);
+        var stuck = findRemainingViolations(new MovePlanning(newContext.Snapshot, isLimited: false));
+        var hold = shards.Any(pair => !pair.New.Replicas.SequenceEqual(pair.Old.Replicas)) ? WaitSentences.FindFreezeOrPause(after, kind) : null;
         return Describe(
-                shards.Where(one => one.New.Replicas.Length < one.Old.Replicas.Length).Select(one => one.New),
-                closer[Spread.Exposed],
-                closer[Spread.Crowded],
-                shards.Where(one => one.New.ReplicationFactor > 1 && !will.WorkersFor(one.New).HasSpare(one.New) && was.WorkersFor(one.Old).HasSpare(one.Old))
-                    .Select(one => one.New))
-            .Concat(stuck.Select(finding => $"Moves cannot mend this yet: {finding.Problem}. {finding.Outlook}".TrimEnd()))
+                shards.Where(pair => pair.New.Replicas.Length < pair.Old.Replicas.Length).Select(pair => pair.New),
+                shardsBySpread[Spread.Exposed],
+                shardsBySpread[Spread.Crowded],
+                shards.Where(pair => pair.New.ReplicationFactor > 1 && !newContext.WorkersFor(pair.New).HasSpare(pair.New) && oldContext.WorkersFor(pair.Old).HasSpare(pair.Old))
+                    .Select(pair => pair.New))
+            .Concat(stuck.Select(finding => $"Moves cannot fix this yet: {finding.Problem}. {finding.Outlook}".TrimEnd()))
             .Concat(hold is null ? [] : [hold]);
     }
 
-    private static IEnumerable<Finding> FindUnmended(MovePlanning planning, Collection collection)
+    private static IEnumerable<Finding> FindRemainingViolations(MovePlanning planning, Collection collection)
     {
         ShardTally[] shards = [.. collection.Routes.ShardIds.Order().Select(id => ShardTally.Of(planning.Snapshot, planning.Snapshot.Shards[id]))];
-        return CheckerList.All.OfType<ShardChecker>().Where(checker => checker.MendedBy is not null).SelectMany(checker => new FindingBuilder(planning).Build(
+        return CheckerList.All.OfType<ShardChecker>().Where(checker => checker.FixedBy is not null).SelectMany(checker => new FindingBuilder(planning).Build(
             checker, [.. shards.Where(tally => checker.IsViolated(planning.Health, tally)).Select(tally => tally.Shard.Id)]));
     }
 
-    private static IEnumerable<string> Describe(IEnumerable<Shard> fewer, IEnumerable<Shard> exposed, IEnumerable<Shard> crowded, IEnumerable<Shard> withoutSpare)
+    private static IEnumerable<string> Describe(IEnumerable<Shard> underReplicated, IEnumerable<Shard> exposed, IEnumerable<Shard> crowded, IEnumerable<Shard> withoutSpare)
     {
         (IEnumerable<Shard> Shards, Func<Shard, string> Effect)[] effects =
         [
-            (fewer, first => $"will have only {Wording.Count(first.Replicas.Length, "replica")}"),
+            (underReplicated, first => $"will have only {Wording.Count(first.Replicas.Length, "replica")}"),
             (exposed, _ => "will have so many replicas in one zone that its failure stops writes"),
             (crowded, _ => "will have more replicas in one zone or rack than now"),
             (withoutSpare, _ => $"will have no spare worker: {SpareChecker.Consequence}"),

@@ -16,7 +16,7 @@ internal abstract class Checker
     public virtual bool Degrades => false;
 
     /// <summary>The kind of scheduling that fixes these violations; null if moves cannot fix them.</summary>
-    public virtual SchedulingKind? MendedBy => null;
+    public virtual SchedulingKind? FixedBy => null;
 
     /// <summary>Whether these violations can block moves. Plans and progress reports mention such violations.</summary>
     public virtual bool BlocksMoves => false;

@@ -32,12 +32,12 @@ internal sealed class FindingBuilder(MovePlanning planning)
         (Worker Worker, Violation Violation)[] found =
         [
             .. workers.Select(worker => (Worker: worker, Violation: checker.Check(planning.Health, worker)!))
-                .Where(one => one.Violation is not null)
-                .OrderByDescending(one => one.Violation.Severity),
+                .Where(item => item.Violation is not null)
+                .OrderByDescending(item => item.Violation.Severity),
         ];
         foreach (var (worker, violation) in found.Take(MaxFindingsPerChecker))
         {
-            var outlook = checker.MendedBy is { } kind
+            var outlook = checker.FixedBy is { } kind
                 ? FindOutlook(
                     kind,
                     worker.MovingShards.Count(id => planning.Snapshot.Shards[id].Move?.SourceId == worker.Id),
@@ -49,9 +49,9 @@ internal sealed class FindingBuilder(MovePlanning planning)
 
         if (found.Length > MaxFindingsPerChecker)
         {
-            yield return SummarizeRest(checker, [.. found.Select(one => one.Violation)], "worker") with
+            yield return SummarizeRest(checker, [.. found.Select(item => item.Violation)], "worker") with
             {
-                WorkerIds = [.. found.Skip(MaxFindingsPerChecker).Select(one => one.Worker.Id).Order().Take(MaxListedIds)],
+                WorkerIds = [.. found.Skip(MaxFindingsPerChecker).Select(item => item.Worker.Id).Order().Take(MaxListedIds)],
             };
         }
     }
@@ -63,7 +63,7 @@ internal sealed class FindingBuilder(MovePlanning planning)
             yield break;
         }
 
-        var outlook = checker.MendedBy is { } kind
+        var outlook = checker.FixedBy is { } kind
             ? FindOutlook(
                 kind,
                 planning.Snapshot.MovingShards.Count(id => shardIds.BinarySearch(id) >= 0),
@@ -81,22 +81,22 @@ internal sealed class FindingBuilder(MovePlanning planning)
     private static Finding ToFinding(Checker checker, Violation violation) =>
         new(checker.Name, violation.Severity, checker.Degrades || violation.Degrades, 1, [], [], violation.Problem, "", violation.Advice);
 
-    private static Finding SummarizeRest(Checker checker, Violation[] found, string what)
+    private static Finding SummarizeRest(Checker checker, Violation[] found, string noun)
     {
         var rest = found[MaxFindingsPerChecker..];
-        var problem = $"the check {checker.Name} also fails for {Wording.Count(rest.Length, "more " + what)}";
-        return ToFinding(checker, new Violation(rest.Max(one => one.Severity), problem, "fix the ones above, then check again", rest.Any(one => one.Degrades))) with
+        var problem = $"the check {checker.Name} also fails for {Wording.Count(rest.Length, "more " + noun)}";
+        return ToFinding(checker, new Violation(rest.Max(item => item.Severity), problem, "fix the ones above, then check again", rest.Any(item => item.Degrades))) with
         {
             Count = rest.Length,
         };
     }
 
-    private string FindOutlook(SchedulingKind kind, int moving, IEnumerable<Shard> shards, Func<Shard, Wait?> mend)
+    private string FindOutlook(SchedulingKind kind, int moving, IEnumerable<Shard> shards, Func<Shard, Wait?> planFix)
     {
         var (waits, isPlanned) = (new List<Wait>(), false);
         foreach (var shard in shards.Where(shard => !shard.IsMoving).Take(MaxTriedShards))
         {
-            if (mend(shard) is { } wait)
+            if (planFix(shard) is { } wait)
             {
                 waits.Add(wait);
             }
@@ -111,7 +111,7 @@ internal sealed class FindingBuilder(MovePlanning planning)
         [
             moving == 0 ? null : $"{Wording.Count(moving, "move")} {(moving == 1 ? "is" : "are")} in progress.",
             !isPlanned ? null
-            : WaitSentences.FindHold(snapshot, kind) is { } hold ? hold
+            : WaitSentences.FindFreezeOrPause(snapshot, kind) is { } hold ? hold
             : snapshot.MovingShards.IsEmpty ? "The moves are about to start."
             : "Further moves start as the limits on concurrent moves allow.",
 

@@ -8,10 +8,10 @@ namespace Vectron.PlacementDriver.Domain.Health;
 internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext placement)
 {
     private readonly List<(CollectionPlacement Rules, RuleWorkers Workers)> byRules = [];
-    private (string Collection, RuleWorkers Workers) last = ("", null!);
+    private (string Collection, RuleWorkers Workers) lastLookup = ("", null!);
     private SortedDictionary<ulong, int>? recentlyLeft;
     private bool? hasRules;
-    private int? healthyHolders;
+    private int? healthyStorageWorkers;
 
     public HealthContext(PlacementSnapshot snapshot)
         : this(snapshot, new PlacementContext(snapshot, isLimited: false))
@@ -27,7 +27,7 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
     public bool HasRules => hasRules ??= snapshot.Collections.Values.Any(collection => !collection.Placement.AllowsAll);
 
     /// <summary>The number of workers that send heartbeats and are not search-only.</summary>
-    public int HealthyStorageWorkers => healthyHolders ??= snapshot.Workers.Values.Count(worker => worker is { Healthy: true, IsSearchOnly: false });
+    public int HealthyStorageWorkers => healthyStorageWorkers ??= snapshot.Workers.Values.Count(worker => worker is { Healthy: true, IsSearchOnly: false });
 
     /// <summary>Whether a shard serves keys, so that its health matters.</summary>
     public static bool IsChecked(Shard shard) => shard is { Retiring: false, IsForming: false };
@@ -35,12 +35,12 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
     /// <summary>The workers that satisfy the rules of a shard's collection.</summary>
     public RuleWorkers WorkersFor(Shard shard)
     {
-        if (last.Workers is null || (HasRules && last.Collection != shard.Collection))
+        if (lastLookup.Workers is null || (HasRules && lastLookup.Collection != shard.Collection))
         {
-            last = (shard.Collection, WorkersFor(snapshot.FindCollection(shard.Collection)?.Placement ?? CollectionPlacement.Anywhere));
+            lastLookup = (shard.Collection, WorkersFor(snapshot.FindCollection(shard.Collection)?.Placement ?? CollectionPlacement.Anywhere));
         }
 
-        return last.Workers;
+        return lastLookup.Workers;
     }
 
     /// <summary>The workers that satisfy the given rules.</summary>

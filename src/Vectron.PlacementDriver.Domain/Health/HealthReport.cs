@@ -30,8 +30,8 @@ public sealed class HealthReport
         var builder = new FindingBuilder(planning);
         Findings = [.. checkers.SelectMany(checker => checker switch
         {
-            ShardChecker ofShards => builder.Build(ofShards, Array.Find(violations, one => one.Checker == checker).ShardIds),
-            WorkerChecker ofWorkers => builder.Build(ofWorkers, snapshot.Workers.Values),
+            ShardChecker shardChecker => builder.Build(shardChecker, Array.Find(violations, entry => entry.Checker == checker).ShardIds),
+            WorkerChecker workerChecker => builder.Build(workerChecker, snapshot.Workers.Values),
             _ => builder.Build((ClusterChecker)checker),
         }).OrderByDescending(finding => finding.Severity)];
     }
@@ -76,8 +76,8 @@ public sealed class HealthReport
     /// <summary>Names each violation of a shard in a few words; empty if it has none.</summary>
     public ImmutableArray<string> ProblemsOf(ulong shardId) =>
     [
-        .. violations.Where(one => one.ShardIds.BinarySearch(shardId) >= 0)
-            .Select(one => one.Checker.Describe(snapshot, ShardTally.Of(snapshot, snapshot.Shards[shardId])))
+        .. violations.Where(entry => entry.ShardIds.BinarySearch(shardId) >= 0)
+            .Select(entry => entry.Checker.Describe(snapshot, ShardTally.Of(snapshot, snapshot.Shards[shardId])))
             .OfType<string>(),
     ];
 

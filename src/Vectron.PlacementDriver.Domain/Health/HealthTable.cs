@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Domain.Health;
 public static class HealthTable
 {
     /// <summary>Whether a replica with this health has the given permission.</summary>
-    public static bool Allows(this ReplicaHealth health, Permission use) => (use & health switch
+    public static bool Allows(this ReplicaHealth health, Permission permission) => (permission & health switch
     {
         ReplicaHealth.Live => Vote | Redundancy | Lead | Route,
         ReplicaHealth.CatchingUp => Vote,
@@ -17,14 +17,14 @@ public static class HealthTable
         ReplicaHealth.Stopped => None,
         ReplicaHealth.Silent => None,
         _ => Remove,
-    }) == use;
+    }) == permission;
 
     /// <summary>Whether a replica whose copy has this health has the given permission.</summary>
-    public static bool Allows(this CopyHealth health, Permission use) => (use & health switch
+    public static bool Allows(this CopyHealth health, Permission permission) => (permission & health switch
     {
         CopyHealth.Complete => Vote | Redundancy | Lead | Route,
         CopyHealth.Restarted => Vote | Redundancy | Lead | Remove,
         CopyHealth.Unverified => Vote | Remove,
         _ => Vote | Remove,
-    }) == use;
+    }) == permission;
 }

@@ -21,7 +21,7 @@ internal static class PlacementForecast
         snapshot = Finish(
             snapshot,
             snapshot.MovingShards.Select(id => snapshot.Shards[id]).Where(shard => shard.IsMoving).Select(shard => (shard.Id, shard.Move!.SourceId, shard.Move.TargetId)));
-        for (var round = 0; round < MaxRounds && MovePlanner.PlanMending(snapshot) is [_, ..] moves; round++)
+        for (var round = 0; round < MaxRounds && MovePlanner.PlanFixes(snapshot) is [_, ..] moves; round++)
         {
             snapshot = Finish(snapshot, moves.Select(move => (move.ShardId, move.SourceId, move.TargetId)));
         }

@@ -13,7 +13,7 @@ internal sealed class RuleWorkers(PlacementContext context, CollectionPlacement 
     private Topology? known;
     private Topology? eligible;
     private Topology? steady;
-    private Topology? roomy;
+    private Topology? withDiskSpace;
 
     public CollectionPlacement Rules => rules;
 
@@ -27,7 +27,7 @@ internal sealed class RuleWorkers(PlacementContext context, CollectionPlacement 
 
     /// <summary>The eligible workers, without those that would be rejected for a kind of move whatever the shard.</summary>
     public Topology TargetsFor(MoveKind kind) => kind == MoveKind.Rebalance
-        ? roomy ??= Without(TargetsFor(MoveKind.Repair), worker => DiskSpaceDecider.IsTooFullToBalance(context, worker))
+        ? withDiskSpace ??= Without(TargetsFor(MoveKind.Repair), worker => DiskSpaceDecider.IsTooFullToBalance(context, worker))
         : steady ??= Without(Eligible, worker => worker.IsUnsteadyAt(context.State.ClockUnixMs));
 
     /// <summary>
@@ -40,5 +40,5 @@ internal sealed class RuleWorkers(PlacementContext context, CollectionPlacement 
         || Eligible.Workers.Any(worker => worker.Id != exceptId && !shard.IsHost(worker.Id) && shard.Move?.TargetId != worker.Id && !shard.WasMember(worker.Id));
 
     private static Topology Without(Topology all, Predicate<Worker> isExcluded) =>
-        all.Workers.RemoveAll(isExcluded) is var rest && rest.Length == all.Count ? all : new Topology(rest);
+        all.Workers.RemoveAll(isExcluded) is var remaining && remaining.Length == all.Count ? all : new Topology(remaining);
 }

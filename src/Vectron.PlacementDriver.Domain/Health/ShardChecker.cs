@@ -26,7 +26,7 @@ internal abstract class ShardChecker : Checker
     /// <inheritdoc/>
     public sealed override void Plan(MovePlanning planning)
     {
-        foreach (var shard in FindShardsToMend(planning))
+        foreach (var shard in FindShardsToFix(planning))
         {
             if (planning.IsFull)
             {
@@ -41,6 +41,6 @@ internal abstract class ShardChecker : Checker
     /// The shards to fix, most urgent first. The leader calls this every second, so override it to avoid scanning all
     /// shards.
     /// </summary>
-    protected virtual IEnumerable<Shard> FindShardsToMend(MovePlanning planning) =>
+    protected virtual IEnumerable<Shard> FindShardsToFix(MovePlanning planning) =>
         planning.Health.Shards.Where(shard => IsViolated(planning.Health, ShardTally.Of(planning.Snapshot, shard)));
 }

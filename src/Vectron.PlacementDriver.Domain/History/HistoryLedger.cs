@@ -22,11 +22,11 @@ public sealed record HistoryLedger
     public static HistoryLedger Of(IReadOnlyCollection<HistoryEntry> entries) =>
         new() { Entries = ImmutableQueue.CreateRange(entries), Count = entries.Count };
 
-    /// <summary>Adds an entry, and keeps only the newest <paramref name="kept"/> entries.</summary>
-    internal HistoryLedger Add(HistoryEntry entry, int kept)
+    /// <summary>Adds an entry, and keeps only the newest <paramref name="maxEntries"/> entries.</summary>
+    internal HistoryLedger Add(HistoryEntry entry, int maxEntries)
     {
         var (entries, count) = (Entries.Enqueue(entry), Count + 1);
-        for (; count > kept; count--)
+        for (; count > maxEntries; count--)
         {
             entries = entries.Dequeue();
         }

@@ -77,8 +77,8 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
         : featureLevel < FeatureLevels.MarkedCopies && UsesCodeFrom(MessageCode.CopiesMarked) ? OfText(ToString())
         : this;
 
-    private bool UsesCodeFrom(MessageCode first) => Code >= first || Arguments.Any(argument => UsesCodeFrom(argument, first));
+    private bool UsesCodeFrom(MessageCode firstCode) => Code >= firstCode || Arguments.Any(argument => UsesCodeFrom(argument, firstCode));
 
-    private static bool UsesCodeFrom(MessageArgument argument, MessageCode first) =>
-        argument.Message?.UsesCodeFrom(first) ?? (!argument.List.IsDefault && argument.List.Any(item => UsesCodeFrom(item, first)));
+    private static bool UsesCodeFrom(MessageArgument argument, MessageCode firstCode) =>
+        argument.Message?.UsesCodeFrom(firstCode) ?? (!argument.List.IsDefault && argument.List.Any(item => UsesCodeFrom(item, firstCode)));
 }

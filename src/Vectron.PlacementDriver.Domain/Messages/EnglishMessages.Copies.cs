@@ -21,7 +21,7 @@ internal static partial class EnglishMessages
         (MessageCode.CopiesMarked, "a scrub found that worker {0} lacks vectors in {1} of its shards, starting with shard {2}: routes avoid these copies"),
         (MessageCode.CopiesConfirmed, "an operator confirmed that the {1} copies on worker {0} are complete"),
         (MessageCode.ConfirmedWorkerChanged, "worker {0} is not confirmed, because it changed during the scrub: {1}"),
-        (MessageCode.ConfirmedWorkerUnknown, "worker {0} is not confirmed: the history does not reach back to the start of the scrub, so a restart cannot be ruled out. Run it again, or raise history_kept"),
+        (MessageCode.ConfirmedWorkerUnknown, "worker {0} is not confirmed: the history does not reach back to the start of the scrub, so a restart cannot be ruled out. Run the scrub again, or raise history_kept"),
         (MessageCode.ConfirmedWorkerNotServing, "worker {0} is not confirmed: it is silent, or has not sent a heartbeat since it started"),
         (MessageCode.ConfirmedShardChanged, "worker {0} is not confirmed: the members of shard {1} changed during the scrub, or are changing now"),
         (MessageCode.ConfirmedShardUnchecked, "worker {0} is not confirmed: its copy of shard {1} was not checked"),

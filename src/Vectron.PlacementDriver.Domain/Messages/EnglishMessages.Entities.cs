@@ -9,7 +9,7 @@ internal static partial class EnglishMessages
         (MessageCode.CollectionExists, "collection {0:q} already exists"),
         (MessageCode.CollectionNotCreated, "collection {0:q} cannot be created"),
         (MessageCode.CollectionNotDeleted, "collection {0:q} cannot be deleted"),
-        (MessageCode.ListTooLong, "collection {0:q} cannot be created: worker {1} has {2} shards, and with more its assignment list would exceed the 4 MiB that workers accept. Add workers, or create collections with fewer shards (shards_per_collection)"),
+        (MessageCode.ListTooLong, "collection {0:q} cannot be created: worker {1} has {2} shards, and more shards would make its assignment list exceed the 4 MiB that workers accept. Add workers, or create collections with fewer shards (shards_per_collection)"),
         (MessageCode.TooManyCollections, "the cluster has {0} collections, at most {1} are allowed"),
         (MessageCode.TooManyShardsForCollection, "the cluster has {0} shards and a collection needs {1}, at most {2} are allowed"),
         (MessageCode.TooManyShards, "the cluster has {0} shards, at most {1} are allowed"),

@@ -84,6 +84,6 @@ internal static partial class EnglishMessages
         (MessageCode.ShardMayNotGo, "; ruled out for shard {0}: {1}"),
         (MessageCode.WorkersWithFullList, "with a full assignment list"),
         (MessageCode.DeciderListHasRoom, "the assignment list of worker {0} has {1} shards and room for more"),
-        (MessageCode.DeciderListFull, "worker {0} has {1} shards, and with more its assignment list would exceed the 4 MiB that workers accept"),
+        (MessageCode.DeciderListFull, "worker {0} has {1} shards, and more shards would make its assignment list exceed the 4 MiB that workers accept"),
     ];
 }

@@ -51,19 +51,19 @@ internal static class MoveEvidence
 
     private static void Take(PlacementDraft draft, Shard shard, Worker worker, ShardReport report)
     {
-        var leads = shard.LeaderId == worker.Id && shard.LeaderViewOf(worker.Id) == worker.Id;
-        if (leads && report.Membership is { } membership && ConfirmsCurrentMembers(shard, worker.Id, membership))
+        var isLeader = shard.LeaderId == worker.Id && shard.LeaderViewOf(worker.Id) == worker.Id;
+        if (isLeader && report.Membership is { } membership && ConfirmsCurrentMembers(shard, worker.Id, membership))
         {
             TakeMembership(draft, shard with { ConfigChangeId = membership.ConfigChangeId }, worker.Id, membership);
         }
 
-        Observe(draft, shard.Id, worker.Id, report, leads);
+        Observe(draft, shard.Id, worker.Id, report, isLeader);
         if (report.Runs && draft.FindShard(shard.Id) is { Move.Phase: MovePhase.CatchingUp } joined && joined.Move.TargetId == worker.Id)
         {
             JudgeCatchUp(draft, joined, joined.Move);
         }
 
-        TakeNextStep(draft, shard.Id, worker, leads);
+        TakeNextStep(draft, shard.Id, worker, isLeader);
     }
 
     // The leader must have seen the current epoch, and its report must list every replica of that epoch.
@@ -104,7 +104,7 @@ internal static class MoveEvidence
         }
     }
 
-    private static void Observe(PlacementDraft draft, ulong shardId, ulong workerId, ShardReport report, bool leads)
+    private static void Observe(PlacementDraft draft, ulong shardId, ulong workerId, ShardReport report, bool isLeader)
     {
         if (draft.FindShard(shardId) is not { Move: { } move } shard)
         {
@@ -121,7 +121,7 @@ internal static class MoveEvidence
                 report.Progress.AppliedIndex == 0 ? known.AppliedIndex : report.Progress.AppliedIndex,
                 report.Runs ? since : 0)),
         };
-        draft.Put(leads ? Publish(observed, workerId, report.Progress.ShardEpoch) : observed);
+        draft.Put(isLeader ? Publish(observed, workerId, report.Progress.ShardEpoch) : observed);
     }
 
     // Publish the newest epoch at once, because the response to this heartbeat delivers the epoch to the leader. If the
@@ -173,7 +173,7 @@ internal static class MoveEvidence
         }
     }
 
-    private static void TakeNextStep(PlacementDraft draft, ulong shardId, Worker worker, bool leads)
+    private static void TakeNextStep(PlacementDraft draft, ulong shardId, Worker worker, bool isLeader)
     {
         if (draft.FindShard(shardId) is not { Move: { } move } shard)
         {
@@ -186,11 +186,11 @@ internal static class MoveEvidence
         {
             MoveSteps.End(draft, shard, completed: false, MessageCode.ReplacedWorkerBack.With());
         }
-        else if (leads && move.Phase == MovePhase.Starting && MoveObstacle.Find(draft, shard) is null)
+        else if (isLeader && move.Phase == MovePhase.Starting && MoveObstacle.Find(draft, shard) is null)
         {
             MoveSteps.Add(draft, shard);
         }
-        else if (leads && move.Phase == MovePhase.RemovalDue && MoveObstacle.Find(draft, shard) is null)
+        else if (isLeader && move.Phase == MovePhase.RemovalDue && MoveObstacle.Find(draft, shard) is null)
         {
             MoveSteps.Remove(draft, shard);
         }

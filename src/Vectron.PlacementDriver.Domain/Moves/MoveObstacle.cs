@@ -113,14 +113,14 @@ public static class MoveObstacle
             return MessageCode.SourceCutOff.With(witness, move.SourceId);
         }
 
-        var rest = 0;
+        var otherLive = 0;
         foreach (var id in replicas)
         {
-            rest += id != move.SourceId && HasRecentHeartbeat(state, shard, id) ? 1 : 0;
+            otherLive += id != move.SourceId && HasRecentHeartbeat(state, shard, id) ? 1 : 0;
         }
 
-        var live = rest + (sourceIsLive ? 1 : 0);
-        if (live <= replicas.Length / 2 || rest <= (replicas.Length - 1) / 2)
+        var live = otherLive + (sourceIsLive ? 1 : 0);
+        if (live <= replicas.Length / 2 || otherLive <= (replicas.Length - 1) / 2)
         {
             return MessageCode.NoLiveMajority.With(replicas.Length, live);
         }
@@ -136,8 +136,8 @@ public static class MoveObstacle
         }
 
         var needed = Math.Min(move.LiveAtStart, shard.ReplicationFactor);
-        return rest < needed
-            ? MessageCode.TooFewWithoutSource.With(move.SourceId, rest, needed)
+        return otherLive < needed
+            ? MessageCode.TooFewWithoutSource.With(move.SourceId, otherLive, needed)
             : FindRecentRestart(state, shard, move) ?? FindLeaderObstacle(state, shard);
     }
 

@@ -43,7 +43,7 @@ internal static class MoveSteps
 
     /// <summary>Enters another phase.</summary>
     public static void Enter(PlacementDraft draft, Shard shard, MovePhase phase) =>
-        draft.Put(InPhase(draft, shard, phase));
+        draft.Put(WithPhase(draft, shard, phase));
 
     /// <summary>Adds the target to the replicas.</summary>
     public static void Add(PlacementDraft draft, Shard shard) => Change(draft, shard with
@@ -94,24 +94,24 @@ internal static class MoveSteps
     public static void ReleaseSource(PlacementDraft draft, Shard shard)
     {
         var move = shard.Move!;
-        var left = RecordFormerHost(draft, shard, move.SourceId, wasMember: true) with
+        var withoutSource = RecordFormerHost(draft, shard, move.SourceId, wasMember: true) with
         {
             LeaderViews = shard.LeaderViews.IsEmpty ? [] : shard.LeaderViews.RemoveAt(shard.Replicas.Length),
             Move = move with { Earlier = [] },
         };
         if (!move.RemovesFirst || move.TargetId == 0)
         {
-            End(draft, left, !move.IsRollBack, MessageCode.ReplicaLeft.With());
+            End(draft, withoutSource, !move.IsRollBack, MessageCode.ReplicaLeft.With());
         }
         else if (MoveTimeouts.FindRefusal(draft, move.TargetId) is { } refusal)
         {
             // The target does not hold the shard yet, so it may have been removed or become search-only in the
             // meantime.
-            End(draft, left, completed: false, MessageCode.ReplicaLeftBut.With(refusal));
+            End(draft, withoutSource, completed: false, MessageCode.ReplicaLeftBut.With(refusal));
         }
         else
         {
-            Enter(draft, left, MovePhase.Starting);
+            Enter(draft, withoutSource, MovePhase.Starting);
             draft.ListChanged(move.TargetId);
         }
     }
@@ -119,22 +119,22 @@ internal static class MoveSteps
     /// <summary>
     /// Ends a move. If the target never became a replica, the shard is removed from the target's list.
     /// </summary>
-    public static void End(PlacementDraft draft, Shard shard, bool completed, CodedMessage ending)
+    public static void End(PlacementDraft draft, Shard shard, bool completed, CodedMessage reason)
     {
         var move = shard.Move!;
-        var rest = shard.JoiningId == 0 ? shard : RecordFormerHost(draft, shard, move.TargetId, wasMember: false);
-        draft.Put(rest with { Move = null, Published = null });
+        var updated = shard.JoiningId == 0 ? shard : RecordFormerHost(draft, shard, move.TargetId, wasMember: false);
+        draft.Put(updated with { Move = null, Published = null });
         RecordStartResult(draft, move, completed);
         var seconds = (draft.ClockUnixMs - move.StartedUnixMs) / 1000;
-        var what = completed ? MessageCode.MoveCompleted : MessageCode.MoveGivenUp;
-        Note(draft, shard, what.With(MoveName.Of(shard.Id, move), seconds, ending));
+        var code = completed ? MessageCode.MoveCompleted : MessageCode.MoveGivenUp;
+        Note(draft, shard, code.With(MoveName.Of(shard.Id, move), seconds, reason));
     }
 
     /// <summary>Starts to remove the target, which may already be a member.</summary>
-    public static void RollBack(PlacementDraft draft, Shard shard, CodedMessage why)
+    public static void RollBack(PlacementDraft draft, Shard shard, CodedMessage cause)
     {
         var move = shard.Move!;
-        Note(draft, shard, MessageCode.MoveRolledBack.With(MoveName.Of(shard.Id, move), why));
+        Note(draft, shard, MessageCode.MoveRolledBack.With(MoveName.Of(shard.Id, move), cause));
         Enter(draft, shard with
         {
             CopyFailedUnixMs = CopyRule.HasFailed(draft, shard, move) ? draft.ClockUnixMs : shard.CopyFailedUnixMs,
@@ -144,15 +144,15 @@ internal static class MoveSteps
                 TargetId = 0,
                 RemovesFirst = false,
                 IsRollBack = true,
-                Reason = draft.Keep(MessageCode.ReasonRolledBack.With(move.Reason, why)),
+                Reason = draft.Keep(MessageCode.ReasonRolledBack.With(move.Reason, cause)),
             },
         }, MovePhase.RemovalDue);
     }
 
     /// <summary>Switches the move to remove a replica that died in the meantime, instead of the live source.</summary>
-    public static void RemoveInstead(PlacementDraft draft, Shard shard, ulong deadId, CodedMessage why)
+    public static void RemoveInstead(PlacementDraft draft, Shard shard, ulong deadId, CodedMessage cause)
     {
-        Note(draft, shard, MessageCode.MoveChanged.With(MoveName.Of(shard.Id, shard.Move!), why));
+        Note(draft, shard, MessageCode.MoveChanged.With(MoveName.Of(shard.Id, shard.Move!), cause));
         Enter(draft, shard with
         {
             Move = shard.Move! with
@@ -161,7 +161,7 @@ internal static class MoveSteps
                 SourceId = deadId,
                 // The replica that is removed now may be complete, so the usual checks must apply to it.
                 IsRollBack = shard.Move.IsRollBack && draft.FeatureLevel < FeatureLevels.CompleteCopies,
-                Reason = draft.Keep(MessageCode.ReasonChanged.With(shard.Move.Reason, why)),
+                Reason = draft.Keep(MessageCode.ReasonChanged.With(shard.Move.Reason, cause)),
             },
         }, MovePhase.RemovalDue);
     }
@@ -180,14 +180,14 @@ internal static class MoveSteps
         });
     }
 
-    private static Shard InPhase(PlacementDraft draft, Shard shard, MovePhase phase) => shard with
+    private static Shard WithPhase(PlacementDraft draft, Shard shard, MovePhase phase) => shard with
     {
         Move = shard.Move!.Enter(phase, draft.ClockUnixMs, MoveLimits.TimeoutMs(draft, 0)),
     };
 
     private static void Change(PlacementDraft draft, Shard shard, ImmutableArray<ulong> replicas, MovePhase phase)
     {
-        var entered = InPhase(draft, shard, phase);
+        var entered = WithPhase(draft, shard, phase);
         var changed = entered with
         {
             Epoch = shard.Epoch + 1,

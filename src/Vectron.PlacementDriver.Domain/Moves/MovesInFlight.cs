@@ -40,16 +40,16 @@ public sealed class MovesInFlight
     }
 
     /// <summary>The number of moves to or from a worker. Moves away from an unhealthy worker do not count.</summary>
-    public int OfWorker(ulong workerId) => byWorker.GetValueOrDefault(workerId).Moves;
+    public int CountForWorker(ulong workerId) => byWorker.GetValueOrDefault(workerId).Moves;
 
     /// <summary>The number of replicas that will move to a worker but are not in its list yet.</summary>
     public int ArrivingAt(ulong workerId) => byWorker.GetValueOrDefault(workerId).Arriving;
 
     /// <summary>Moves of shards that a worker leads.</summary>
-    public int OfLeader(ulong workerId) => byLeader.GetValueOrDefault(workerId);
+    public int CountForLeader(ulong workerId) => byLeader.GetValueOrDefault(workerId);
 
     /// <summary>Moves into a zone.</summary>
-    public int IntoZone(WorkerLocation location) => intoZone.GetValueOrDefault(location);
+    public int CountIntoZone(WorkerLocation location) => intoZone.GetValueOrDefault(location);
 
     /// <summary>
     /// The number of replicas that a worker will hold once all moves are complete. It counts the worker's list, minus
@@ -69,9 +69,9 @@ public sealed class MovesInFlight
     internal CodedMessage? FindLimit(ClusterSettings settings, ulong leaderId, ulong sourceId) =>
         Total >= settings.MaxMoves
             ? MessageCode.TooManyMoves.With(settings.MaxMoves)
-            : leaderId != 0 && OfLeader(leaderId) >= settings.MaxMovesPerLeader
+            : leaderId != 0 && CountForLeader(leaderId) >= settings.MaxMovesPerLeader
                 ? MessageCode.TooManyMovesOfLeader.With(leaderId, settings.MaxMovesPerLeader)
-                : sourceId != 0 && OfWorker(sourceId) >= settings.MaxMovesPerWorker
+                : sourceId != 0 && CountForWorker(sourceId) >= settings.MaxMovesPerWorker
                     ? MessageCode.TooManyMovesOfWorker.With(sourceId, settings.MaxMovesPerWorker)
                     : null;
 
@@ -82,7 +82,7 @@ public sealed class MovesInFlight
     private void Count(Shard shard, ulong sourceId, ulong targetId, bool isLeaving, bool isArriving)
     {
         Total++;
-        byLeader[shard.LeaderId] = OfLeader(shard.LeaderId) + 1;
+        byLeader[shard.LeaderId] = CountForLeader(shard.LeaderId) + 1;
         if (state.FindWorker(sourceId) is { } source)
         {
             var counts = byWorker.GetValueOrDefault(sourceId);
@@ -103,7 +103,7 @@ public sealed class MovesInFlight
                 Arriving = counts.Arriving + (isArriving ? 1 : 0),
                 Incoming = target.Resources.DiskBytes > 0 ? counts.Incoming.Plus(ReplicaSize.Of(state, shard)) : default,
             };
-            intoZone[target.Location] = IntoZone(target.Location) + 1;
+            intoZone[target.Location] = CountIntoZone(target.Location) + 1;
         }
     }
 

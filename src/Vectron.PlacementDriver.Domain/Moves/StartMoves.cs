@@ -17,7 +17,7 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// <param name="Moves">The requested moves, the most urgent first.</param>
 public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
 {
-    private const int LongestReason = 1_000;
+    private const int MaxReasonBytes = 1_000;
 
     /// <inheritdoc/>
     public override string? Validate()
@@ -29,10 +29,10 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
 
         foreach (var move in Moves)
         {
-            if (!Enum.IsDefined(move.Kind) || move.Reason.Validate("move reason", LongestReason) is not null)
+            if (!Enum.IsDefined(move.Kind) || move.Reason.Validate("move reason", MaxReasonBytes) is not null)
             {
                 return Sentence.Of(
-                    $"move of shard {move.ShardId}: its kind must be a known one and its reason text of at most {LongestReason} bytes");
+                    $"move of shard {move.ShardId}: its kind must be a known one and its reason text of at most {MaxReasonBytes} bytes");
             }
         }
 
@@ -51,26 +51,26 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
             return freeze.Refuse(MessageCode.NothingMoved.With());
         }
 
-        ulong begun = 0;
+        ulong started = 0;
         CodedMessage? refusal = null;
         var context = new PlacementContext(draft);
         foreach (var start in Moves)
         {
-            if (FindRefusal(draft, context, start) is { } why)
+            if (FindRefusal(draft, context, start) is { } reason)
             {
-                refusal ??= why;
+                refusal ??= reason;
                 continue;
             }
 
             var shard = draft.FindShard(start.ShardId)!;
             MoveSteps.Begin(draft, shard, start);
             context.InFlight.Add(shard, start.SourceId, start.TargetId);
-            begun++;
+            started++;
         }
 
-        return begun == 0 && refusal is not null
+        return started == 0 && refusal is not null
             ? CommandOutcome.Rejected(RejectionReason.Outdated, refusal)
-            : CommandOutcome.Accepted(begun);
+            : CommandOutcome.Accepted(started);
     }
 
     /// <summary>Explains why a move may not start now; null when it may.</summary>
@@ -78,7 +78,7 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
         draft.FindShard(start.ShardId) is not { } shard
             ? MessageCode.ShardGone.With(start.ShardId)
             : FindObstacle(draft, shard, start)
-                ?? (start.TargetId == 0 ? FindRefusalToRemove(context, shard, start) : FindRefusalOfTarget(draft, context, shard, start));
+                ?? (start.TargetId == 0 ? FindRemovalRefusal(context, shard, start) : FindTargetRefusal(draft, context, shard, start));
 
     private static CodedMessage? FindObstacle(PlacementDraft draft, Shard shard, MoveStart start) =>
         shard.Epoch != start.Epoch
@@ -90,13 +90,13 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
                 ? MessageCode.NoReplicaToMove.With(start.SourceId, shard.Id)
             : null);
 
-    private static CodedMessage? FindRefusalToRemove(PlacementContext context, Shard shard, MoveStart start) =>
+    private static CodedMessage? FindRemovalRefusal(PlacementContext context, Shard shard, MoveStart start) =>
         context.InFlight.FindLimit(context.State.Settings, shard.LeaderId, start.SourceId)
         ?? (CopyRule.MayReplace(context.State, shard, start.Kind, start.SourceId, target: null)
             ? null
-            : CopyRule.ExplainKeeping(context.State, shard, start.SourceId));
+            : CopyRule.ExplainWhyKept(context.State, shard, start.SourceId));
 
-    private static CodedMessage? FindRefusalOfTarget(
+    private static CodedMessage? FindTargetRefusal(
         PlacementDraft draft, PlacementContext context, Shard shard, MoveStart start)
     {
         if (draft.FindWorker(start.TargetId) is not { } target)

@@ -32,7 +32,7 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     public int InCollection { get; private set; }
 
     /// <summary>Whether the candidate's existing replica sets were added with <see cref="RememberSet"/>.</summary>
-    public bool KnowsSets { get; set; }
+    public bool HasLoadedSets { get; set; }
 
     /// <summary>The latest replica sets that contain the candidate, at most <see cref="MaxSets"/>.</summary>
     public IEnumerable<ImmutableArray<ulong>> Sets => sets;

@@ -15,8 +15,8 @@ internal sealed class CandidatePool
 
     private readonly SortedSet<Zone> zones = new(LoadOrder.Instance);
     private readonly Candidate[] byId;
-    private readonly SortedDictionary<WorkerLocation, Zone> zonesByPlace = new(LocationOrder.ByZone);
-    private readonly SortedDictionary<WorkerLocation, Rack> racksByPlace = new(LocationOrder.ByRack);
+    private readonly SortedDictionary<WorkerLocation, Zone> zonesByLocation = new(LocationOrder.ByZone);
+    private readonly SortedDictionary<WorkerLocation, Rack> racksByLocation = new(LocationOrder.ByRack);
 
     /// <summary>Builds the pool from workers.</summary>
     /// <param name="workers">The workers that may get replicas, in any order.</param>
@@ -28,15 +28,15 @@ internal sealed class CandidatePool
         byId = new Candidate[workers.Length];
         for (var i = 0; i < workers.Length; i++)
         {
-            var place = workers[i].Location;
-            if (!racksByPlace.TryGetValue(place, out var rack))
+            var location = workers[i].Location;
+            if (!racksByLocation.TryGetValue(location, out var rack))
             {
-                if (!zonesByPlace.TryGetValue(place, out var zone))
+                if (!zonesByLocation.TryGetValue(location, out var zone))
                 {
-                    zonesByPlace.Add(place, zone = new Zone());
+                    zonesByLocation.Add(location, zone = new Zone());
                 }
 
-                racksByPlace.Add(place, rack = new Rack(zone));
+                racksByLocation.Add(location, rack = new Rack(zone));
             }
 
             byId[i] = new Candidate(workers[i], replicasOf(workers[i]), capacityOf(workers[i]), rack);
@@ -48,12 +48,12 @@ internal sealed class CandidatePool
             inRack.Key.Zone.Size += inRack.Key.Candidates.Count;
         }
 
-        foreach (var rack in racksByPlace.Values)
+        foreach (var rack in racksByLocation.Values)
         {
             rack.Zone.Racks.Add(rack);
         }
 
-        zones.UnionWith(zonesByPlace.Values);
+        zones.UnionWith(zonesByLocation.Values);
         IsUniform = byId.All(candidate => candidate.Capacity == byId[0].Capacity);
         Array.Sort(byId, (one, other) => one.Id.CompareTo(other.Id));
     }
@@ -77,9 +77,9 @@ internal sealed class CandidatePool
     /// Returns a candidate that stands for the location of an existing replica, even if its worker is not eligible.
     /// </summary>
     /// <returns>Null if the worker's zone has no candidates, in which case the location does not matter.</returns>
-    public Candidate? FindPlaceOf(Worker worker) => Find(worker.Id) is { } candidate ? candidate
-        : racksByPlace.TryGetValue(worker.Location, out var rack) ? new Candidate(worker, 0, 1, rack)
-        : zonesByPlace.TryGetValue(worker.Location, out var zone) ? new Candidate(worker, 0, 1, new Rack(zone))
+    public Candidate? FindCandidateAtLocationOf(Worker worker) => Find(worker.Id) is { } candidate ? candidate
+        : racksByLocation.TryGetValue(worker.Location, out var rack) ? new Candidate(worker, 0, 1, rack)
+        : zonesByLocation.TryGetValue(worker.Location, out var zone) ? new Candidate(worker, 0, 1, new Rack(zone))
         : null;
 
     /// <summary>Adds a replica to a candidate and re-sorts it.</summary>
@@ -112,7 +112,7 @@ internal sealed class CandidatePool
         {
             if (FindBestAt(chosen, apart, donor: null, static _ => true) is { } best)
             {
-                return TiedWith(best, chosen, apart).Take(MaxTied);
+                return FindTies(best, chosen, apart).Take(MaxTied);
             }
         }
 
@@ -159,7 +159,7 @@ internal sealed class CandidatePool
 
             if (apart != Apart.Zone || IsFree(zone, chosen))
             {
-                best = FindBestOf(zone, chosen, apart, donor, accepts) is { } found
+                best = FindBestInZone(zone, chosen, apart, donor, accepts) is { } found
                     && (best is null || LoadOrder.Instance.Compare(found, best) < 0) ? found : best;
             }
         }
@@ -167,7 +167,7 @@ internal sealed class CandidatePool
         return best;
     }
 
-    private static Candidate? FindBestOf(
+    private static Candidate? FindBestInZone(
         Zone zone, IReadOnlyList<Candidate> chosen, Apart apart, Candidate? donor, Func<Candidate, bool> accepts)
     {
         Candidate? best = null;
@@ -202,7 +202,7 @@ internal sealed class CandidatePool
         return best;
     }
 
-    private IEnumerable<Candidate> TiedWith(Candidate best, IReadOnlyList<Candidate> chosen, Apart apart)
+    private IEnumerable<Candidate> FindTies(Candidate best, IReadOnlyList<Candidate> chosen, Apart apart)
     {
         foreach (var zone in zones)
         {

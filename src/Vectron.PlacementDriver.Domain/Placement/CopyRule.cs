@@ -22,7 +22,7 @@ internal static class CopyRule
     /// <param name="shard">A shard of that state.</param>
     /// <param name="target">The worker that gets the replica; null if none is chosen yet.</param>
     public static bool NewReplicaMayBeEmpty(IPlacementState state, Shard shard, Worker? target = null) =>
-        MayGetEmptySnapshot(state, shard, target, CopyProof.CompactedFrom) && !(shard.CopyFailedUnixMs is null && CopyProof.CountsVectors(state, shard));
+        MayGetEmptySnapshot(state, shard, target, CopyProof.CompactionStartIndex) && !(shard.CopyFailedUnixMs is null && CopyProof.CountsVectors(state, shard));
 
     // Whether a new replica might get a snapshot without vectors. Vector counts cannot help here: the replica does not
     // exist yet.
@@ -42,13 +42,13 @@ internal static class CopyRule
         sourceId == 0 || (CopyMarks.MayLeave(state, shard, sourceId) && IsReplaceable(state, shard, kind, sourceId, target));
 
     /// <summary>Explains why <see cref="MayReplace"/> keeps a replica.</summary>
-    public static CodedMessage ExplainKeeping(IPlacementState state, Shard shard, ulong workerId) =>
+    public static CodedMessage ExplainWhyKept(IPlacementState state, Shard shard, ulong workerId) =>
         CopyMarks.FindObstacleToLeaving(state, shard, workerId) ?? MessageCode.CopyUnproven.With(shard.Id);
 
     /// <summary>
     /// Whether a replica would be kept if its worker went silent, because its replacement might be empty.
     /// </summary>
-    public static bool IsKeptInSilence(IPlacementState state, Shard shard, ulong workerId) =>
+    public static bool IsKeptWhileSilent(IPlacementState state, Shard shard, ulong workerId) =>
         !CopyMarks.MayLeave(state, shard, workerId) || (!IsExpendable(state, shard, workerId) && MayGetEmptySnapshot(state, shard, target: null, SafeReplacementIndex));
 
     /// <summary>Finds the reason why the source of a move must not leave its group yet; null when it may.</summary>
@@ -105,7 +105,7 @@ internal static class CopyRule
     private static bool IsOnlyCompleteCopy(IPlacementState state, Shard shard, ulong workerId) => CopyProof.IsRequired(state)
         && CopyProof.WasProven(state, shard, workerId)
         && !shard.Replicas.Any(id => id != workerId && CopyProof.WasProven(state, shard, id))
-        && !(CopyProof.HighestIndex(state, shard) is > 0 and < CopyProof.CompactedFrom)
+        && !(CopyProof.HighestIndex(state, shard) is > 0 and < CopyProof.CompactionStartIndex)
         && !CopyProof.IsUnwritten(state, shard);
 
     private static bool IsOfflineInitialMember(IPlacementState state, Shard shard, ulong workerId) =>

@@ -20,31 +20,31 @@ internal static class DrainCheck
         var others = EligibleWorkers.Of(draft, exceptId: worker.Id);
         var context = new PlacementContext(draft, isLimited: false);
         var stuck = 0;
-        Shard? first = null;
+        Shard? firstStuck = null;
         foreach (var id in worker.Shards)
         {
             if (draft.FindShard(id) is { Retiring: false } shard && !HasEnoughTargets(context, shard, worker, others))
             {
                 stuck++;
-                first ??= shard;
+                firstStuck ??= shard;
             }
         }
 
-        return first is null
+        return firstStuck is null
             ? null
-            : (BasicWorkers.FindObstacle(draft, first) ?? CopyMarks.FindObstacleToLeaving(draft, first, worker.Id)) is { } obstacle
+            : (BasicWorkers.FindObstacle(draft, firstStuck) ?? CopyMarks.FindObstacleToLeaving(draft, firstStuck, worker.Id)) is { } obstacle
             ? MessageCode.CannotDrainBecause.With(worker.Id, obstacle)
-            : others.Workers.Any(other => DeciderChain.FindRefusal(Ask(context, first, other, worker)) is CopyDecider)
-            ? MessageCode.CannotDrainCopies.With(worker.Id, stuck, worker.Shards.Count, first.Id)
+            : others.Workers.Any(other => DeciderChain.FindRefusal(CreateQuestion(context, firstStuck, other, worker)) is CopyDecider)
+            ? MessageCode.CannotDrainCopies.With(worker.Id, stuck, worker.Shards.Count, firstStuck.Id)
             : MessageCode.CannotDrain.With(
                 worker.Id,
                 stuck,
                 worker.Shards.Count,
-                first.Id,
-                first.Replicas,
+                firstStuck.Id,
+                firstStuck.Replicas,
                 others.Workers.Length,
-                others.ExplainOthers(),
-                ExplainShard(context, first, worker, others));
+                others.ExplainIneligible(),
+                ExplainShard(context, firstStuck, worker, others));
     }
 
     // Counts all replicas that leave the shard, not just this one: two concurrent drains must not rely on the same worker.
@@ -58,7 +58,7 @@ internal static class DrainCheck
                 return true;
             }
 
-            needed -= DeciderChain.JudgeShard(Ask(context, shard, other, drained)) == Verdict.No ? 0 : 1;
+            needed -= DeciderChain.JudgeShard(CreateQuestion(context, shard, other, drained)) == Verdict.No ? 0 : 1;
         }
 
         return needed <= 0;
@@ -85,7 +85,7 @@ internal static class DrainCheck
         var refusals = new SortedDictionary<MessageCode, int>();
         foreach (var other in others.Workers)
         {
-            var question = Ask(context, shard, other, drained);
+            var question = CreateQuestion(context, shard, other, drained);
             if (DeciderChain.FindRefusal(question) is { } refusal && refusal.Judge(question) == Verdict.No)
             {
                 var code = refusal.Short.Code!.Value;
@@ -99,6 +99,6 @@ internal static class DrainCheck
                 (MessageArgument)MessageCode.ListItemWithCount.With(refusal.Value, refusal.Key.With()))));
     }
 
-    private static PlacementQuestion Ask(PlacementContext context, Shard shard, Worker other, Worker drained) =>
+    private static PlacementQuestion CreateQuestion(PlacementContext context, Shard shard, Worker other, Worker drained) =>
         new(context, other, shard, MoveKind.Drain, drained.Id);
 }

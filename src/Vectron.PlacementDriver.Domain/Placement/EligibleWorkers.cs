@@ -43,9 +43,9 @@ internal sealed class EligibleWorkers
     public static EligibleWorkers Of(IPlacementState state, ulong exceptId = 0) => new(state, exceptId);
 
     /// <summary>Explains why the other workers are not eligible.</summary>
-    public MessageArgument ExplainOthers() => Workers.IsEmpty && refusals.Count == 0
+    public MessageArgument ExplainIneligible() => Workers.IsEmpty && refusals.Count == 0
         ? MessageCode.NoWorkerRegistered.With()
-        : ImmutableArray.CreateRange(DeciderChain.AboutWorkers.RemoveAll(IsUnusedNewerReason), decider =>
+        : ImmutableArray.CreateRange(DeciderChain.WorkerDeciders.RemoveAll(IsUnusedNewerReason), decider =>
             (MessageArgument)MessageCode.ListItemWithCount.With(refusals.GetValueOrDefault(CodeOf(decider)), decider.Short));
 
     // At the first feature level, this message is stored in the state and must not change. So a reason that was added

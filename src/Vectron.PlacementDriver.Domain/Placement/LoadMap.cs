@@ -62,10 +62,10 @@ public sealed class LoadMap
         var map = new LoadMap(
             [.. snapshot.Shards.Values.Where(shard => !shard.Retiring && !shard.IsForming)], snapshot.Settings.HotShardPercent);
         var workers = new WorkerIndex([.. snapshot.Workers.Values]);
-        Span<long> held = stackalloc long[MaxReplicas];
+        Span<long> vectorCounts = stackalloc long[MaxReplicas];
         for (var i = 0; i < map.shards.Length; i++)
         {
-            map.Add(i, workers, held);
+            map.Add(i, workers, vectorCounts);
         }
 
         return map;
@@ -101,19 +101,19 @@ public sealed class LoadMap
     private bool IsHot(long milliQueries) => milliQueries >= ColdMilliQueriesPerSecond
         && (UInt128)milliQueries * (uint)shards.Length * 100 >= totalQueries * (uint)hotPercent;
 
-    private void Add(int position, WorkerIndex workers, Span<long> held)
+    private void Add(int position, WorkerIndex workers, Span<long> vectorCounts)
     {
         var shard = shards[position];
         var reports = 0;
-        long answered = 0;
+        long queryRate = 0;
         foreach (var id in shard.Replicas)
         {
             if (workers.Find(id) is { ShardLoads.IsEmpty: false } worker
                 && IOfShard.Find(worker.ShardLoads.AsSpan(), shard.Id) is { } load
                 && reports < MaxReplicas)
             {
-                held[reports++] = load.Vectors;
-                answered += load.MilliQueriesPerSecond;
+                vectorCounts[reports++] = load.Vectors;
+                queryRate += load.MilliQueriesPerSecond;
             }
         }
 
@@ -123,9 +123,9 @@ public sealed class LoadMap
         }
 
         IsKnown = known[position] = true;
-        held[..reports].Sort();
-        vectors[position] = held[(reports - 1) / 2];
-        queries[position] = Math.Min(answered, ShardLoad.MaxMilliQueriesPerSecond);
+        vectorCounts[..reports].Sort();
+        vectors[position] = vectorCounts[(reports - 1) / 2];
+        queries[position] = Math.Min(queryRate, ShardLoad.MaxMilliQueriesPerSecond);
         totalQueries += (UInt128)queries[position];
     }
 

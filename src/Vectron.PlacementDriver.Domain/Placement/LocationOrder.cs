@@ -5,9 +5,9 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 /// <summary>Compares locations by zone or by rack. Zone names are unique within a region, rack names within a zone.</summary>
 internal sealed class LocationOrder : IComparer<WorkerLocation>
 {
-    private readonly bool racks;
+    private readonly bool comparesRacks;
 
-    private LocationOrder(bool racks) => this.racks = racks;
+    private LocationOrder(bool comparesRacks) => this.comparesRacks = comparesRacks;
 
     public static LocationOrder ByZone { get; } = new(false);
 
@@ -17,6 +17,6 @@ internal sealed class LocationOrder : IComparer<WorkerLocation>
     {
         var order = string.CompareOrdinal(x!.Zone, y!.Zone);
         order = order != 0 ? order : string.CompareOrdinal(x.Region, y.Region);
-        return order != 0 || !racks ? order : string.CompareOrdinal(x.Rack, y.Rack);
+        return order != 0 || !comparesRacks ? order : string.CompareOrdinal(x.Rack, y.Rack);
     }
 }

@@ -71,7 +71,7 @@ public sealed class ReplicaPlacer
             candidate.Pairings = 0;
         }
 
-        var replicas = InOrder(chosen);
+        var replicas = OrderReplicas(chosen);
         foreach (var candidate in chosen)
         {
             candidate.RememberSet(replicas);
@@ -116,16 +116,16 @@ public sealed class ReplicaPlacer
 
     private void LoadExistingSets(Candidate candidate)
     {
-        if (candidate.KnowsSets)
+        if (candidate.HasLoadedSets)
         {
             return;
         }
 
-        candidate.KnowsSets = true;
-        var held = candidate.Worker.Shards;
-        for (var i = Math.Max(held.Count - Candidate.MaxSets, 0); i < held.Count; i++)
+        candidate.HasLoadedSets = true;
+        var heldShards = candidate.Worker.Shards;
+        for (var i = Math.Max(heldShards.Count - Candidate.MaxSets, 0); i < heldShards.Count; i++)
         {
-            if (findShard(held[i]) is { Retiring: false } shard)
+            if (findShard(heldShards[i]) is { Retiring: false } shard)
             {
                 candidate.RememberSet(shard.Replicas);
             }
@@ -134,7 +134,7 @@ public sealed class ReplicaPlacer
 
     // Sorted by id, but starting with the worker that is first in the fewest groups: the first replica of a group tends
     // to become its leader.
-    private static ImmutableArray<ulong> InOrder(List<Candidate> chosen)
+    private static ImmutableArray<ulong> OrderReplicas(List<Candidate> chosen)
     {
         if (chosen.Count == 0)
         {

@@ -35,15 +35,15 @@ internal sealed class Topology
     public int Racks { get; }
 
     /// <summary>Counts the other replicas of a shard in the zone and in the rack of a location.</summary>
-    public static (int InZone, int InRack) CountNeighbours(IPlacementState state, Shard shard, WorkerLocation place, ulong exceptId, ulong alsoExceptId = 0)
+    public static (int InZone, int InRack) CountNeighbours(IPlacementState state, Shard shard, WorkerLocation location, ulong exceptId, ulong alsoExceptId = 0)
     {
         var (zone, rack) = (0, 0);
         foreach (var id in shard.Replicas)
         {
-            if (id != exceptId && id != alsoExceptId && state.FindWorker(id)?.Location is { } other && other.Zone == place.Zone && other.Region == place.Region)
+            if (id != exceptId && id != alsoExceptId && state.FindWorker(id)?.Location is { } other && other.Zone == location.Zone && other.Region == location.Region)
             {
                 zone++;
-                rack += other.Rack == place.Rack ? 1 : 0;
+                rack += other.Rack == location.Rack ? 1 : 0;
             }
         }
 
@@ -51,25 +51,25 @@ internal sealed class Topology
     }
 
     /// <summary>The highest number of a shard's replicas in one zone, and in one named rack.</summary>
-    public static (int InZone, int InRack) CountMostTogether(IPlacementState state, Shard shard)
+    public static (int InZone, int InRack) CountMaxColocated(IPlacementState state, Shard shard)
     {
-        var (mostInZone, mostInRack) = (1, 1);
+        var (maxInZone, maxInRack) = (1, 1);
         for (var i = 0; i < shard.Replicas.Length - 1; i++)
         {
             if (state.FindWorker(shard.Replicas[i]) is { } worker)
             {
                 var (zone, rack) = CountNeighbours(state, shard, worker.Location, worker.Id);
-                mostInZone = Math.Max(mostInZone, zone + 1);
-                mostInRack = worker.Location.Rack.Length == 0 ? mostInRack : Math.Max(mostInRack, rack + 1);
+                maxInZone = Math.Max(maxInZone, zone + 1);
+                maxInRack = worker.Location.Rack.Length == 0 ? maxInRack : Math.Max(maxInRack, rack + 1);
             }
         }
 
-        return (mostInZone, mostInRack);
+        return (maxInZone, maxInRack);
     }
 
     /// <summary>Whether a shard keeps its majority after the failure of any single zone.</summary>
     public static bool SurvivesAnyZone(IPlacementState state, Shard shard) =>
-        shard.Replicas.Length - CountMostTogether(state, shard).InZone > shard.Replicas.Length / 2;
+        shard.Replicas.Length - CountMaxColocated(state, shard).InZone > shard.Replicas.Length / 2;
 
     /// <summary>
     /// Whether any of these workers could take a replica of a shard while its zone and rack stay below a limit on the
@@ -79,18 +79,18 @@ internal sealed class Topology
     /// <param name="shard">The shard.</param>
     /// <param name="sourceId">The worker whose replica would leave.</param>
     /// <param name="limit">Other replicas in the zone and in the rack. The zone is compared first. Null for no limit.</param>
-    public bool HasPlaceBelow(IPlacementState state, Shard shard, ulong sourceId, (int InZone, int InRack)? limit)
+    public bool HasLocationWithinLimit(IPlacementState state, Shard shard, ulong sourceId, (int InZone, int InRack)? limit)
     {
         foreach (var racks in zones)
         {
-            foreach (var (place, size) in racks)
+            foreach (var (location, size) in racks)
             {
-                if (limit is { } most && (CountNeighbours(state, shard, place, sourceId).InZone, 0).CompareTo(most) >= 0)
+                if (limit is { } maxNeighbours && (CountNeighbours(state, shard, location, sourceId).InZone, 0).CompareTo(maxNeighbours) >= 0)
                 {
                     break;
                 }
 
-                if (IsBelow(state, shard, place, sourceId, limit) && size > CountHolders(shard, place))
+                if (IsBelow(state, shard, location, sourceId, limit) && size > CountHolders(shard, location))
                 {
                     return true;
                 }
@@ -104,16 +104,16 @@ internal sealed class Topology
     /// Whether a replica at some place would have fewer neighbours than a limit. A worker that reports no zone or rack could be anywhere,
     /// so it never counts as further away.
     /// </summary>
-    public static bool IsBelow(IPlacementState state, Shard shard, WorkerLocation place, ulong sourceId, (int InZone, int InRack)? limit)
+    public static bool IsBelow(IPlacementState state, Shard shard, WorkerLocation location, ulong sourceId, (int InZone, int InRack)? limit)
     {
-        if (limit is not { } most)
+        if (limit is not { } maxNeighbours)
         {
             return true;
         }
 
-        var (inZone, inRack) = CountNeighbours(state, shard, place, sourceId);
-        return (place.Zone.Length > 0 || state.FindWorker(sourceId)?.Location.Zone is null or "")
-            && (inZone < most.InZone || (inZone == most.InZone && inRack < most.InRack && place.Rack.Length > 0));
+        var (inZone, inRack) = CountNeighbours(state, shard, location, sourceId);
+        return (location.Zone.Length > 0 || state.FindWorker(sourceId)?.Location.Zone is null or "")
+            && (inZone < maxNeighbours.InZone || (inZone == maxNeighbours.InZone && inRack < maxNeighbours.InRack && location.Rack.Length > 0));
     }
 
     private int CountHolders(Shard shard, WorkerLocation rack)

@@ -11,7 +11,7 @@ internal static class WorkerCapacity
     private const int KeptBits = 3;
 
     // Vectron's workers report the memory of their process, about 13 MB, which says nothing about their machine.
-    private const long LeastPlausibleMemory = 256L << 20;
+    private const long MinPlausibleMemoryBytes = 256L << 20;
 
     /// <summary>
     /// Measures capacity by memory, which limits the size of a vector index. If some worker has not reported its
@@ -19,7 +19,7 @@ internal static class WorkerCapacity
     /// </summary>
     /// <returns>A function that returns the capacity of a worker, at least 1.</returns>
     public static Func<Worker, ulong> MeasureFor(ImmutableArray<Worker> workers, int featureLevel) =>
-        workers.All(worker => worker.Resources.MemoryBytes >= (featureLevel >= FeatureLevels.PlausibleMemory ? LeastPlausibleMemory : 1))
+        workers.All(worker => worker.Resources.MemoryBytes >= (featureLevel >= FeatureLevels.PlausibleMemory ? MinPlausibleMemoryBytes : 1))
             ? worker => Rounded((ulong)worker.Resources.MemoryBytes)
             : workers.All(worker => worker.Resources.DiskBytes > 0)
                 ? worker => Rounded((ulong)worker.Resources.DiskBytes)
@@ -28,8 +28,8 @@ internal static class WorkerCapacity
     // Identical machines report slightly different values. Keeping only the leading bits makes them equal.
     private static ulong Rounded(ulong bytes)
     {
-        var dropped = Math.Max(BitOperations.Log2(bytes) + 1 - KeptBits, 0);
-        var half = dropped == 0 ? 0 : 1UL << (dropped - 1);
-        return (bytes + half) >> dropped << dropped;
+        var droppedBits = Math.Max(BitOperations.Log2(bytes) + 1 - KeptBits, 0);
+        var half = droppedBits == 0 ? 0 : 1UL << (droppedBits - 1);
+        return (bytes + half) >> droppedBits << droppedBits;
     }
 }

@@ -25,8 +25,8 @@ public static class RerankerLivenessCheck
         return
         [
             .. snapshot.Rerankers.Values
-                .Where(one => nowUnixMs - one.LastHeartbeatUnixMs >= (one.Healthy ? settings.UnhealthyAfterMs : settings.SilenceUntilForgottenMs))
-                .Select(one => new SilentReranker(one.Id, one.LastHeartbeatUnixMs)),
+                .Where(reranker => nowUnixMs - reranker.LastHeartbeatUnixMs >= (reranker.Healthy ? settings.UnhealthyAfterMs : settings.SilenceUntilForgottenMs))
+                .Select(reranker => new SilentReranker(reranker.Id, reranker.LastHeartbeatUnixMs)),
         ];
     }
 }

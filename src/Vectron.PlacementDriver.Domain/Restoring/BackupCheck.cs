@@ -28,19 +28,19 @@ internal static class BackupCheck
             return MessageCode.BackupCounterIsZero.With();
         }
 
-        return FindHighId(MessageCode.BackupWorkerIdTooHigh, state.Workers.Keys.Concat(state.AbsentWorkers.Keys), state.NextWorkerId)
-            ?? FindHighId(MessageCode.BackupShardIdTooHigh, state.Shards.Keys, state.NextShardId)
-            ?? FindHighId(MessageCode.BackupRerankerIdTooHigh, state.Rerankers.Keys, state.NextRerankerId)
+        return FindIdOutOfRange(MessageCode.BackupWorkerIdTooHigh, state.Workers.Keys.Concat(state.AbsentWorkers.Keys), state.NextWorkerId)
+            ?? FindIdOutOfRange(MessageCode.BackupShardIdTooHigh, state.Shards.Keys, state.NextShardId)
+            ?? FindIdOutOfRange(MessageCode.BackupRerankerIdTooHigh, state.Rerankers.Keys, state.NextRerankerId)
             ?? FindDanglingReference(state);
     }
 
-    private static CodedMessage? FindHighId(MessageCode what, IEnumerable<ulong> ids, ulong next)
+    private static CodedMessage? FindIdOutOfRange(MessageCode code, IEnumerable<ulong> ids, ulong next)
     {
         foreach (var id in ids)
         {
             if (id == 0 || id >= next)
             {
-                return what.With(id, next);
+                return code.With(id, next);
             }
         }
 

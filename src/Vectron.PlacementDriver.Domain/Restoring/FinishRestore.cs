@@ -56,15 +56,15 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
 
     private static void TakeOver(PlacementDraft draft, PlacementSnapshot raised, PlacementSnapshot backup)
     {
-        var (reason, seen) = (draft.Incoming!.Reason, draft.Freeze);
+        var (reason, previousFreeze) = (draft.Incoming!.Reason, draft.Freeze);
         draft.TakeOver(raised);
         var freeze = new ClusterFreeze
         {
             SinceUnixMs = draft.ClockUnixMs,
             Reason = draft.Keep(DeclareRestore.Explain(reason)),
-            SeenWorkerId = Math.Max(seen?.SeenWorkerId ?? 0, backup.Freeze?.SeenWorkerId ?? 0),
-            SeenShardId = Math.Max(seen?.SeenShardId ?? 0, backup.Freeze?.SeenShardId ?? 0),
-            SeenShardEpoch = Math.Max(seen?.SeenShardEpoch ?? 0, backup.Freeze?.SeenShardEpoch ?? 0),
+            SeenWorkerId = Math.Max(previousFreeze?.SeenWorkerId ?? 0, backup.Freeze?.SeenWorkerId ?? 0),
+            SeenShardId = Math.Max(previousFreeze?.SeenShardId ?? 0, backup.Freeze?.SeenShardId ?? 0),
+            SeenShardEpoch = Math.Max(previousFreeze?.SeenShardEpoch ?? 0, backup.Freeze?.SeenShardEpoch ?? 0),
         };
         draft.SetFreeze(freeze with
         {

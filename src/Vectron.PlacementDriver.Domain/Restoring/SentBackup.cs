@@ -12,11 +12,11 @@ internal static class SentBackup
     public static (PlacementSnapshot? State, CodedMessage? Damage) Read(IncomingBackup incoming, string sha256, int featureLevel)
     {
         var bytes = new byte[incoming.Bytes];
-        var end = 0;
+        var offset = 0;
         foreach (var part in incoming.Parts)
         {
-            part.CopyTo(bytes, end);
-            end += part.Length;
+            part.CopyTo(bytes, offset);
+            offset += part.Length;
         }
 
         var actual = Convert.ToHexStringLower(SHA256.HashData(bytes));
@@ -25,10 +25,10 @@ internal static class SentBackup
             return (null, MessageCode.BackupPartsDiffer.With(actual, sha256));
         }
 
-        using var plain = new GZipStream(new MemoryStream(bytes), CompressionMode.Decompress);
+        using var decompressed = new GZipStream(new MemoryStream(bytes), CompressionMode.Decompress);
         try
         {
-            return (SnapshotCodec.Read(plain, RestoreRule.MaxPlainBytes, featureLevel), null);
+            return (SnapshotCodec.Read(decompressed, RestoreRule.MaxPlainBytes, featureLevel), null);
         }
         catch (UnreadableStateException unreadable)
         {

@@ -59,7 +59,7 @@ internal sealed class LoadLevels
     /// <summary>
     /// Whether a candidate can take more load and still exceed its share by at most half the tolerance.
     /// </summary>
-    public bool Fits(int position, long more) => !IsAbove(position, loads[position] + more, 200, tolerance);
+    public bool Fits(int position, long addedLoad) => !IsAbove(position, loads[position] + addedLoad, 200, tolerance);
 
     /// <summary>
     /// Whether load may move between two candidates. Either the load fits on the target, or the target still ends up
@@ -70,8 +70,8 @@ internal sealed class LoadLevels
             <= (UInt128)loads[from] * capacities[to];
 
     /// <summary>Whether a candidate can give load away without dropping far below its share.</summary>
-    public bool CanSpare(int position, long less) =>
-        (UInt128)Math.Max(loads[position] - less, 0) * capacity * 200
+    public bool CanSpare(int position, long removedLoad) =>
+        (UInt128)Math.Max(loads[position] - removedLoad, 0) * capacity * 200
         >= total * capacities[position] * (uint)Math.Max(200 - tolerance, 0);
 
     /// <summary>Moves load from one candidate to another.</summary>
@@ -89,8 +89,8 @@ internal sealed class LoadLevels
     }
 
     // load / share > 1 + tolerance / unit, without division.
-    private bool IsAbove(int position, long load, int unit, int over) =>
-        (UInt128)Math.Max(load, 0) * capacity * (uint)unit > total * capacities[position] * (uint)(unit + over);
+    private bool IsAbove(int position, long load, int unit, int extraPercent) =>
+        (UInt128)Math.Max(load, 0) * capacity * (uint)unit > total * capacities[position] * (uint)(unit + extraPercent);
 
     private int Compare(int one, int other)
     {

@@ -67,7 +67,7 @@ internal sealed partial class LoadPlanner
     private void Balance(LoadLevels levels, long minLoad, Func<int, bool> relieve)
     {
         var stuck = new SortedSet<int>();
-        while (!planning.IsFullForBalance
+        while (!planning.IsBalancingLimitReached
             && levels.Descending.FirstOrDefault(one => !stuck.Contains(one), -1) is >= 0 and var donor
             && levels.IsOverloaded(donor)
             && levels[donor] > minLoad)

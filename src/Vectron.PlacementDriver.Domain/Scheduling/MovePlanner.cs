@@ -22,31 +22,31 @@ public static class MovePlanner
 
     /// <summary>Plans all moves that the state needs eventually, regardless of the limits on concurrent moves.</summary>
     /// <param name="snapshot">The state.</param>
-    public static ImmutableArray<MoveStart> PlanWhole(PlacementSnapshot snapshot) => Plan(snapshot, loads: null, isLimited: false);
+    public static ImmutableArray<MoveStart> PlanAll(PlacementSnapshot snapshot) => Plan(snapshot, loads: null, isLimited: false);
 
     /// <summary>Plans only the moves that <see cref="SchedulingKind.Rebalance"/> covers and that may start now, even if something more urgent is waiting.</summary>
     /// <param name="snapshot">The state.</param>
     public static ImmutableArray<MoveStart> PlanRebalance(PlacementSnapshot snapshot)
     {
         var planning = new MovePlanning(snapshot, isLimited: true);
-        Mend(planning, kind => kind == SchedulingKind.Rebalance);
+        PlanViolationFixes(planning, kind => kind == SchedulingKind.Rebalance);
         Balance(planning, loads: null);
         return [.. planning.Moves];
     }
 
     /// <summary>Plans all moves that fix violations, regardless of pauses and limits.</summary>
-    internal static ImmutableArray<MoveStart> PlanMending(PlacementSnapshot snapshot)
+    internal static ImmutableArray<MoveStart> PlanFixes(PlacementSnapshot snapshot)
     {
         var planning = new MovePlanning(snapshot, isLimited: false);
-        Mend(planning, _ => true);
+        PlanViolationFixes(planning, _ => true);
         return [.. planning.Moves];
     }
 
-    private static void Mend(MovePlanning planning, Func<SchedulingKind, bool> isAllowed)
+    private static void PlanViolationFixes(MovePlanning planning, Func<SchedulingKind, bool> isAllowed)
     {
         foreach (var checker in CheckerList.All)
         {
-            if (checker.MendedBy is { } kind && isAllowed(kind))
+            if (checker.FixedBy is { } kind && isAllowed(kind))
             {
                 checker.Plan(planning);
             }
@@ -56,7 +56,7 @@ public static class MovePlanner
     private static ImmutableArray<MoveStart> Plan(PlacementSnapshot snapshot, LoadMap? loads, bool isLimited)
     {
         var planning = new MovePlanning(snapshot, isLimited);
-        Mend(planning, snapshot.MaySchedule);
+        PlanViolationFixes(planning, snapshot.MaySchedule);
         if (snapshot.MaySchedule(SchedulingKind.Rebalance) && ((planning.Moves.Count == 0 && !planning.IsHeldBack) || !isLimited))
         {
             Balance(planning, loads);

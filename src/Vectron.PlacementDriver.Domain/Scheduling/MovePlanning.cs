@@ -51,7 +51,7 @@ internal sealed class MovePlanning
     public int HeldBack { get; private set; }
 
     /// <summary>Whether no further balancing move may start. Balancing leaves room for moves that are necessary.</summary>
-    public bool IsFullForBalance => Context.IsLimited && Context.InFlight.Total >= (Snapshot.Settings.MaxMoves + 1) / 2;
+    public bool IsBalancingLimitReached => Context.IsLimited && Context.InFlight.Total >= (Snapshot.Settings.MaxMoves + 1) / 2;
 
     /// <summary>Whether a move may be planned for a shard.</summary>
     public bool IsFree(Shard shard) => !planned.Contains(shard.Id) && MoveStartRule.FindObstacle(Snapshot, shard) is null;
@@ -63,25 +63,25 @@ internal sealed class MovePlanning
     public bool IsPlanned(Shard shard) => planned.Contains(shard.Id);
 
     /// <summary>Finds what prevents a move that needs a free shard with only live replicas.</summary>
-    public Wait? FindWaitForAllLive(Shard shard)
+    public Wait? FindWaitUnlessAllLive(Shard shard)
     {
         if (!IsFree(shard))
         {
             return new Wait(WaitReason.Busy, shard);
         }
 
-        var away = shard.Replicas.FirstOrDefault(id => !Snapshot.IsLive(shard, id));
-        return away == 0 ? null
+        var offlineId = shard.Replicas.FirstOrDefault(id => !Snapshot.IsLive(shard, id));
+        return offlineId == 0 ? null
             : Snapshot.CountLive(shard) <= shard.Replicas.Length / 2 ? new Wait(WaitReason.NoMajority, shard)
-            : new Wait(Snapshot.IsDead(shard, away) ? WaitReason.NotIntact : WaitReason.NotDeadYet, shard, away);
+            : new Wait(Snapshot.IsDead(shard, offlineId) ? WaitReason.NotIntact : WaitReason.NotDeadYet, shard, offlineId);
     }
 
     /// <summary>Finds what prevents a move that only improves the placement of an intact shard.</summary>
     public Wait? FindWaitForOptionalMove(Shard shard) =>
-        Snapshot.FeatureLevel < FeatureLevels.MendedPlacement ? new Wait(WaitReason.FeatureLevel, shard)
-        : FindWaitForAllLive(shard)
+        Snapshot.FeatureLevel < FeatureLevels.PlacementFixes ? new Wait(WaitReason.FeatureLevel, shard)
+        : FindWaitUnlessAllLive(shard)
             ?? (shard.Replicas.Length != shard.ReplicationFactor ? new Wait(WaitReason.NotIntact, shard)
-            : IsFullForBalance ? HoldBack(shard)
+            : IsBalancingLimitReached ? HoldBack(shard)
             : null);
 
     /// <summary>Whether a silent worker has only lost contact with the driver, and still serves its shards.</summary>
@@ -114,7 +114,7 @@ internal sealed class MovePlanning
 
         var isThrottled = false;
         var closest = neighbourLimit == (1, 0) ? Apart.Zone : Apart.Worker;
-        if (Targets.Find(shard, kind, sourceId, neighbourLimit, MayTake, accepts => Pool.FindBest(OthersOf(shard, sourceId), closest, donor: null, accepts))
+        if (Targets.Find(shard, kind, sourceId, neighbourLimit, MayTake, accepts => Pool.FindBest(OtherReplicasOf(shard, sourceId), closest, donor: null, accepts))
             is not { } target)
         {
             return isThrottled ? HoldBack(shard) : new Wait(WaitReason.NoTarget, shard, sourceId, kind) { NeighbourLimit = neighbourLimit };
@@ -173,25 +173,25 @@ internal sealed class MovePlanning
     /// Whether two workers may exchange replicas. Each of the two moves is allowed on its own; this checks the limits
     /// for both.
     /// </summary>
-    public bool HasRoomForBoth(Shard one, Shard other, Worker here, Worker there)
+    public bool HasRoomForBoth(Shard one, Shard other, Worker firstWorker, Worker secondWorker)
     {
         var (moves, settings) = (Context.InFlight, Snapshot.Settings);
         return !Context.IsLimited
             || (moves.Total + 2 <= settings.MaxMoves
-                && moves.OfWorker(here.Id) + 2 <= settings.MaxMovesPerWorker
-                && moves.OfWorker(there.Id) + 2 <= settings.MaxMovesPerWorker
-                && moves.IntoZone(here.Location) + 2 <= settings.MaxMovesPerZone
-                && moves.IntoZone(there.Location) + 2 <= settings.MaxMovesPerZone
-                && (one.LeaderId != other.LeaderId || moves.OfLeader(one.LeaderId) + 2 <= settings.MaxMovesPerLeader));
+                && moves.CountForWorker(firstWorker.Id) + 2 <= settings.MaxMovesPerWorker
+                && moves.CountForWorker(secondWorker.Id) + 2 <= settings.MaxMovesPerWorker
+                && moves.CountIntoZone(firstWorker.Location) + 2 <= settings.MaxMovesPerZone
+                && moves.CountIntoZone(secondWorker.Location) + 2 <= settings.MaxMovesPerZone
+                && (one.LeaderId != other.LeaderId || moves.CountForLeader(one.LeaderId) + 2 <= settings.MaxMovesPerLeader));
     }
 
     /// <summary>Returns candidates that stand for the locations of the shard's other replicas.</summary>
-    public List<Candidate> OthersOf(Shard shard, ulong sourceId)
+    public List<Candidate> OtherReplicasOf(Shard shard, ulong sourceId)
     {
         var others = new List<Candidate>(shard.Replicas.Length);
         foreach (var id in shard.Replicas)
         {
-            if (id != sourceId && Pool.FindPlaceOf(Snapshot.Workers[id]) is { } other)
+            if (id != sourceId && Pool.FindCandidateAtLocationOf(Snapshot.Workers[id]) is { } other)
             {
                 others.Add(other);
             }

@@ -25,12 +25,12 @@ internal static class RebalancePlanner
             return;
         }
 
-        Candidate? waiting = null;
+        Candidate? throttledDonor = null;
         var donors = new SortedSet<Candidate>(planning.Pool.All, LoadOrder.Instance);
-        while (donors.Max is { } donor && !planning.IsFullForBalance && !(waiting?.CompareLoad(donor) > 0))
+        while (donors.Max is { } donor && !planning.IsBalancingLimitReached && !(throttledDonor?.CompareLoad(donor) > 0))
         {
             donors.Remove(donor);
-            if (FindEmptiestTaker(planning, donors) is not { } taker || !donor.IsRelievedBy(taker))
+            if (FindLeastLoadedReceiver(planning, donors) is not { } receiver || !donor.IsRelievedBy(receiver))
             {
                 if (planning.Pool.IsUniform)
                 {
@@ -52,18 +52,18 @@ internal static class RebalancePlanner
             {
                 // Do not continue with less loaded workers. Moving a replica off a less loaded worker now could cause
                 // an unnecessary move later.
-                waiting ??= donor;
+                throttledDonor ??= donor;
             }
         }
     }
 
     // Skip workers that cannot take replicas. They would stay the least loaded, and every plan would try all shards of
     // all other workers in vain.
-    private static Candidate? FindEmptiestTaker(MovePlanning planning, SortedSet<Candidate> candidates)
+    private static Candidate? FindLeastLoadedReceiver(MovePlanning planning, SortedSet<Candidate> candidates)
     {
-        return MayTake(planning.Pool.LeastLoaded) ? planning.Pool.LeastLoaded : candidates.FirstOrDefault(MayTake);
+        return CanReceive(planning.Pool.LeastLoaded) ? planning.Pool.LeastLoaded : candidates.FirstOrDefault(CanReceive);
 
-        bool MayTake(Candidate candidate) =>
+        bool CanReceive(Candidate candidate) =>
             !candidate.Worker.IsUnsteadyAt(planning.Snapshot.ClockUnixMs) && !DiskSpaceDecider.IsTooFullToBalance(planning.Context, candidate.Worker);
     }
 
@@ -78,8 +78,8 @@ internal static class RebalancePlanner
 
         foreach (var keepsSpare in (ReadOnlySpan<bool>)[true, false])
         {
-            var move = FindMove(planning, donor, keepsSpare, leads: false, ref isThrottled)
-                ?? FindMove(planning, donor, keepsSpare, leads: true, ref isThrottled);
+            var move = FindMove(planning, donor, keepsSpare, isLeader: false, ref isThrottled)
+                ?? FindMove(planning, donor, keepsSpare, isLeader: true, ref isThrottled);
             if (move is not null || isThrottled)
             {
                 return move;
@@ -90,12 +90,12 @@ internal static class RebalancePlanner
     }
 
     private static (Shard Shard, Candidate Target)? FindMove(
-        MovePlanning planning, Candidate donor, bool keepsSpare, bool leads, ref bool isThrottled)
+        MovePlanning planning, Candidate donor, bool keepsSpare, bool isLeader, ref bool isThrottled)
     {
         foreach (var id in donor.Worker.Shards)
         {
             var shard = planning.Snapshot.Shards[id];
-            if (shard.LeaderId == donor.Id != leads
+            if (shard.LeaderId == donor.Id != isLeader
                 || !shard.Replicas.Contains(donor.Id)
                 || !MoveStartRule.IsIntact(planning.Snapshot, shard)
                 || SpareDecider.CountSpare(planning.Context, shard) >= 2 != keepsSpare
@@ -135,14 +135,14 @@ internal static class RebalancePlanner
     private static Candidate? FindTarget(MovePlanning planning, Shard shard, Candidate donor, ref bool isThrottled)
     {
         Candidate? throttled = null;
-        var target = planning.Targets.Find(shard, MoveKind.Rebalance, donor.Id, neighbourLimit: null, MayTake, Search);
+        var target = planning.Targets.Find(shard, MoveKind.Rebalance, donor.Id, neighbourLimit: null, CanReceive, Search);
 
         // Wait for the best target instead of using a worse target now.
         var isTooEarly = throttled is not null && (target is null || throttled.CompareLoad(target) < 0);
         isThrottled |= isTooEarly;
         return isTooEarly ? null : target;
 
-        bool MayTake(Candidate candidate)
+        bool CanReceive(Candidate candidate)
         {
             var verdict = donor.IsRelievedBy(candidate) ? planning.Judge(candidate.Worker, shard, MoveKind.Rebalance, donor.Id) : Verdict.No;
             throttled ??= verdict == Verdict.Throttle ? candidate : null;
@@ -151,7 +151,7 @@ internal static class RebalancePlanner
 
         Candidate? Search(Func<Candidate, bool> accepts)
         {
-            var others = planning.OthersOf(shard, donor.Id);
+            var others = planning.OtherReplicasOf(shard, donor.Id);
             var closest = others.Exists(other => other.Rack == donor.Rack) ? Apart.Worker
                 : others.Exists(other => other.Rack.Zone == donor.Rack.Zone) ? Apart.Rack
                 : Apart.Zone;

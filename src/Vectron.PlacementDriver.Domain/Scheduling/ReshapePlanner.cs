@@ -26,8 +26,8 @@ public static class ReshapePlanner
     public static ImmutableArray<ReshapeStart> Plan(PlacementSnapshot snapshot, LoadMap loads)
     {
         var context = new PlacementContext(snapshot);
-        var room = snapshot.Settings.MaxReshapes - snapshot.Reshapes.Count;
-        return [.. FindWanted(snapshot, loads).Where(start => ReshapeRule.FindObstacle(context, start) is null).Take(Math.Max(room, 0))
+        var freeSlots = snapshot.Settings.MaxReshapes - snapshot.Reshapes.Count;
+        return [.. FindNeededReshapes(snapshot, loads).Where(start => ReshapeRule.FindObstacle(context, start) is null).Take(Math.Max(freeSlots, 0))
             .Select(start => start with { Reason = start.Reason.At(snapshot.FeatureLevel) })];
     }
 
@@ -35,7 +35,7 @@ public static class ReshapePlanner
     public static (ReshapeStart Start, CodedMessage Obstacle)? FindWaiting(PlacementSnapshot snapshot, LoadMap loads)
     {
         var context = new PlacementContext(snapshot);
-        foreach (var start in FindWanted(snapshot, loads))
+        foreach (var start in FindNeededReshapes(snapshot, loads))
         {
             if (ReshapeRule.FindObstacle(context, start) is { } obstacle)
             {
@@ -46,7 +46,7 @@ public static class ReshapePlanner
         return null;
     }
 
-    private static List<ReshapeStart> FindWanted(PlacementSnapshot snapshot, LoadMap loads)
+    private static List<ReshapeStart> FindNeededReshapes(PlacementSnapshot snapshot, LoadMap loads)
     {
         var settings = snapshot.Settings;
         var wanted = new List<ReshapeStart>();
@@ -82,9 +82,9 @@ public static class ReshapePlanner
         PlacementSnapshot snapshot, LoadMap loads, Collections.Collection collection)
     {
         var ids = collection.Routes.ShardIds;
-        var fewest = collection.ChosenShards ?? snapshot.Settings.ShardsPerCollection;
-        var spare = ids.Length - fewest;
-        for (var i = 0; i + 1 < ids.Length && spare > 0; i++)
+        var minShards = collection.ChosenShards ?? snapshot.Settings.ShardsPerCollection;
+        var mergesLeft = ids.Length - minShards;
+        for (var i = 0; i + 1 < ids.Length && mergesLeft > 0; i++)
         {
             if (!loads.Knows(ids[i]) || !loads.Knows(ids[i + 1]))
             {
@@ -92,8 +92,8 @@ public static class ReshapePlanner
             }
 
             var (one, other) = (snapshot.Shards[ids[i]], snapshot.Shards[ids[i + 1]]);
-            var together = loads.VectorsOf(one.Id) + loads.VectorsOf(other.Id);
-            if (together <= snapshot.Settings.MergeVectors && FindExcessOfBoth(loads, snapshot.Settings, one, other) is null)
+            var combinedVectors = loads.VectorsOf(one.Id) + loads.VectorsOf(other.Id);
+            if (combinedVectors <= snapshot.Settings.MergeVectors && FindCombinedExcess(loads, snapshot.Settings, one, other) is null)
             {
                 var hosts = loads.VectorsOf(one.Id) >= loads.VectorsOf(other.Id) ? one : other;
                 yield return new ReshapeStart(
@@ -101,14 +101,14 @@ public static class ReshapePlanner
                     [one.Id, other.Id],
                     [one.Epoch, other.Epoch],
                     hosts.Id,
-                    MessageCode.PlanMerge.With(one.Id, other.Id, together, snapshot.Settings.MergeVectors, collection.Name, ids.Length, fewest));
+                    MessageCode.PlanMerge.With(one.Id, other.Id, combinedVectors, snapshot.Settings.MergeVectors, collection.Name, ids.Length, minShards));
                 i++;
-                spare--;
+                mergesLeft--;
             }
         }
     }
 
-    private static CodedMessage? FindExcessOfBoth(LoadMap loads, ClusterSettings settings, Shard one, Shard other) => FindExcess(
+    private static CodedMessage? FindCombinedExcess(LoadMap loads, ClusterSettings settings, Shard one, Shard other) => FindExcess(
         settings,
         one.Id,
         loads.VectorsOf(one.Id) + loads.VectorsOf(other.Id),

@@ -34,8 +34,8 @@ internal sealed class TargetSearch(MovePlanning planning)
         Func<Candidate, bool> accepts,
         Func<Func<Candidate, bool>, Candidate?> search)
     {
-        var open = planning.Health.WorkersFor(shard).TargetsFor(kind);
-        return !open.HasPlaceBelow(planning.Snapshot, shard, sourceId, neighbourLimit) || (rejections >= MaxRejections && !AcceptsSample(shard, open, accepts))
+        var eligible = planning.Health.WorkersFor(shard).TargetsFor(kind);
+        return !eligible.HasLocationWithinLimit(planning.Snapshot, shard, sourceId, neighbourLimit) || (rejections >= MaxRejections && !AcceptsSample(shard, eligible, accepts))
             ? null
             : search(candidate =>
             {
@@ -45,12 +45,12 @@ internal sealed class TargetSearch(MovePlanning planning)
             });
     }
 
-    private bool AcceptsSample(Shard shard, Topology open, Func<Candidate, bool> accepts)
+    private bool AcceptsSample(Shard shard, Topology eligible, Func<Candidate, bool> accepts)
     {
         var first = (shard.Id + (ulong)(planning.Snapshot.ClockUnixMs / 1000)) * SampleSize;
-        for (var i = 0u; i < Math.Min(SampleSize, open.Count); i++)
+        for (var i = 0u; i < Math.Min(SampleSize, eligible.Count); i++)
         {
-            if (accepts(planning.Pool.Find(open.Workers[(int)((first + i) % (ulong)open.Count)].Id)!))
+            if (accepts(planning.Pool.Find(eligible.Workers[(int)((first + i) % (ulong)eligible.Count)].Id)!))
             {
                 return true;
             }

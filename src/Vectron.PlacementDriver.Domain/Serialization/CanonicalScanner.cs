@@ -25,9 +25,9 @@ internal ref struct CanonicalScanner(ReadOnlySpan<byte> json)
     /// <summary>Skips a text if it comes next.</summary>
     public bool TrySkip(ReadOnlySpan<byte> text)
     {
-        var comes = rest.StartsWith(text);
-        rest = comes ? rest[text.Length..] : rest;
-        return comes;
+        var matches = rest.StartsWith(text);
+        rest = matches ? rest[text.Length..] : rest;
+        return matches;
     }
 
     /// <summary>Skips a text that must come next.</summary>
@@ -129,7 +129,7 @@ internal ref struct CanonicalScanner(ReadOnlySpan<byte> json)
             HasFailed |= value is null;
             return value;
         }
-        catch (Exception damage) when (damage is JsonException or InvalidOperationException)
+        catch (Exception exception) when (exception is JsonException or InvalidOperationException)
         {
             HasFailed = true;
             return default;

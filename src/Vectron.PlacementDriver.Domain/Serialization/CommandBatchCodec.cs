@@ -20,7 +20,7 @@ public static class CommandBatchCodec
     /// <exception cref="ArgumentException">There is no proposal.</exception>
     public static void Write(CommandBatch batch, int featureLevel, IBufferWriter<byte> output)
     {
-        RequireSome(batch.Proposals);
+        RequireNotEmpty(batch.Proposals);
         Write(
             new BatchDocument(LevelOf(batch.Proposals, featureLevel), batch.UnixMs, batch.Proposals),
             DomainJson.Default.BatchDocument,
@@ -45,7 +45,7 @@ public static class CommandBatchCodec
     /// <exception cref="ArgumentException">There is no proposal.</exception>
     public static void WriteProposals(ImmutableArray<Proposal> proposals, int featureLevel, IBufferWriter<byte> output)
     {
-        RequireSome(proposals);
+        RequireNotEmpty(proposals);
         Write(
             new ProposalsDocument(LevelOf(proposals, featureLevel), proposals), DomainJson.Default.ProposalsDocument, output);
     }
@@ -99,7 +99,7 @@ public static class CommandBatchCodec
         JsonSerializer.Serialize(writer, document, type);
     }
 
-    private static void RequireSome(ImmutableArray<Proposal> proposals)
+    private static void RequireNotEmpty(ImmutableArray<Proposal> proposals)
     {
         if (proposals.IsDefaultOrEmpty)
         {

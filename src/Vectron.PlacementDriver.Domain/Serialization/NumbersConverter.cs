@@ -16,20 +16,20 @@ internal abstract class NumbersConverter<T>(params string[] members) : JsonConve
     public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
     {
         Span<ulong> numbers = stackalloc ulong[names.Length];
-        var known = 0;
+        var seenMembers = 0;
         if (reader.TokenType == JsonTokenType.StartObject)
         {
-            while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName && Find(ref reader, known) is >= 0 and var member)
+            while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName && Find(ref reader, seenMembers) is >= 0 and var member)
             {
                 _ = reader.Read();
                 numbers[member] = reader.TokenType == JsonTokenType.Number && reader.TryGetUInt64(out var number)
                     ? number
                     : throw new JsonException($"expected a whole number from 0 to {ulong.MaxValue}");
-                known |= 1 << member;
+                seenMembers |= 1 << member;
             }
         }
 
-        return reader.TokenType == JsonTokenType.EndObject && known == (1 << names.Length) - 1
+        return reader.TokenType == JsonTokenType.EndObject && seenMembers == (1 << names.Length) - 1
             ? Create(numbers)
             : throw new JsonException($"expected an object with exactly these members: {string.Join(", ", members)}");
     }
@@ -54,11 +54,11 @@ internal abstract class NumbersConverter<T>(params string[] members) : JsonConve
     protected abstract void CopyMembers(T value, Span<ulong> numbers);
 
     // Members mostly come in the order in which they are written, so the first unread member usually matches.
-    private int Find(ref Utf8JsonReader reader, int known)
+    private int Find(ref Utf8JsonReader reader, int seenMembers)
     {
         for (var i = 0; i < names.Length; i++)
         {
-            if ((known & (1 << i)) == 0 && reader.ValueTextEquals(names[i].EncodedUtf8Bytes))
+            if ((seenMembers & (1 << i)) == 0 && reader.ValueTextEquals(names[i].EncodedUtf8Bytes))
             {
                 return i;
             }

@@ -12,11 +12,11 @@ internal sealed class RepeatedValue<T>(JsonTypeInfo<T> type)
     private T? last;
 
     /// <summary>Reads the next value; null only on failure.</summary>
-    public T? Read(ref CanonicalScanner next)
+    public T? Read(ref CanonicalScanner scanner)
     {
-        if (json.IsEmpty || !next.TrySkip(json.Span))
+        if (json.IsEmpty || !scanner.TrySkip(json.Span))
         {
-            (json, last) = next.ReadWithJson(type);
+            (json, last) = scanner.ReadWithJson(type);
         }
 
         return last;

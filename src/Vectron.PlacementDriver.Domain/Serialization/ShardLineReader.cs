@@ -23,26 +23,26 @@ internal sealed class ShardLineReader
     [MethodImpl(MethodImplOptions.AggressiveOptimization)] // Start-up is too short for tiered compilation to help.
     public Shard? TryRead(ReadOnlySpan<byte> line)
     {
-        var next = new CanonicalScanner(line);
-        if (!next.TrySkip("{\"shard\":{\"id\":"u8))
+        var scanner = new CanonicalScanner(line);
+        if (!scanner.TrySkip("{\"shard\":{\"id\":"u8))
         {
             return null;
         }
 
         // The values are read in the order in which they are written here.
-        var id = next.ReadNumber();
-        next.Skip(",\"collection\":"u8);
-        var name = collection.Read(ref next);
-        var dimension = next.ReadInt32(",\"dimension\":"u8);
-        next.Skip(",\"distance\":"u8);
-        var metric = distance.Read(ref next);
-        var start = next.ReadNumber(",\"range\":{\"start\":"u8);
-        var end = next.ReadNumber(",\"end\":"u8);
-        var epoch = next.ReadNumber("},\"epoch\":"u8);
-        var replicationFactor = next.ReadInt32(",\"replicationFactor\":"u8);
-        next.Skip(",\"replicas\":"u8);
-        var replicas = next.ReadIds([]);
-        next.Skip(",\"bootstrapMembers\":"u8);
+        var id = scanner.ReadNumber();
+        scanner.Skip(",\"collection\":"u8);
+        var name = collection.Read(ref scanner);
+        var dimension = scanner.ReadInt32(",\"dimension\":"u8);
+        scanner.Skip(",\"distance\":"u8);
+        var metric = distance.Read(ref scanner);
+        var start = scanner.ReadNumber(",\"range\":{\"start\":"u8);
+        var end = scanner.ReadNumber(",\"end\":"u8);
+        var epoch = scanner.ReadNumber("},\"epoch\":"u8);
+        var replicationFactor = scanner.ReadInt32(",\"replicationFactor\":"u8);
+        scanner.Skip(",\"replicas\":"u8);
+        var replicas = scanner.ReadIds([]);
+        scanner.Skip(",\"bootstrapMembers\":"u8);
         var shard = new Shard
         {
             Id = id,
@@ -53,14 +53,14 @@ internal sealed class ShardLineReader
             Epoch = epoch,
             ReplicationFactor = replicationFactor,
             Replicas = replicas,
-            BootstrapMembers = next.ReadIds(likely: replicas),
-            Bootstrapped = next.TrySkip(",\"bootstrapped\":true"u8),
-            LeaderId = next.TrySkip(",\"leaderId\":"u8) ? next.ReadNumber() : 0,
-            LeaderViews = next.TrySkip(",\"leaderViews\":"u8) ? next.ReadIds([]) : [],
-            PlacementReason = next.TrySkip(",\"placementReason\":"u8) ? reason.Read(ref next)! : CodedMessage.Empty,
+            BootstrapMembers = scanner.ReadIds(likely: replicas),
+            Bootstrapped = scanner.TrySkip(",\"bootstrapped\":true"u8),
+            LeaderId = scanner.TrySkip(",\"leaderId\":"u8) ? scanner.ReadNumber() : 0,
+            LeaderViews = scanner.TrySkip(",\"leaderViews\":"u8) ? scanner.ReadIds([]) : [],
+            PlacementReason = scanner.TrySkip(",\"placementReason\":"u8) ? reason.Read(ref scanner)! : CodedMessage.Empty,
         };
-        next.End("}}\n"u8);
-        return next.HasFailed ? null : shard;
+        scanner.End("}}\n"u8);
+        return scanner.HasFailed ? null : shard;
     }
 
     /// <summary>Deduplicates the values of a shard that the serializer has read.</summary>

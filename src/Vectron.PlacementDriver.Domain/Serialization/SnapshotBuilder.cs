@@ -31,7 +31,7 @@ internal sealed class SnapshotBuilder
     private readonly List<HistoryEntry> history = [];
     private readonly List<ulong> moving = [];
     private readonly List<ulong> misreplicated = [];
-    private readonly List<ulong> unled = [];
+    private readonly List<ulong> leaderless = [];
     private ImmutableSortedSet<ulong> searchOnly = [];
     private SnapshotTotals? totals;
     private IncomingBackup? incoming;
@@ -58,8 +58,8 @@ internal sealed class SnapshotBuilder
     {
         switch (line)
         {
-            case { Totals: { } single } when totals is null:
-                (totals, incoming) = (single, single.Incoming);
+            case { Totals: { } totalsLine } when totals is null:
+                (totals, incoming) = (totalsLine, totalsLine.Incoming);
                 break;
             case { SettingsRevision: { } revision }:
                 settingsHistory.Add(revision);
@@ -72,9 +72,9 @@ internal sealed class SnapshotBuilder
                 AddAddress(worker);
                 searchOnly = worker.IsSearchOnly && !worker.IsRetired ? searchOnly.Add(worker.Id) : searchOnly;
                 break;
-            case { Absent: { } gone }:
-                absent.Add(gone.Worker.Id, gone);
-                AddAddress(gone.Worker);
+            case { Absent: { } absentWorker }:
+                absent.Add(absentWorker.Worker.Id, absentWorker);
+                AddAddress(absentWorker.Worker);
                 break;
             case { Reranker: { } reranker }:
                 rerankers.Add(reranker.Id, reranker);
@@ -108,24 +108,24 @@ internal sealed class SnapshotBuilder
     /// <exception cref="ArgumentException">A line is missing.</exception>
     public PlacementSnapshot Build()
     {
-        var single = totals ?? throw new ArgumentException("the line with the totals is missing");
+        var totalsLine = totals ?? throw new ArgumentException("the line with the totals is missing");
         return empty with
         {
-            AppliedIndex = single.AppliedIndex,
-            FeatureLevel = single.FeatureLevel ?? FeatureLevels.First,
-            Revision = single.Revision,
-            ClockUnixMs = single.ClockUnixMs,
-            NextWorkerId = single.NextWorkerId,
-            NextShardId = single.NextShardId,
-            NextRerankerId = single.NextRerankerId,
-            AssignmentsEpoch = single.AssignmentsEpoch,
-            Identity = single.Identity,
-            Settings = single.Settings,
+            AppliedIndex = totalsLine.AppliedIndex,
+            FeatureLevel = totalsLine.FeatureLevel ?? FeatureLevels.First,
+            Revision = totalsLine.Revision,
+            ClockUnixMs = totalsLine.ClockUnixMs,
+            NextWorkerId = totalsLine.NextWorkerId,
+            NextShardId = totalsLine.NextShardId,
+            NextRerankerId = totalsLine.NextRerankerId,
+            AssignmentsEpoch = totalsLine.AssignmentsEpoch,
+            Identity = totalsLine.Identity,
+            Settings = totalsLine.Settings,
             SettingsHistory = settingsHistory.ToImmutable(),
-            Pauses = single.Pauses,
-            Freeze = single.Freeze,
-            SkippedShardIds = single.SkippedShardIds,
-            StrangerIds = single.StrangerIds,
+            Pauses = totalsLine.Pauses,
+            Freeze = totalsLine.Freeze,
+            SkippedShardIds = totalsLine.SkippedShardIds,
+            StrangerIds = totalsLine.StrangerIds,
             Incoming = incoming,
             Peers = peers.ToImmutable(),
             Workers = workers.ToImmutable(),
@@ -138,7 +138,7 @@ internal sealed class SnapshotBuilder
             Shards = shards.ToImmutable(),
             MovingShards = ImmutableSortedSet.CreateRange(moving),
             MisreplicatedShards = ImmutableSortedSet.CreateRange(misreplicated),
-            UnledShards = ImmutableSortedSet.CreateRange(unled),
+            UnledShards = ImmutableSortedSet.CreateRange(leaderless),
             Reshapes = reshapes.ToImmutable(),
             Collections = collections.ToImmutable(),
             Idempotency = new IdempotencyLedger
@@ -170,9 +170,9 @@ internal sealed class SnapshotBuilder
             misreplicated.Add(shard.Id);
         }
 
-        if (HostIndex.IsUnled(shard))
+        if (HostIndex.HasNeverHadLeader(shard))
         {
-            unled.Add(shard.Id);
+            leaderless.Add(shard.Id);
         }
     }
 

@@ -26,12 +26,12 @@ public static class SnapshotCodec
     /// <summary>Reads a state up to the end of the stream and verifies it against the last line.</summary>
     /// <exception cref="UnreadableStateException">Damaged, cut short, or written by a newer version.</exception>
     /// <param name="input">The stream, which is read to its end.</param>
-    /// <param name="mostBytes">The maximum number of bytes. A longer snapshot is an error.</param>
+    /// <param name="maxBytes">The maximum number of bytes. A longer snapshot is an error.</param>
     /// <param name="newestLevel">The highest feature level that is accepted.</param>
     public static PlacementSnapshot Read(
-        Stream input, long mostBytes = long.MaxValue, int newestLevel = FeatureLevels.Newest)
+        Stream input, long maxBytes = long.MaxValue, int newestLevel = FeatureLevels.Newest)
     {
-        using var reader = new SnapshotReader(input, mostBytes, newestLevel, pieces => pieces.Select(piece => piece.Parse()));
+        using var reader = new SnapshotReader(input, maxBytes, newestLevel, pieces => pieces.Select(piece => piece.Parse()));
         return reader.Read();
     }
 

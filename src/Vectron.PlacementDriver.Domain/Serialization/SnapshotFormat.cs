@@ -28,14 +28,14 @@ internal static class SnapshotFormat
         BootstrapMembers = [],
     };
 
-    private static readonly ImmutableArray<JsonTypeInfo<SnapshotLine>> Whole = CreateAll(withMessages: true);
-    private static readonly ImmutableArray<JsonTypeInfo<SnapshotLine>> Compared = CreateAll(withMessages: false);
+    private static readonly ImmutableArray<JsonTypeInfo<SnapshotLine>> FullFormats = CreateAll(withMessages: true);
+    private static readonly ImmutableArray<JsonTypeInfo<SnapshotLine>> ComparisonFormats = CreateAll(withMessages: false);
 
     /// <summary>Returns the line format that a program with a feature level can read.</summary>
     /// <param name="level">The level.</param>
     /// <param name="withMessages">False leaves out all human-readable text, for <see cref="StateHash"/>.</param>
     public static JsonTypeInfo<SnapshotLine> Of(int level, bool withMessages) =>
-        (withMessages ? Whole : Compared)[level - FeatureLevels.First];
+        (withMessages ? FullFormats : ComparisonFormats)[level - FeatureLevels.First];
 
     private static ImmutableArray<JsonTypeInfo<SnapshotLine>> CreateAll(bool withMessages) =>
         [.. Enumerable.Range(FeatureLevels.First, FeatureLevels.Newest).Select(level => Create(level, withMessages))];
@@ -44,12 +44,12 @@ internal static class SnapshotFormat
     {
         // If several modifiers apply to a member, the last modifier wins. Members from higher levels must be left out
         // regardless of their values.
-        IJsonTypeInfoResolver all = DomainJson.Default;
-        var resolver = (level < FeatureLevels.ShortSnapshots ? all : all.WithAddedModifier(LeaveOutFirstValues))
-            .WithAddedModifier(type => LeaveOutLater(type, level));
+        IJsonTypeInfoResolver defaultResolver = DomainJson.Default;
+        var resolver = (level < FeatureLevels.ShortSnapshots ? defaultResolver : defaultResolver.WithAddedModifier(OmitInitialValues))
+            .WithAddedModifier(type => OmitNewerMembers(type, level));
         var options = new JsonSerializerOptions(DomainJson.Default.Options)
         {
-            TypeInfoResolver = withMessages ? resolver : resolver.WithAddedModifier(LeaveOutMessages),
+            TypeInfoResolver = withMessages ? resolver : resolver.WithAddedModifier(OmitMessages),
         };
         if (level < FeatureLevels.Newest)
         {
@@ -59,7 +59,7 @@ internal static class SnapshotFormat
         return (JsonTypeInfo<SnapshotLine>)options.GetTypeInfo(typeof(SnapshotLine));
     }
 
-    private static void LeaveOutLater(JsonTypeInfo type, int level)
+    private static void OmitNewerMembers(JsonTypeInfo type, int level)
     {
         foreach (var property in type.Properties)
         {
@@ -72,19 +72,19 @@ internal static class SnapshotFormat
     }
 
     // Most members of most shards and workers never change. Omitting these members makes a large snapshot much smaller.
-    private static void LeaveOutFirstValues(JsonTypeInfo type)
+    private static void OmitInitialValues(JsonTypeInfo type)
     {
-        object? created = type.Type == typeof(Shard) ? NewShard : type.Type == typeof(Worker) ? NewWorker : null;
+        object? template = type.Type == typeof(Shard) ? NewShard : type.Type == typeof(Worker) ? NewWorker : null;
         foreach (var property in type.Properties)
         {
-            if (created is not null && !property.IsRequired && property.Get?.Invoke(created) is { } first)
+            if (template is not null && !property.IsRequired && property.Get?.Invoke(template) is { } initialValue)
             {
-                property.ShouldSerialize = (_, value) => value is ICollection many ? many.Count > 0 : !first.Equals(value);
+                property.ShouldSerialize = (_, value) => value is ICollection collection ? collection.Count > 0 : !initialValue.Equals(value);
             }
         }
     }
 
-    private static void LeaveOutMessages(JsonTypeInfo type)
+    private static void OmitMessages(JsonTypeInfo type)
     {
         foreach (var property in type.Properties)
         {

@@ -1,15 +1,15 @@
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
 /// <summary>Splits a stream into lines and tracks the position.</summary>
-internal sealed class SnapshotLineReader(Stream input, long mostBytes)
+internal sealed class SnapshotLineReader(Stream input, long maxBytes)
 {
     // The longest line belongs to a worker that holds every shard of the largest cluster, at 8 bytes per shard.
-    private const int LongestLine = 64 * 1024 * 1024;
+    private const int MaxLineBytes = 64 * 1024 * 1024;
 
     private byte[] buffer = new byte[128 * 1024];
     private int start;
     private int end;
-    private bool ended;
+    private bool isInputExhausted;
 
     /// <summary>The number of the last line returned, from 1.</summary>
     public long Line { get; private set; }
@@ -24,17 +24,17 @@ internal sealed class SnapshotLineReader(Stream input, long mostBytes)
         var searched = 0;
         while (true)
         {
-            var waiting = buffer.AsSpan(start, end - start);
-            var feed = waiting[searched..].IndexOf((byte)'\n');
-            if (feed >= 0)
+            var unread = buffer.AsSpan(start, end - start);
+            var lineFeed = unread[searched..].IndexOf((byte)'\n');
+            if (lineFeed >= 0)
             {
-                return Take(searched + feed + 1);
+                return Take(searched + lineFeed + 1);
             }
 
-            searched = waiting.Length;
-            if (ended)
+            searched = unread.Length;
+            if (isInputExhausted)
             {
-                return waiting.IsEmpty
+                return unread.IsEmpty
                     ? []
                     : throw new UnreadableStateException($"snapshot: cut short in line {Line + 1}, byte {Consumed}");
             }
@@ -63,21 +63,21 @@ internal sealed class SnapshotLineReader(Stream input, long mostBytes)
 
         if (end == buffer.Length)
         {
-            if (end >= LongestLine)
+            if (end >= MaxLineBytes)
             {
-                throw new UnreadableStateException($"snapshot: line {Line + 1} is longer than {LongestLine} bytes");
+                throw new UnreadableStateException($"snapshot: line {Line + 1} is longer than {MaxLineBytes} bytes");
             }
 
             Array.Resize(ref buffer, buffer.Length * 2);
         }
 
-        if (Consumed + end > mostBytes)
+        if (Consumed + end > maxBytes)
         {
-            throw new UnreadableStateException($"snapshot: it is longer than {mostBytes} bytes");
+            throw new UnreadableStateException($"snapshot: it is longer than {maxBytes} bytes");
         }
 
         var read = input.Read(buffer, end, buffer.Length - end);
         end += read;
-        ended = read == 0;
+        isInputExhausted = read == 0;
     }
 }

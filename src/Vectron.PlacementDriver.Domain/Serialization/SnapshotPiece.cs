@@ -82,8 +82,8 @@ public sealed class SnapshotPiece
     /// <summary>The number of a line in the snapshot, from 1.</summary>
     internal long NumberOf(int line) => linesBefore + line + 1;
 
-    internal UnreadableStateException DamageOf(int line, string what, Exception? cause = null) =>
-        new($"snapshot: line {NumberOf(line)} (byte {bytesBefore + StartOf(line)}) is damaged: {what}", cause);
+    internal UnreadableStateException DamageOf(int line, string problem, Exception? cause = null) =>
+        new($"snapshot: line {NumberOf(line)} (byte {bytesBefore + StartOf(line)}) is damaged: {problem}", cause);
 
     private SnapshotLine ParseLine(int line)
     {
@@ -94,8 +94,8 @@ public sealed class SnapshotPiece
 
         try
         {
-            var read = JsonSerializer.Deserialize(BytesOf(line), LineType) ?? throw DamageOf(line, "it is null");
-            return read.Shard is null ? read : read with { Shard = shards.Share(read.Shard) };
+            var parsed = JsonSerializer.Deserialize(BytesOf(line), LineType) ?? throw DamageOf(line, "it is null");
+            return parsed.Shard is null ? parsed : parsed with { Shard = shards.Share(parsed.Shard) };
         }
         catch (JsonException damage)
         {

@@ -6,16 +6,16 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
 
 /// <summary>Reads one state from lines of JSON.</summary>
 /// <param name="input">The stream, which is read to its end.</param>
-/// <param name="mostBytes">The maximum number of bytes.</param>
-/// <param name="newest">The highest feature level that is accepted.</param>
+/// <param name="maxBytes">The maximum number of bytes.</param>
+/// <param name="newestLevel">The highest feature level that is accepted.</param>
 /// <param name="parse">Calls <see cref="SnapshotPiece.Parse"/> of each piece and returns the pieces in order.</param>
 internal sealed class SnapshotReader(
-    Stream input, long mostBytes, int newest, Func<IEnumerable<SnapshotPiece>, IEnumerable<SnapshotPiece>> parse) : IDisposable
+    Stream input, long maxBytes, int newestLevel, Func<IEnumerable<SnapshotPiece>, IEnumerable<SnapshotPiece>> parse) : IDisposable
 {
-    private readonly SnapshotLineReader lines = new(input, mostBytes);
+    private readonly SnapshotLineReader lines = new(input, maxBytes);
     private readonly IncrementalHash hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private readonly SnapshotBuilder builder = new();
-    private readonly Stack<SnapshotPiece> used = [];
+    private readonly Stack<SnapshotPiece> reusablePieces = [];
     private int version;
 
     public PlacementSnapshot Read()
@@ -49,7 +49,7 @@ internal sealed class SnapshotReader(
             }
 
             hash.AppendData(piece.BytesOfFirst(piece.Lines.Count));
-            used.Push(piece);
+            reusablePieces.Push(piece);
         }
 
         return state ?? throw new UnreadableStateException($"snapshot: cut short after line {lines.Line}, its last line is missing");
@@ -65,7 +65,7 @@ internal sealed class SnapshotReader(
             new ReadOnlySequence<byte>(bytes.ToArray()),
             DomainJson.Default.SnapshotHeader,
             "snapshot",
-            newest);
+            newestLevel);
         if (header.Format != SnapshotHeader.FormatName)
         {
             throw new UnreadableStateException("snapshot: the file is not a snapshot");
@@ -80,7 +80,7 @@ internal sealed class SnapshotReader(
         SnapshotPiece piece;
         do
         {
-            piece = used.TryPop(out var last) ? last : new SnapshotPiece(isShort: version >= FeatureLevels.ShortSnapshots);
+            piece = reusablePieces.TryPop(out var reused) ? reused : new SnapshotPiece(isShort: version >= FeatureLevels.ShortSnapshots);
             piece.Begin(lines.Line, lines.Consumed);
             try
             {

@@ -108,9 +108,9 @@ internal sealed class SnapshotWriter(Stream output, int level, bool withMessages
         }
     }
 
-    private void WriteLines(IEnumerable<SnapshotLine> some)
+    private void WriteLines(IEnumerable<SnapshotLine> snapshotLines)
     {
-        foreach (var line in some)
+        foreach (var line in snapshotLines)
         {
             WriteLine(line);
         }

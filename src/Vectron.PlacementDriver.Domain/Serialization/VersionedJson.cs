@@ -11,14 +11,14 @@ internal static class VersionedJson
     /// <param name="utf8">The bytes of the document, without anything before or after.</param>
     /// <param name="type">What to read.</param>
     /// <param name="name">The document's name in errors, such as "log entry".</param>
-    /// <param name="newest">The newest version that can be read.</param>
+    /// <param name="newestVersion">The newest version that can be read.</param>
     /// <exception cref="UnreadableStateException">Damaged, or of a newer version.</exception>
-    public static T Read<T>(in ReadOnlySequence<byte> utf8, JsonTypeInfo<T> type, string name, int newest)
+    public static T Read<T>(in ReadOnlySequence<byte> utf8, JsonTypeInfo<T> type, string name, int newestVersion)
         where T : class
     {
         try
         {
-            RequireVersion(utf8, name, newest);
+            RequireVersion(utf8, name, newestVersion);
 
             // The overload for a reader would scan the whole document once more, to find its end.
             return JsonSerializer.Deserialize(utf8.IsSingleSegment ? utf8.FirstSpan : utf8.ToArray(), type)
@@ -39,7 +39,7 @@ internal static class VersionedJson
         }
     }
 
-    private static void RequireVersion(in ReadOnlySequence<byte> utf8, string name, int newest)
+    private static void RequireVersion(in ReadOnlySequence<byte> utf8, string name, int newestVersion)
     {
         var reader = new Utf8JsonReader(utf8);
         if (!reader.Read()
@@ -55,11 +55,11 @@ internal static class VersionedJson
             throw new UnreadableStateException($"{name} does not begin with its version");
         }
 
-        if (version > newest)
+        if (version > newestVersion)
         {
             throw new UnreadableStateException(
                 $"{name} was written by a newer version of the program: its format is {version}, "
-                + $"this program reads up to {newest}")
+                + $"this program reads up to {newestVersion}")
             {
                 IsOfHigherLevel = true,
             };

@@ -27,7 +27,7 @@ public sealed record PreferLeaders(ImmutableArray<LeaderPreference> Preferences)
             if (draft.FindShard(preference.ShardId) is { Retiring: false, Move: null } shard
                 && shard.Epoch == preference.Epoch
                 && shard.PreferredLeaderId != preference.LeaderId
-                && (preference.LeaderId == 0 || IsPossible(draft, shard, preference.LeaderId)))
+                && (preference.LeaderId == 0 || CanTransferTo(draft, shard, preference.LeaderId)))
             {
                 draft.Put(shard with { PreferredLeaderId = preference.LeaderId });
                 draft.ListsChanged(shard, instructions: true);
@@ -37,7 +37,7 @@ public sealed record PreferLeaders(ImmutableArray<LeaderPreference> Preferences)
         return CommandOutcome.Accepted();
     }
 
-    private static bool IsPossible(PlacementDraft draft, Shard shard, ulong leaderId) =>
+    private static bool CanTransferTo(PlacementDraft draft, Shard shard, ulong leaderId) =>
         leaderId != shard.LeaderId
         && shard.Replicas.Contains(leaderId)
         && draft.FindWorker(shard.LeaderId) is { } leader

@@ -33,7 +33,7 @@ public sealed record ReplaceUnledShards(ImmutableArray<ulong> ShardIds) : Comman
         {
             return CommandOutcome.Rejected(
                 RejectionReason.FailedPrecondition,
-                MessageCode.NoWorkerForShards.With(eligible.ExplainOthers()));
+                MessageCode.NoWorkerForShards.With(eligible.ExplainIneligible()));
         }
 
         foreach (var id in ShardIds)

@@ -193,8 +193,8 @@ public sealed record Shard
     {
         get
         {
-            var guest = LeavingId + JoiningId;
-            return guest == 0 ? Replicas : Replicas.Add(guest);
+            var extraHost = LeavingId + JoiningId;
+            return extraHost == 0 ? Replicas : Replicas.Add(extraHost);
         }
     }
 

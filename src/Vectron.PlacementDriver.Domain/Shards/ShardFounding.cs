@@ -66,7 +66,7 @@ public static class ShardFounding
 
     /// <summary>Whether a worker has run out of time to start a shard.</summary>
     internal static bool IsIdle(IPlacementState state, ulong shardId, Worker worker) =>
-        state.FeatureLevel >= FeatureLevels.IdleFirstMembers
+        state.FeatureLevel >= FeatureLevels.IdleInitialMembers
         && worker.StoppedSince(shardId) is var since and not 0
         && worker.LastHeartbeatUnixMs - since >= StartTimeoutFactor * state.Settings.DownAfterMs;
 

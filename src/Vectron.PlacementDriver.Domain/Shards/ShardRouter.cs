@@ -127,8 +127,8 @@ public static class ShardRouter
     // Returns the previous membership if the worker has not learned of the latest change yet. The worker learns of the
     // change with its next heartbeat.
     private static Membership? FindOlderMembership(Shard shard, Worker worker) =>
-        shard.Move is { Phase: MovePhase.Adding or MovePhase.Removing, Earlier: [.., var before] } move
+        shard.Move is { Phase: MovePhase.Adding or MovePhase.Removing, Earlier: [.., var previous] } move
         && worker.LastHeartbeatUnixMs < move.PhaseSinceUnixMs
-            ? before
+            ? previous
             : null;
 }

@@ -21,13 +21,13 @@ public static class ReshapeObstacle
             }
 
             var obstacle = reshape.Phase == ReshapePhase.Copying ? MessageCode.SuccessorNotFollowing : MessageCode.SuccessorIncomplete;
-            return obstacle.With(id, successor.LeaderId, Name(reshape));
+            return obstacle.With(id, successor.LeaderId, DescribeOrigins(reshape));
         }
 
         return MessageCode.NextHeartbeat.With();
     }
 
-    private static CodedMessage Name(ShardReshape reshape) => reshape.Origins.Length == 1
+    private static CodedMessage DescribeOrigins(ShardReshape reshape) => reshape.Origins.Length == 1
         ? MessageCode.OneShard.With(reshape.Origins[0])
         : MessageCode.TwoShards.With(reshape.Origins[0], reshape.Origins[1]);
 }

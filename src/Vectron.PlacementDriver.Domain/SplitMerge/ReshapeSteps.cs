@@ -88,7 +88,7 @@ internal static class ReshapeSteps
     }
 
     /// <summary>Retires the successors and unseals the origins, which continue as before.</summary>
-    public static void GiveUp(PlacementDraft draft, ShardReshape reshape, CodedMessage why)
+    public static void GiveUp(PlacementDraft draft, ShardReshape reshape, CodedMessage abortReason)
     {
         Dissolve(draft, reshape);
         foreach (var id in reshape.Origins)
@@ -104,7 +104,7 @@ internal static class ReshapeSteps
             });
         }
 
-        Note(draft, reshape, MessageCode.ReshapeGivenUp.With(ReshapeName.Of(reshape), why));
+        Note(draft, reshape, MessageCode.ReshapeGivenUp.With(ReshapeName.Of(reshape), abortReason));
     }
 
     /// <summary>

@@ -23,9 +23,9 @@ public sealed record ReviewReshapes(ImmutableArray<ulong> Ids) : Command
         foreach (var id in Ids)
         {
             if (draft.Reshapes.TryGetValue(id, out var reshape)
-                && ReshapeReview.FindEnd(draft, reshape, draft.ClockUnixMs) is { } why)
+                && ReshapeReview.FindEnd(draft, reshape, draft.ClockUnixMs) is { } abortReason)
             {
-                ReshapeSteps.GiveUp(draft, reshape, why);
+                ReshapeSteps.GiveUp(draft, reshape, abortReason);
             }
         }
 

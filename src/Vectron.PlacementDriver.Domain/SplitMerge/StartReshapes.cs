@@ -16,7 +16,7 @@ namespace Vectron.PlacementDriver.Domain.SplitMerge;
 /// <param name="Reshapes">The requested splits and merges, the most urgent first.</param>
 public sealed record StartReshapes(ImmutableArray<ReshapeStart> Reshapes) : Command
 {
-    private const int LongestReason = 1_000;
+    private const int MaxReasonBytes = 1_000;
 
     /// <inheritdoc/>
     public override string? Validate()
@@ -32,10 +32,10 @@ public sealed record StartReshapes(ImmutableArray<ReshapeStart> Reshapes) : Comm
             if (!Enum.IsDefined(start.Kind)
                 || start.Origins.IsDefault || start.Origins.Length != origins
                 || start.Epochs.IsDefault || start.Epochs.Length != origins
-                || start.Reason.Validate("reason", LongestReason) is not null)
+                || start.Reason.Validate("reason", MaxReasonBytes) is not null)
             {
                 return Sentence.Of(
-                    $"a split names one shard and its epoch, a merge two, and the reason is text of at most {LongestReason} bytes");
+                    $"a split names one shard and its epoch, a merge two, and the reason is text of at most {MaxReasonBytes} bytes");
             }
         }
 
@@ -54,30 +54,30 @@ public sealed record StartReshapes(ImmutableArray<ReshapeStart> Reshapes) : Comm
             return freeze.Refuse(MessageCode.NothingReshaped.With());
         }
 
-        ulong begun = 0;
+        ulong started = 0;
         CommandOutcome? refusal = null;
         foreach (var start in Reshapes)
         {
-            if (FindLimit(draft, start) is { } limit)
+            if (FindExceededLimit(draft, start) is { } limit)
             {
                 refusal ??= CommandOutcome.Rejected(RejectionReason.LimitReached, limit);
             }
-            else if (ReshapeRule.FindObstacle(new PlacementContext(draft), start) is { } why)
+            else if (ReshapeRule.FindObstacle(new PlacementContext(draft), start) is { } obstacle)
             {
-                refusal ??= CommandOutcome.Rejected(RejectionReason.Outdated, why);
+                refusal ??= CommandOutcome.Rejected(RejectionReason.Outdated, obstacle);
             }
             else
             {
                 ReshapeSteps.Begin(draft, start);
-                begun++;
+                started++;
             }
         }
 
-        return begun == 0 && refusal is not null ? refusal : CommandOutcome.Accepted(begun);
+        return started == 0 && refusal is not null ? refusal : CommandOutcome.Accepted(started);
     }
 
     // Two messages of the wire contract carry shard ids in 32 bits.
-    private static CodedMessage? FindLimit(PlacementDraft draft, ReshapeStart start)
+    private static CodedMessage? FindExceededLimit(PlacementDraft draft, ReshapeStart start)
     {
         var successors = start.Kind == ReshapeKind.Split ? 2 : 1;
         return draft.ShardCount + successors > draft.Settings.MaxShards

@@ -10,21 +10,21 @@ internal static class ImportCheck
     /// <summary>Returns a rejection; null if the part can be imported.</summary>
     public static CommandOutcome? Of(PlacementDraft draft, ImportCluster part) =>
         Refuse(FindOrderError(draft, part) ?? FindContradiction(draft, part), RejectionReason.FailedPrecondition)
-        ?? Refuse(FindLimit(draft, part), RejectionReason.LimitReached);
+        ?? Refuse(FindExceededLimit(draft, part), RejectionReason.LimitReached);
 
-    private static CommandOutcome? Refuse(CodedMessage? why, RejectionReason reason) =>
-        why is null ? null : CommandOutcome.Rejected(reason, why);
+    private static CommandOutcome? Refuse(CodedMessage? message, RejectionReason reason) =>
+        message is null ? null : CommandOutcome.Rejected(reason, message);
 
     private static CodedMessage? FindOrderError(PlacementDraft draft, ImportCluster part)
     {
-        var begun = draft.Freeze?.Import;
+        var currentImport = draft.Freeze?.Import;
         return part.Part > 0
-            ? begun?.ImportId == part.ImportId && begun.NextPart == part.Part
+            ? currentImport?.ImportId == part.ImportId && currentImport.NextPart == part.Part
                 ? null
                 : MessageCode.ImportPartNotNext.With(part.Part)
             : draft.Incoming is not null
                 ? MessageCode.ImportDuringRestore.With()
-            : begun is not null || RestoreRule.IsNew(draft)
+            : currentImport is not null || RestoreRule.IsNew(draft)
                 ? null
                 : MessageCode.ImportIntoUsedCluster.With(
                     draft.WorkerCount, draft.CollectionCount, draft.NextWorkerId - 1, draft.NextShardId - 1);
@@ -92,7 +92,7 @@ internal static class ImportCheck
         return null;
     }
 
-    private static CodedMessage? FindLimit(PlacementDraft draft, ImportCluster part)
+    private static CodedMessage? FindExceededLimit(PlacementDraft draft, ImportCluster part)
     {
         var isFirst = part.Part == 0;
         var workers = part.Workers.Length + (isFirst ? 0 : draft.WorkerCount);

@@ -178,7 +178,7 @@ public sealed record ImportCluster(
 
     private void Finish(PlacementDraft draft)
     {
-        draft.RaiseBeyondImport(Margin, AssignmentsEpochMargin);
+        draft.RaiseCountersAfterImport(Margin, AssignmentsEpochMargin);
         var pauses = Enum.GetValues<SchedulingKind>().Select(kind =>
             draft.Pauses.FirstOrDefault(pause => pause.Kind == kind)
             ?? new SchedulingPause(kind, draft.ClockUnixMs, draft.Keep(MessageCode.ImportedResumeLater.With(Source))));

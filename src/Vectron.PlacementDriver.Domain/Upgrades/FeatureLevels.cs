@@ -65,7 +65,7 @@ public static class FeatureLevels
     /// <summary>
     /// An initial member counts as dead if its worker is alive but does not start the shard for a long time.
     /// </summary>
-    public const int IdleFirstMembers = 2;
+    public const int IdleInitialMembers = 2;
 
     /// <summary>A worker's replicas are replaced if it keeps restarting without running them.</summary>
     public const int FailingWorkers = 2;
@@ -111,7 +111,7 @@ public static class FeatureLevels
     public const int ManualMoves = 3;
 
     /// <summary>Replicas move off full disks and out of crowded zones and racks, and moves must fit on their target's disk.</summary>
-    public const int MendedPlacement = 3;
+    public const int PlacementFixes = 3;
 
     /// <summary>Repairs wait after a shard regains its majority, and workers that keep restarting get no new replicas.</summary>
     public const int ReturningWorkers = 3;

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Domain.Validation;
 /// <summary>Formats a received value for a message: short, on one line, in quotes.</summary>
 public static class QuotedText
 {
-    private const int Longest = 64;
+    private const int MaxLength = 64;
 
     /// <summary>Quotes a value. Control characters are escaped, broken surrogates are replaced, and long values are cut off.</summary>
     public static string Of(string value)
@@ -14,7 +14,7 @@ public static class QuotedText
         var text = new StringBuilder("'");
         foreach (var rune in value.EnumerateRunes())
         {
-            if (text.Length >= Longest)
+            if (text.Length >= MaxLength)
             {
                 return text.Append("...'").ToString();
             }

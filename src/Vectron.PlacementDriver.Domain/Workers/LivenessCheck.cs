@@ -59,8 +59,8 @@ public static class LivenessCheck
     private static ImmutableArray<SilentWorker> Find(
         PlacementSnapshot snapshot, long nowUnixMs, long listeningSinceUnixMs, long limitMs, Func<Worker, bool> isCandidate)
     {
-        var latestSilent = nowUnixMs - limitMs;
-        if (listeningSinceUnixMs > latestSilent)
+        var cutoffUnixMs = nowUnixMs - limitMs;
+        if (listeningSinceUnixMs > cutoffUnixMs)
         {
             return [];
         }
@@ -68,7 +68,7 @@ public static class LivenessCheck
         ImmutableArray<SilentWorker>.Builder? silent = null;
         foreach (var (id, worker) in snapshot.Workers)
         {
-            if ((worker.LastHeartbeatUnixMs <= latestSilent || worker.IsRetired) && isCandidate(worker))
+            if ((worker.LastHeartbeatUnixMs <= cutoffUnixMs || worker.IsRetired) && isCandidate(worker))
             {
                 silent ??= ImmutableArray.CreateBuilder<SilentWorker>();
                 silent.Add(new SilentWorker(id, worker.LastHeartbeatUnixMs));

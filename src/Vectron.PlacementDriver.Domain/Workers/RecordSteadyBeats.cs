@@ -43,11 +43,11 @@ public sealed record RecordSteadyBeats(
                 next++;
             }
 
-            var heardUnixMs = Math.Min(UnixMs - AgesMs[i], draft.ClockUnixMs);
-            if (draft.FindWorker(id) is { IsServing: true } worker && heardUnixMs >= worker.LastHeartbeatUnixMs)
+            var heartbeatUnixMs = Math.Min(UnixMs - AgesMs[i], draft.ClockUnixMs);
+            if (draft.FindWorker(id) is { IsServing: true } worker && heartbeatUnixMs >= worker.LastHeartbeatUnixMs)
             {
-                var heard = worker with { LastHeartbeatUnixMs = heardUnixMs };
-                draft.Put(next < Loads.Length && Loads[next].WorkerId == id ? Loads[next].ApplyTo(heard) : heard);
+                var updated = worker with { LastHeartbeatUnixMs = heartbeatUnixMs };
+                draft.Put(next < Loads.Length && Loads[next].WorkerId == id ? Loads[next].ApplyTo(updated) : updated);
             }
         }
 

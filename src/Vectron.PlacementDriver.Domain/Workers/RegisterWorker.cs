@@ -59,7 +59,7 @@ public sealed record RegisterWorker(
 
     private CommandOutcome Add(PlacementDraft draft, Worker before)
     {
-        WorkerIdentity.RetireFormer(draft, this, before);
+        WorkerIdentity.RetirePreviousOwner(draft, this, before);
 
         // A worker that crashes after every registration counts as silent: registering again does not reset its
         // timeout.
@@ -107,12 +107,12 @@ public sealed record RegisterWorker(
     private void Note(PlacementDraft draft, Worker before, ulong id)
     {
         var known = before.RegisteredUnixMs != 0;
-        var what = !known ? MessageCode.WorkerRegistered.With(id, GrpcAddress, RaftAddress)
+        var message = !known ? MessageCode.WorkerRegistered.With(id, GrpcAddress, RaftAddress)
             : draft.FindWorker(id) is null || before.IsRetired ? MessageCode.WorkerRegisteredAndBack.With(id, GrpcAddress, RaftAddress)
             : before.GrpcAddress != GrpcAddress
                 ? MessageCode.WorkerRegisteredElsewhere.With(id, GrpcAddress, RaftAddress, before.GrpcAddress)
             : MessageCode.WorkerRegisteredAgain.With(id, GrpcAddress, RaftAddress);
-        draft.Note(HistorySubject.Worker, what, id);
+        draft.Note(HistorySubject.Worker, message, id);
     }
 
     private CodedMessage? FindConflict(Worker known) => !known.Shards.IsEmpty && Capabilities.Contains(WorkerCapability.SearchOnly)

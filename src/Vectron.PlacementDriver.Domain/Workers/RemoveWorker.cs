@@ -58,5 +58,5 @@ public sealed record RemoveWorker(ulong WorkerId) : Command
     private static bool HoldsCopies(PlacementDraft draft, Worker worker) => worker.Shards.Any(id =>
         draft.FindShard(id) is { Retiring: false } shard
         && shard.Replicas.Contains(worker.Id)
-        && CopyRule.IsKeptInSilence(draft, shard, worker.Id));
+        && CopyRule.IsKeptWhileSilent(draft, shard, worker.Id));
 }

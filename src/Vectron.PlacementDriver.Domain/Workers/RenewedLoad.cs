@@ -66,9 +66,9 @@ public sealed record RenewedLoad(ulong WorkerId)
     };
 
     private static bool IsSignificant(WorkerLoad before, WorkerLoad now) =>
-        Differ(before.VectorCount, now.VectorCount, MinVectorChange)
-        || Differ(before.MilliQueriesPerSecond, now.MilliQueriesPerSecond, MinMilliQueryChange)
-        || Differ(before.MemoryBytes, now.MemoryBytes, MinByteChange)
+        DiffersSignificantly(before.VectorCount, now.VectorCount, MinVectorChange)
+        || DiffersSignificantly(before.MilliQueriesPerSecond, now.MilliQueriesPerSecond, MinMilliQueryChange)
+        || DiffersSignificantly(before.MemoryBytes, now.MemoryBytes, MinByteChange)
         || Math.Abs(before.CpuMilliPercent - now.CpuMilliPercent) >= MinCpuMilliPercentChange
         || Math.Abs(before.MemoryMilliPercent - now.MemoryMilliPercent) >= MinMilliPercentChange
         || Math.Abs(before.DiskMilliPercent - now.DiskMilliPercent) >= MinMilliPercentChange;
@@ -83,8 +83,8 @@ public sealed record RenewedLoad(ulong WorkerId)
         for (var i = 0; i < now.Length; i++)
         {
             if (before[i].ShardId != now[i].ShardId
-                || Differ(before[i].Vectors, now[i].Vectors, MinVectorChange)
-                || Differ(before[i].MilliQueriesPerSecond, now[i].MilliQueriesPerSecond, MinMilliQueryChange))
+                || DiffersSignificantly(before[i].Vectors, now[i].Vectors, MinVectorChange)
+                || DiffersSignificantly(before[i].MilliQueriesPerSecond, now[i].MilliQueriesPerSecond, MinMilliQueryChange))
             {
                 return true;
             }
@@ -106,8 +106,8 @@ public sealed record RenewedLoad(ulong WorkerId)
         {
             if (before[i].ShardId != now[i].ShardId
                 || now[i].Applied < before[i].Applied
-                || now[i].Applied - before[i].Applied >= CopyProof.MaxMissed / 2
-                || before[i].Applied < CopyProof.CompactedFrom != now[i].Applied < CopyProof.CompactedFrom)
+                || now[i].Applied - before[i].Applied >= CopyProof.MaxMissedEntries / 2
+                || before[i].Applied < CopyProof.CompactionStartIndex != now[i].Applied < CopyProof.CompactionStartIndex)
             {
                 return true;
             }
@@ -116,5 +116,5 @@ public sealed record RenewedLoad(ulong WorkerId)
         return false;
     }
 
-    private static bool Differ(long before, long now, long minChange) => Math.Abs(now - before) >= Math.Max(minChange, before / RelativeChangeDivisor);
+    private static bool DiffersSignificantly(long before, long now, long minChange) => Math.Abs(now - before) >= Math.Max(minChange, before / RelativeChangeDivisor);
 }

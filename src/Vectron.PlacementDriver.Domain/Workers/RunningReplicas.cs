@@ -34,11 +34,11 @@ internal static class RunningReplicas
             return worker.StoppedShards.IsEmpty ? worker.StoppedShards : [];
         }
 
-        var runs = new SortedSet<ulong>(running);
+        var runningIds = new SortedSet<ulong>(running);
         var stopped = ImmutableArray.CreateBuilder<StoppedShard>();
         foreach (var id in worker.Shards)
         {
-            if (!runs.Contains(id))
+            if (!runningIds.Contains(id))
             {
                 stopped.Add(new StoppedShard(id, worker.StoppedSince(id) is var since and not 0 ? since : unixMs));
             }

@@ -15,11 +15,11 @@ namespace Vectron.PlacementDriver.Domain.Workers;
 /// <see cref="RejectionReason.FailedPrecondition"/> if the worker's disk is lost.
 /// </remarks>
 /// <param name="WorkerId">The worker.</param>
-/// <param name="UntilUnixMs">0, or a time at most <see cref="LongestMs"/> ahead of the cluster clock.</param>
+/// <param name="UntilUnixMs">0, or a time at most <see cref="MaxDurationMs"/> ahead of the cluster clock.</param>
 public sealed record SetWorkerMaintenance(ulong WorkerId, long UntilUnixMs) : Command
 {
     /// <summary>Seven days. A worker that is away for longer should be drained instead.</summary>
-    public const long LongestMs = 7L * 24 * 3_600 * 1_000;
+    public const long MaxDurationMs = 7L * 24 * 3_600 * 1_000;
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
@@ -28,11 +28,11 @@ public sealed record SetWorkerMaintenance(ulong WorkerId, long UntilUnixMs) : Co
             return CommandOutcome.Rejected(RejectionReason.NotFound, WorkerRule.NotFound(WorkerId));
         }
 
-        if (UntilUnixMs != 0 && (UntilUnixMs <= draft.ClockUnixMs || UntilUnixMs - draft.ClockUnixMs > LongestMs))
+        if (UntilUnixMs != 0 && (UntilUnixMs <= draft.ClockUnixMs || UntilUnixMs - draft.ClockUnixMs > MaxDurationMs))
         {
             return CommandOutcome.Rejected(
                 RejectionReason.InvalidArgument,
-                MessageCode.MaintenanceOutOfRange.With(UntilUnixMs, draft.ClockUnixMs, LongestMs));
+                MessageCode.MaintenanceOutOfRange.With(UntilUnixMs, draft.ClockUnixMs, MaxDurationMs));
         }
 
         if (worker.IsRetired)

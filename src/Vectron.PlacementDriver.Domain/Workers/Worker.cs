@@ -164,7 +164,7 @@ public sealed record Worker
     /// True from when the worker's disk reaches the high-water mark until its usage is below half of that mark;
     /// otherwise null.
     /// </summary>
-    [SinceLevel(FeatureLevels.MendedPlacement)]
+    [SinceLevel(FeatureLevels.PlacementFixes)]
     public bool? DiskWasFull { get; init; }
 
     /// <summary>

@@ -63,7 +63,7 @@ internal static class WorkerIdentity
     /// <summary>
     /// Retires the previous owner of the registering worker's Raft address, if that is a different worker.
     /// </summary>
-    public static void RetireFormer(PlacementDraft draft, RegisterWorker registration, Worker now)
+    public static void RetirePreviousOwner(PlacementDraft draft, RegisterWorker registration, Worker now)
     {
         if (draft.FindIdentity(registration.RaftAddress) is { } former && former.Id != now.Id)
         {

@@ -22,14 +22,14 @@ public static class WorkerRule
     /// <summary>Validates the fields that workers and rerankers have in common.</summary>
     /// <returns>An error message with the field, the value and the bound; null when valid.</returns>
     internal static string? Validate(
-        string who, ImmutableArray<string> capabilities, WorkerResources resources, WorkerLocation location) =>
-        FindCapabilitiesFault(who, capabilities)
-        ?? FindNegative(who, "cpu_cores", resources.CpuCores)
-        ?? FindNegative(who, "memory_bytes", resources.MemoryBytes)
-        ?? FindNegative(who, "disk_bytes", resources.DiskBytes)
-        ?? TextRule.Validate($"{who} rack", location.Rack)
-        ?? TextRule.Validate($"{who} zone", location.Zone)
-        ?? TextRule.Validate($"{who} region", location.Region);
+        string subject, ImmutableArray<string> capabilities, WorkerResources resources, WorkerLocation location) =>
+        FindCapabilitiesFault(subject, capabilities)
+        ?? FindNegative(subject, "cpu_cores", resources.CpuCores)
+        ?? FindNegative(subject, "memory_bytes", resources.MemoryBytes)
+        ?? FindNegative(subject, "disk_bytes", resources.DiskBytes)
+        ?? TextRule.Validate($"{subject} rack", location.Rack)
+        ?? TextRule.Validate($"{subject} zone", location.Zone)
+        ?? TextRule.Validate($"{subject} region", location.Region);
 
     /// <summary>Reads a worker's or a reranker's id: a decimal number from 1 without sign, space or leading zero.</summary>
     /// <returns>An error message; null when valid.</returns>
@@ -48,24 +48,24 @@ public static class WorkerRule
     /// <summary>The message for an unknown worker.</summary>
     public static CodedMessage NotFound(ulong id) => MessageCode.WorkerNotFound.With(id);
 
-    private static string? FindCapabilitiesFault(string who, ImmutableArray<string> capabilities)
+    private static string? FindCapabilitiesFault(string subject, ImmutableArray<string> capabilities)
     {
         if (capabilities.IsDefault)
         {
-            return $"{who} capabilities are missing";
+            return $"{subject} capabilities are missing";
         }
 
         if (capabilities.Length > MaxCapabilities)
         {
             return string.Create(
                 CultureInfo.InvariantCulture,
-                $"{who} has {capabilities.Length} capabilities, at most {MaxCapabilities} are allowed");
+                $"{subject} has {capabilities.Length} capabilities, at most {MaxCapabilities} are allowed");
         }
 
         foreach (var capability in capabilities)
         {
             // A null may come from another node's JSON, whose array elements the serializer does not check.
-            if (TextRule.FindRequiredFault($"{who} capability", capability ?? "") is { } fault)
+            if (TextRule.FindRequiredFault($"{subject} capability", capability ?? "") is { } fault)
             {
                 return fault;
             }
@@ -74,7 +74,7 @@ public static class WorkerRule
         return null;
     }
 
-    private static string? FindNegative(string who, string field, long value) => value >= 0
+    private static string? FindNegative(string subject, string field, long value) => value >= 0
         ? null
-        : string.Create(CultureInfo.InvariantCulture, $"{who} {field} {value} must not be negative");
+        : string.Create(CultureInfo.InvariantCulture, $"{subject} {field} {value} must not be negative");
 }

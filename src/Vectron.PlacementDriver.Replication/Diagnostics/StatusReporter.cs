@@ -15,7 +15,7 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, ulong
     /// <summary>Why this node cannot serve now; empty when it can.</summary>
     public string WaitingFor =>
         node.Broken.IsCompleted ? "the log or the state machine failed; the process is stopping"
-        : WhyBlocked is { Length: > 0 } never ? never
+        : BlockedReason is { Length: > 0 } blockedReason ? blockedReason
         : !node.Local.IsAdmitted ? node.FirstStart.WaitingFor
         : node.Disk.Stall is { Length: > 0 } stall ? stall
         : node.Leader is null
@@ -23,7 +23,7 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, ulong
             : node.StateMachine.SnapshotProblem;
 
     /// <summary>Why this node cannot serve until an operator intervenes; empty if no intervention is needed.</summary>
-    public string WhyBlocked =>
+    public string BlockedReason =>
         node.History.Reason is { Length: > 0 } conflict ? conflict
         : quarantine.Reason is { Length: > 0 } difference ? difference
         : node.Engine.WasRemoved ? "this node was removed from the cluster: stop it"
@@ -32,21 +32,21 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, ulong
         : "";
 
     /// <summary>Why this node is still waiting to join the cluster; empty once it has been admitted.</summary>
-    public string WhyNotStarted => node.Local.IsAdmitted ? "" : node.FirstStart.Problem;
+    public string NotStartedReason => node.Local.IsAdmitted ? "" : node.FirstStart.Problem;
 
     private string AddressMismatchHint => node.Local.FormerAddress is { } former
-        ? $"; the other nodes expect this one at {former}, but it runs at {node.Local.Identity.Address}: give it the old address "
+        ? $"; the other nodes expect this node at {former}, but it runs at {node.Local.Identity.Address}: give it the old address "
             + "again, or remove it and add it at the new one (vectron-pd members)"
         : "";
 
     /// <summary>The reason to give a caller whose request timed out.</summary>
-    public string WhyUnavailable => WaitingFor is { Length: > 0 } reason
+    public string UnavailableReason => WaitingFor is { Length: > 0 } reason
         ? reason
-        : "the leader cannot be reached, or it cannot reach a majority of the nodes; try again, or another node";
+        : "the leader cannot be reached, or it cannot reach a majority of the nodes; try again, or try another node";
 
     /// <summary>This node's role in the cluster.</summary>
     public ReplicaRole Role =>
-        node.Broken.IsCompleted || WhyBlocked.Length > 0 || !node.Local.IsAdmitted ? ReplicaRole.Stopped
+        node.Broken.IsCompleted || BlockedReason.Length > 0 || !node.Local.IsAdmitted ? ReplicaRole.Stopped
         : node.IsLeader ? ReplicaRole.Leader
         : node.Leader is null ? ReplicaRole.Candidate
         : ReplicaRole.Follower;

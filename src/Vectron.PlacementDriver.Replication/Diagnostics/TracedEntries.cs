@@ -9,21 +9,21 @@ namespace Vectron.PlacementDriver.Replication.Diagnostics;
 internal sealed class TracedEntries
 {
     /// <summary>Only a few entries are in flight at once. If an entry is evicted, only its spans are lost.</summary>
-    private const int Kept = 64;
+    private const int Capacity = 64;
 
     private readonly Lock sync = new();
-    private readonly (long Index, ActivityContext Context)[] ring = new (long, ActivityContext)[Kept];
-    private long newest;
-    private int next;
+    private readonly (long Index, ActivityContext Context)[] ring = new (long, ActivityContext)[Capacity];
+    private long newestIndex;
+    private int nextSlot;
 
     /// <summary>Adds an appended entry that belongs to a trace.</summary>
     public void Add(long index, ActivityContext context)
     {
         lock (sync)
         {
-            ring[next] = (index, context);
-            next = (next + 1) % Kept;
-            Volatile.Write(ref newest, Math.Max(index, newest));
+            ring[nextSlot] = (index, context);
+            nextSlot = (nextSlot + 1) % Capacity;
+            Volatile.Write(ref newestIndex, Math.Max(index, newestIndex));
         }
     }
 
@@ -33,7 +33,7 @@ internal sealed class TracedEntries
     /// </summary>
     public Activity? StartAppend(long prevIndex, int count, ulong peer)
     {
-        if (count == 0 || Volatile.Read(ref newest) <= prevIndex || !Find(prevIndex, count, out var parent, out var links))
+        if (count == 0 || Volatile.Read(ref newestIndex) <= prevIndex || !TryFindTraces(prevIndex, count, out var parent, out var links))
         {
             return null;
         }
@@ -42,7 +42,7 @@ internal sealed class TracedEntries
         return span?.SetTag("vectron.peer", peer).SetTag("vectron.index.first", prevIndex + 1).SetTag("vectron.entries", count);
     }
 
-    private bool Find(long prevIndex, int count, out ActivityContext parent, out List<ActivityLink>? links)
+    private bool TryFindTraces(long prevIndex, int count, out ActivityContext parent, out List<ActivityLink>? links)
     {
         (parent, links) = (default, null);
         var found = false;

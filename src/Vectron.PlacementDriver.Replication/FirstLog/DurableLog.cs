@@ -27,9 +27,9 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
 {
     private readonly LibraryStateMachine stateMachine;
     private readonly Func<CancellationToken, Task> flush;
-    private readonly SemaphoreSlim appending = new(1);
+    private readonly SemaphoreSlim appendLock = new(1);
     private readonly SemaphoreSlim waitingForDisk = new(1);
-    private readonly EntryGate copying = new();
+    private readonly EntryGate copyGate = new();
     private readonly FreeSpace space;
     private readonly LogSeal seal;
     private readonly TaskCompletionSource<Exception> failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -119,7 +119,7 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
     /// <inheritdoc/>
     public async ValueTask<bool> CopyAsync(long first, long last, AppendEntriesRequest request, CancellationToken cancellationToken)
     {
-        if (!copying.TryEnter())
+        if (!copyGate.TryEnter())
         {
             throw new OperationCanceledException("the log is closed");
         }
@@ -130,7 +130,7 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         }
         finally
         {
-            copying.Leave();
+            copyGate.Leave();
         }
     }
 
@@ -166,14 +166,14 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
     // DotNext's log does not wait for readers before it releases its pages, so wait for them here.
     protected override async ValueTask DisposeAsyncCore()
     {
-        await copying.CloseAsync();
+        await copyGate.CloseAsync();
         await base.DisposeAsyncCore();
         seal.Dispose();
     }
 
     async ValueTask<long> IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(TEntry entry, CancellationToken cancellationToken)
     {
-        await appending.WaitAsync(cancellationToken);
+        await appendLock.WaitAsync(cancellationToken);
         try
         {
             RequireSpace();
@@ -196,13 +196,13 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         }
         finally
         {
-            _ = appending.Release();
+            _ = appendLock.Release();
         }
     }
 
     async ValueTask IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(TEntry entry, long startIndex, CancellationToken cancellationToken)
     {
-        await appending.WaitAsync(cancellationToken);
+        await appendLock.WaitAsync(cancellationToken);
         try
         {
             RequireSpace();
@@ -218,7 +218,7 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         }
         finally
         {
-            _ = appending.Release();
+            _ = appendLock.Release();
         }
     }
 
@@ -226,7 +226,7 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         ILogEntryProducer<TEntry> entries, long startIndex, bool skipCommitted, CancellationToken cancellationToken)
     {
         int replacements;
-        await appending.WaitAsync(cancellationToken);
+        await appendLock.WaitAsync(cancellationToken);
         try
         {
             await SettleAsync(cancellationToken);
@@ -244,15 +244,15 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         }
         finally
         {
-            _ = appending.Release();
+            _ = appendLock.Release();
         }
 
         // Flush even when nothing was new: entries that an earlier, abandoned call appended may not be on disk yet.
         var (last, commit, term) = (LastEntryIndex, LastCommittedEntryIndex, ((IPersistentState)this).Term);
-        var waiting = Stopwatch.GetTimestamp();
+        var flushStart = Stopwatch.GetTimestamp();
         await WaitForDiskAsync(cancellationToken);
         seal.Reach(last, commit, term, replacements);
-        ReplicationMetrics.WalFlushWaitTime.Record(Stopwatch.GetElapsedTime(waiting).TotalSeconds);
+        ReplicationMetrics.WalFlushWaitTime.Record(Stopwatch.GetElapsedTime(flushStart).TotalSeconds);
     }
 
     async ValueTask<long> IAuditTrail.CommitAsync(long endIndex, CancellationToken cancellationToken)

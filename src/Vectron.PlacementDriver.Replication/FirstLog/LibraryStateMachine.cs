@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.Replication.FirstLog;
 internal sealed class LibraryStateMachine(ReplicatedStateMachine machine, LogSeal seal, bool isReading = false) : IStateMachine
 {
     private readonly TaskCompletionSource opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private bool isLevelTooLow = machine.FeatureLevel < FeatureLevels.SegmentLog;
+    private bool isBelowSegmentLevel = machine.FeatureLevel < FeatureLevels.SegmentLog;
 
     /// <inheritdoc />
     public ISnapshot? Snapshot => machine.Snapshot;
@@ -43,18 +43,18 @@ internal sealed class LibraryStateMachine(ReplicatedStateMachine machine, LogSea
             _ = entry.TryGetPayload(out var payload);
             await machine.ApplyAsync(entry, entry.Index, payload, entry.Context, cancellationToken);
             seal.Commit(entry.Index, entry.Term);
-            RequestSnapshotOfNewLevel();
+            RequestSnapshotAfterUpgrade();
         }
 
         return machine.AppliedIndex;
     }
 
     // At the next start, the snapshot's feature level shows that the log can be converted.
-    private void RequestSnapshotOfNewLevel()
+    private void RequestSnapshotAfterUpgrade()
     {
-        if (isLevelTooLow && machine.FeatureLevel >= FeatureLevels.SegmentLog)
+        if (isBelowSegmentLevel && machine.FeatureLevel >= FeatureLevels.SegmentLog)
         {
-            isLevelTooLow = false;
+            isBelowSegmentLevel = false;
             machine.RequestSnapshot();
         }
     }

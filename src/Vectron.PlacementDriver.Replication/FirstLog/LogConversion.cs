@@ -15,18 +15,18 @@ internal static class LogConversion
     // Frames are large because each one costs a synchronous write.
     private const int BytesPerFrame = 1 << 20;
 
-    private const int EntriesAtOnce = 1024;
+    private const int EntriesPerRead = 1024;
 
     /// <summary>Whether the disk has room for both logs. If not, the node keeps using the old log.</summary>
     public static bool HasRoom(DataDirectory directory, ILogger logger)
     {
-        var most = new DirectoryInfo(directory.FirstLogPath).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length);
-        if (new FreeSpace(directory.Path).HasRoomFor(most))
+        var requiredBytes = new DirectoryInfo(directory.FirstLogPath).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length);
+        if (new FreeSpace(directory.Path).HasRoomFor(requiredBytes))
         {
             return true;
         }
 
-        StorageLog.LogNotConverted(logger, directory.FirstLogPath, most);
+        StorageLog.LogNotConverted(logger, directory.FirstLogPath, requiredBytes);
         return false;
     }
 
@@ -37,29 +37,29 @@ internal static class LogConversion
 
     private static async Task RunAsync(DataDirectory directory, ReplicatedStateMachine machine, DiskWatch disk, int pageSize, ILogger logger)
     {
-        var unfinished = Directory.CreateDirectory(directory.UnfinishedLogPath).FullName;
-        var first = DurableLog.Open(directory, machine, disk, pageSize, logger, beforeFlush: null, isReading: true);
-        await using (first)
+        var tempFolder = Directory.CreateDirectory(directory.UnfinishedLogPath).FullName;
+        var legacyLog = DurableLog.Open(directory, machine, disk, pageSize, logger, beforeFlush: null, isReading: true);
+        await using (legacyLog)
         {
-            await first.InitializeAsync(CancellationToken.None);
+            await legacyLog.InitializeAsync(CancellationToken.None);
             var content = new LogContent { Vote = LogFiles.ReadVote(directory.FirstLogPath) };
             content.Reset(machine.Snapshot?.Index ?? 0, machine.Snapshot?.Term ?? 0);
-            using var segments = LogSegments.Open(unfinished, known: 0, content, logger);
+            using var segments = LogSegments.Open(tempFolder, known: 0, content, logger);
             var copier = new Copier(segments, content);
-            for (var index = content.BaseIndex + 1; index <= first.LastEntryIndex; index += EntriesAtOnce)
+            for (var index = content.BaseIndex + 1; index <= legacyLog.LastEntryIndex; index += EntriesPerRead)
             {
-                _ = await first.ReadAsync(copier, index, Math.Min(first.LastEntryIndex, index + EntriesAtOnce - 1), CancellationToken.None);
+                _ = await legacyLog.ReadAsync(copier, index, Math.Min(legacyLog.LastEntryIndex, index + EntriesPerRead - 1), CancellationToken.None);
             }
 
-            using var end = new LogEnd(Path.Combine(unfinished, LogEnd.FileName));
-            end.Reach(segments.End, first.LastCommittedEntryIndex);
-            end.Synchronize();
-            StorageLog.LogConverted(logger, first.LastEntryIndex - content.BaseIndex, content.BaseIndex);
+            using var endMarker = new LogEnd(Path.Combine(tempFolder, LogEnd.FileName));
+            endMarker.Reach(segments.End, legacyLog.LastCommittedEntryIndex);
+            endMarker.Synchronize();
+            StorageLog.LogConverted(logger, legacyLog.LastEntryIndex - content.BaseIndex, content.BaseIndex);
         }
 
-        DurableFile.SynchronizeDirectory(unfinished);
+        DurableFile.SynchronizeDirectory(tempFolder);
         DurableFile.DeleteDirectory(directory.LogPath); // Remove an unused log folder, if there is one.
-        Directory.Move(unfinished, directory.LogPath);
+        Directory.Move(tempFolder, directory.LogPath);
         DurableFile.SynchronizeDirectory(directory.Path);
     }
 

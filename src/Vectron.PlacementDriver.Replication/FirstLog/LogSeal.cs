@@ -19,20 +19,20 @@ namespace Vectron.PlacementDriver.Replication.FirstLog;
 internal sealed class LogSeal : IDisposable
 {
     // The slots are in different sectors, so that no torn write can damage both records.
-    private const int PlaceSize = 4096;
-    private const int Places = 2;
+    private const int SlotSize = 4096;
+    private const int SlotCount = 2;
 
     private readonly Lock sync = new();
     private readonly SafeFileHandle file;
-    private readonly SafeFileHandle durable;
+    private readonly SafeFileHandle writeThroughFile;
     private readonly byte[] buffer = new byte[LogSealRecord.Size];
     private LogSealRecord current;
     private int replacements;
 
-    private LogSeal(SafeFileHandle file, SafeFileHandle durable, LogSealRecord current)
+    private LogSeal(SafeFileHandle file, SafeFileHandle writeThroughFile, LogSealRecord current)
     {
         this.file = file;
-        this.durable = durable;
+        this.writeThroughFile = writeThroughFile;
         this.current = current;
     }
 
@@ -66,7 +66,7 @@ internal sealed class LogSeal : IDisposable
     {
         if (!File.Exists(path))
         {
-            var content = new byte[Places * PlaceSize];
+            var content = new byte[SlotCount * SlotSize];
             LogSealRecord.Empty.Encode(content);
             DurableFile.Write(path, content);
         }
@@ -153,16 +153,16 @@ internal sealed class LogSeal : IDisposable
     public void Dispose()
     {
         file.Dispose();
-        durable.Dispose();
+        writeThroughFile.Dispose();
     }
 
     private static LogSealRecord? ReadNewest(SafeFileHandle file)
     {
         LogSealRecord? newest = null;
         var bytes = new byte[LogSealRecord.Size];
-        for (var place = 0; place < Places; place++)
+        for (var slot = 0; slot < SlotCount; slot++)
         {
-            if (RandomAccess.Read(file, bytes, place * PlaceSize) == bytes.Length
+            if (RandomAccess.Read(file, bytes, slot * SlotSize) == bytes.Length
                 && LogSealRecord.Decode(bytes) is { } record
                 && record.Sequence >= (newest?.Sequence ?? 0))
             {
@@ -191,17 +191,17 @@ internal sealed class LogSeal : IDisposable
 
     private void WriteThrough(LogSealRecord next)
     {
-        for (var place = 0; place < Places; place++)
+        for (var slot = 0; slot < SlotCount; slot++)
         {
-            Write(next, durable);
+            Write(next, writeThroughFile);
         }
     }
 
-    private void Write(LogSealRecord next, SafeFileHandle through)
+    private void Write(LogSealRecord next, SafeFileHandle handle)
     {
         next = next with { Sequence = current.Sequence + 1 };
         next.Encode(buffer);
-        RandomAccess.Write(through, buffer, next.Sequence % Places * PlaceSize);
+        RandomAccess.Write(handle, buffer, next.Sequence % SlotCount * SlotSize);
         current = next;
     }
 }

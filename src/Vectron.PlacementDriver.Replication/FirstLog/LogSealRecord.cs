@@ -20,7 +20,7 @@ internal sealed record LogSealRecord(
     /// <summary>The size of a record on disk, in bytes.</summary>
     public const int Size = ChecksumOffset + SHA256.HashSizeInBytes;
 
-    private const ulong Kind = 0x3130_4C41_4553_4456; // "VDSEAL01", which includes the version.
+    private const ulong Magic = 0x3130_4C41_4553_4456; // "VDSEAL01", which includes the version.
     private const int NumberSize = sizeof(long);
     private const int VoteFlagOffset = 5 * NumberSize;
     private const int VoteOffset = VoteFlagOffset + 1;
@@ -37,21 +37,21 @@ internal sealed record LogSealRecord(
     {
         Span<byte> checksum = stackalloc byte[SHA256.HashSizeInBytes];
         _ = SHA256.HashData(bytes[..ChecksumOffset], checksum);
-        if (BinaryPrimitives.ReadUInt64LittleEndian(bytes) != Kind || !checksum.SequenceEqual(bytes[ChecksumOffset..Size]))
+        if (BinaryPrimitives.ReadUInt64LittleEndian(bytes) != Magic || !checksum.SequenceEqual(bytes[ChecksumOffset..Size]))
         {
             return null;
         }
 
         var vote = bytes[VoteFlagOffset] == 0 ? [] : bytes.Slice(VoteOffset, ClusterMemberId.Size).ToArray();
         return new LogSealRecord(
-            Number(bytes, 1), Number(bytes, 2), Number(bytes, 3), Number(bytes, 4), vote, bytes[ReplacingFlagOffset] != 0);
+            ReadNumber(bytes, 1), ReadNumber(bytes, 2), ReadNumber(bytes, 3), ReadNumber(bytes, 4), vote, bytes[ReplacingFlagOffset] != 0);
     }
 
     /// <summary>Writes the record.</summary>
     public void Encode(Span<byte> bytes)
     {
         bytes[..Size].Clear();
-        BinaryPrimitives.WriteUInt64LittleEndian(bytes, Kind);
+        BinaryPrimitives.WriteUInt64LittleEndian(bytes, Magic);
         long[] numbers = [Sequence, LastIndex, CommitIndex, Term];
         for (var i = 0; i < numbers.Length; i++)
         {
@@ -64,6 +64,6 @@ internal sealed record LogSealRecord(
         _ = SHA256.HashData(bytes[..ChecksumOffset], bytes[ChecksumOffset..]);
     }
 
-    private static long Number(ReadOnlySpan<byte> bytes, int position) =>
+    private static long ReadNumber(ReadOnlySpan<byte> bytes, int position) =>
         BinaryPrimitives.ReadInt64LittleEndian(bytes[(position * NumberSize)..]);
 }

@@ -26,22 +26,22 @@ public sealed class BeatLedger
     /// <summary>Small changes of a worker's load are written only at every third interval.</summary>
     private const int IntervalsPerLoadWrite = 3;
 
-    private const long LongestIntervalMs = 10_000;
+    private const long MaxIntervalMs = 10_000;
     private const int IntervalsUntilUnhealthy = 3;
 
-    private readonly ConcurrentDictionary<ulong, Worker> heard = new();
-    private readonly ConcurrentDictionary<ulong, long> loadsWritten = new();
+    private readonly ConcurrentDictionary<ulong, Worker> buffered = new();
+    private readonly ConcurrentDictionary<ulong, long> loadWrittenAt = new();
 
     /// <summary>
     /// How far a worker's stored heartbeat time may lag behind its latest heartbeat: a third of the unhealthy timeout,
     /// but at most 10 s.
     /// </summary>
     public static long IntervalMs(PlacementSnapshot state) =>
-        Math.Min(state.Settings.UnhealthyAfterMs / IntervalsUntilUnhealthy, LongestIntervalMs);
+        Math.Min(state.Settings.UnhealthyAfterMs / IntervalsUntilUnhealthy, MaxIntervalMs);
 
     /// <summary>Whether the command is full, in which case more workers may be due.</summary>
-    public static bool IsFull(RecordSteadyBeats beats) =>
-        beats.WorkerIds.Length >= MaxWorkersPerCommand || beats.Loads.Sum(load => (long)load.EstimateBytes()) >= MaxBytesPerCommand;
+    public static bool IsFull(RecordSteadyBeats heartbeats) =>
+        heartbeats.WorkerIds.Length >= MaxWorkersPerCommand || heartbeats.Loads.Sum(load => (long)load.EstimateBytes()) >= MaxBytesPerCommand;
 
     /// <summary>
     /// Checks whether a proposal is a steady heartbeat; see <see cref="SteadyHeartbeat.Evaluate"/>. A proposal with an
@@ -50,7 +50,7 @@ public sealed class BeatLedger
     /// <returns>The worker after its heartbeat; null when the proposal has to go through the log.</returns>
     public Worker? Evaluate(PlacementSnapshot state, Command command, IdempotencyKey? key, long unixMs) =>
         key is null && command is RecordHeartbeat heartbeat
-            ? SteadyHeartbeat.Evaluate(state, heartbeat, heard.GetValueOrDefault(heartbeat.WorkerId), unixMs)
+            ? SteadyHeartbeat.Evaluate(state, heartbeat, buffered.GetValueOrDefault(heartbeat.WorkerId), unixMs)
             : null;
 
     /// <summary>Records a worker's heartbeat. Call this before answering the worker.</summary>
@@ -58,9 +58,9 @@ public sealed class BeatLedger
     /// <returns>The time of the worker's previous heartbeat, or null if this leader has received none.</returns>
     public long? Take(Worker worker)
     {
-        var before = heard.GetValueOrDefault(worker.Id);
-        heard[worker.Id] = worker;
-        return before?.LastHeartbeatUnixMs;
+        var previous = buffered.GetValueOrDefault(worker.Id);
+        buffered[worker.Id] = worker;
+        return previous?.LastHeartbeatUnixMs;
     }
 
     /// <summary>
@@ -68,8 +68,8 @@ public sealed class BeatLedger
     /// heartbeat must be written first. A buffered heartbeat is ignored if it can no longer be written, because the
     /// worker has registered again or is already marked as silent.
     /// </summary>
-    public ImmutableArray<SilentWorker> StillSilent(PlacementSnapshot state, ImmutableArray<SilentWorker> found) => found.RemoveAll(
-        silent => heard.TryGetValue(silent.WorkerId, out var worker) && state.FindWorker(silent.WorkerId) is { } written && IsNewer(written, worker));
+    public ImmutableArray<SilentWorker> StillSilent(PlacementSnapshot state, ImmutableArray<SilentWorker> candidates) => candidates.RemoveAll(
+        silent => buffered.TryGetValue(silent.WorkerId, out var worker) && state.FindWorker(silent.WorkerId) is { } written && IsNewer(written, worker));
 
     /// <summary>
     /// Builds a command for the heartbeats that are due, starting with the workers whose stored time is oldest. Returns
@@ -81,12 +81,12 @@ public sealed class BeatLedger
     {
         var intervalMs = IntervalMs(state);
         var due = new List<(Worker Written, Worker Heard)>();
-        foreach (var (id, worker) in heard)
+        foreach (var (id, worker) in buffered)
         {
             if (state.FindWorker(id) is not { } written)
             {
-                heard.TryRemove(id, out _);
-                loadsWritten.TryRemove(id, out _);
+                buffered.TryRemove(id, out _);
+                loadWrittenAt.TryRemove(id, out _);
             }
             else if (unixMs - written.LastHeartbeatUnixMs >= intervalMs && IsNewer(written, worker))
             {
@@ -94,11 +94,11 @@ public sealed class BeatLedger
             }
         }
 
-        return due.Count == 0 ? null : Write(
+        return due.Count == 0 ? null : BuildCommand(
             due.OrderBy(pair => pair.Written.LastHeartbeatUnixMs).Take(MaxWorkersPerCommand),
             unixMs,
             MaxBytesPerCommand,
-            pair => unixMs - loadsWritten.GetValueOrDefault(pair.Heard.Id) >= intervalMs * IntervalsPerLoadWrite);
+            pair => unixMs - loadWrittenAt.GetValueOrDefault(pair.Heard.Id) >= intervalMs * IntervalsPerLoadWrite);
     }
 
     /// <summary>
@@ -106,14 +106,14 @@ public sealed class BeatLedger
     /// the state machine needs the last reported progress of its replicas.
     /// </summary>
     /// <returns>Null when there is nothing to write.</returns>
-    public RecordSteadyBeats? FindNeededBy(PlacementSnapshot state, ImmutableArray<Proposal> proposals, long unixMs)
+    public RecordSteadyBeats? FindRequiredBefore(PlacementSnapshot state, ImmutableArray<Proposal> proposals, long unixMs)
     {
         SortedDictionary<ulong, (Worker Written, Worker Heard)>? needed = null;
         foreach (var proposal in proposals)
         {
             if (proposal.Command is RegisterWorker register
                 && state.WorkerIdsByRaftAddress.TryGetValue(register.RaftAddress, out var id)
-                && heard.TryGetValue(id, out var worker)
+                && buffered.TryGetValue(id, out var worker)
                 && state.FindWorker(id) is { } written
                 && written.WithHeartbeatDataOf(worker) != written)
             {
@@ -121,35 +121,35 @@ public sealed class BeatLedger
             }
         }
 
-        return needed is null ? null : Write(needed.Values, unixMs, long.MaxValue, _ => true);
+        return needed is null ? null : BuildCommand(needed.Values, unixMs, long.MaxValue, _ => true);
     }
 
-    private static bool IsNewer(Worker written, Worker heard) =>
+    private static bool IsNewer(Worker written, Worker buffered) =>
         written.IsServing
-        && heard.RegisteredUnixMs == written.RegisteredUnixMs && heard.LastHeartbeatUnixMs > written.LastHeartbeatUnixMs;
+        && buffered.RegisteredUnixMs == written.RegisteredUnixMs && buffered.LastHeartbeatUnixMs > written.LastHeartbeatUnixMs;
 
     // Adds workers in the given order until the command is full.
-    private RecordSteadyBeats Write(
-        IEnumerable<(Worker Written, Worker Heard)> workers, long unixMs, long room,
-        Func<(Worker Written, Worker Heard), bool> writesAll)
+    private RecordSteadyBeats BuildCommand(
+        IEnumerable<(Worker Written, Worker Heard)> workers, long unixMs, long remainingBytes,
+        Func<(Worker Written, Worker Heard), bool> includesFullLoad)
     {
-        var beats = new SortedDictionary<ulong, (long AgeMs, RenewedLoad? Load)>();
-        foreach (var pair in workers.TakeWhile(_ => room > 0))
+        var heartbeats = new SortedDictionary<ulong, (long AgeMs, RenewedLoad? Load)>();
+        foreach (var pair in workers.TakeWhile(_ => remainingBytes > 0))
         {
-            var all = writesAll(pair);
-            var load = RenewedLoad.Find(pair.Written, pair.Heard, all);
-            beats[pair.Heard.Id] = (Math.Max(0, unixMs - pair.Heard.LastHeartbeatUnixMs), load);
-            room -= load?.EstimateBytes() ?? 0;
-            if (all)
+            var isFullLoad = includesFullLoad(pair);
+            var load = RenewedLoad.Find(pair.Written, pair.Heard, isFullLoad);
+            heartbeats[pair.Heard.Id] = (Math.Max(0, unixMs - pair.Heard.LastHeartbeatUnixMs), load);
+            remainingBytes -= load?.EstimateBytes() ?? 0;
+            if (isFullLoad)
             {
-                loadsWritten[pair.Heard.Id] = unixMs;
+                loadWrittenAt[pair.Heard.Id] = unixMs;
             }
         }
 
         return new RecordSteadyBeats(
             unixMs,
-            [.. beats.Keys],
-            [.. beats.Values.Select(beat => beat.AgeMs)],
-            [.. beats.Values.Select(beat => beat.Load).OfType<RenewedLoad>()]);
+            [.. heartbeats.Keys],
+            [.. heartbeats.Values.Select(beat => beat.AgeMs)],
+            [.. heartbeats.Values.Select(beat => beat.Load).OfType<RenewedLoad>()]);
     }
 }

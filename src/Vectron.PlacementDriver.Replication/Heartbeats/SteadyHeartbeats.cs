@@ -26,7 +26,7 @@ internal sealed class SteadyHeartbeats
 {
     private const int BusyThreshold = 64;
 
-    private static readonly TimeSpan PauseForMore = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan BatchingPause = TimeSpan.FromMilliseconds(5);
 
     private readonly IConsensus node;
     private readonly Func<PlacementSnapshot> state;
@@ -42,7 +42,7 @@ internal sealed class SteadyHeartbeats
         this.clock = clock;
         this.ledger = ledger;
         proofs = new RequestCoalescer<PlacementSnapshot?>(
-            ProveStateAsync, callers => callers < BusyThreshold ? PauseForMore : TimeSpan.Zero, time, crowd: BusyThreshold);
+            ProveStateAsync, callers => callers < BusyThreshold ? BatchingPause : TimeSpan.Zero, time, crowd: BusyThreshold);
     }
 
     /// <summary>Called with every command that this node receives as the leader.</summary>
@@ -68,20 +68,20 @@ internal sealed class SteadyHeartbeats
             return null;
         }
 
-        if (await proofs.JoinAsync(CancellationToken.None) is not { } proven)
+        if (await proofs.JoinAsync(CancellationToken.None) is not { } confirmedState)
         {
             return null;
         }
 
-        var evaluated = ReferenceEquals(proven, current) ? worker : ledger.Evaluate(proven, command, key, clock.NowUnixMs);
-        if (evaluated is null || !node.IsLeader || node.LeadershipTerm != term || !TryTake(evaluated, proven))
+        var evaluated = ReferenceEquals(confirmedState, current) ? worker : ledger.Evaluate(confirmedState, command, key, clock.NowUnixMs);
+        if (evaluated is null || !node.IsLeader || node.LeadershipTerm != term || !TryTake(evaluated, confirmedState))
         {
             return null;
         }
 
         Observer?.Invoke(command);
         ReplicationMetrics.SteadyHeartbeats.Add(1);
-        return new CommittedCommand(CommandOutcome.Accepted(evaluated.Id), proven);
+        return new CommittedCommand(CommandOutcome.Accepted(evaluated.Id), confirmedState);
     }
 
     /// <summary>Answers the steady heartbeats in a follower's batch and appends the other proposals.</summary>
@@ -94,15 +94,15 @@ internal sealed class SteadyHeartbeats
         {
             // Other proposals in the batch must not wait for the next shared proof.
             var isAllSteady = !steady.AsSpan().Contains(null);
-            if (await (isAllSteady ? proofs.JoinAsync(cancellationToken) : ProveStateAsync()) is not { } proven)
+            if (await (isAllSteady ? proofs.JoinAsync(cancellationToken) : ProveStateAsync()) is not { } confirmedState)
             {
                 return (SendResult.NotAppended, null);
             }
 
-            steady = ReferenceEquals(proven, current) ? steady : EvaluateAll(proven, proposals);
+            steady = ReferenceEquals(confirmedState, current) ? steady : EvaluateAll(confirmedState, proposals);
             if (steady is not null)
             {
-                return await AnswerAsync(proposals, steady, proven, append, cancellationToken);
+                return await AnswerAsync(proposals, steady, confirmedState, append, cancellationToken);
             }
         }
 
@@ -124,23 +124,23 @@ internal sealed class SteadyHeartbeats
             }
         }
 
-        if (ledger.FindNeededBy(state(), proposals, clock.NowUnixMs) is not { } needed)
+        if (ledger.FindRequiredBefore(state(), proposals, clock.NowUnixMs) is not { } pendingHeartbeats)
         {
             return await append(proposals, cancellationToken);
         }
 
         var (result, applied) = await append(
-            proposals.Insert(0, new Proposal(Guid.CreateVersion7(), needed)), cancellationToken);
+            proposals.Insert(0, new Proposal(Guid.CreateVersion7(), pendingHeartbeats)), cancellationToken);
         return (result, applied is null ? null : applied with { Outcomes = applied.Outcomes.RemoveAt(0) });
     }
 
     // Records a steady heartbeat. Returns false if the worker was silent for too long before this heartbeat, because a
     // pending entry may already mark the worker as unhealthy. The heartbeat must then go through the log, which puts
     // the heartbeat and that entry in a definite order.
-    private bool TryTake(Worker worker, PlacementSnapshot proven)
+    private bool TryTake(Worker worker, PlacementSnapshot confirmedState)
     {
-        var before = Math.Max(ledger.Take(worker) ?? 0, proven.FindWorker(worker.Id)!.LastHeartbeatUnixMs);
-        return clock.NowUnixMs - before < proven.Settings.UnhealthyAfterMs;
+        var previousUnixMs = Math.Max(ledger.Take(worker) ?? 0, confirmedState.FindWorker(worker.Id)!.LastHeartbeatUnixMs);
+        return clock.NowUnixMs - previousUnixMs < confirmedState.Settings.UnhealthyAfterMs;
     }
 
     // Returns a state that is at least as new as this call, or null if this node is not the leader.
@@ -172,29 +172,29 @@ internal sealed class SteadyHeartbeats
     }
 
     private async Task<(SendResult Result, PendingBatch.Stamp? Applied)> AnswerAsync(
-        ImmutableArray<Proposal> proposals, Worker?[] steady, PlacementSnapshot proven, AppendProposals append,
+        ImmutableArray<Proposal> proposals, Worker?[] steady, PlacementSnapshot confirmedState, AppendProposals append,
         CancellationToken cancellationToken)
     {
-        var index = proven.AppliedIndex;
+        var index = confirmedState.AppliedIndex;
         var outcomes = new CommandOutcome[proposals.Length];
-        var rest = ImmutableArray.CreateBuilder<Proposal>();
+        var remaining = ImmutableArray.CreateBuilder<Proposal>();
         for (var i = 0; i < steady.Length; i++)
         {
-            if (steady[i] is { } worker && TryTake(worker, proven))
+            if (steady[i] is { } worker && TryTake(worker, confirmedState))
             {
                 Observer?.Invoke(proposals[i].Command);
                 outcomes[i] = CommandOutcome.Accepted(worker.Id);
             }
             else
             {
-                rest.Add(proposals[i]);
+                remaining.Add(proposals[i]);
             }
         }
 
-        ReplicationMetrics.SteadyHeartbeats.Add(proposals.Length - rest.Count);
-        if (rest.Count > 0)
+        ReplicationMetrics.SteadyHeartbeats.Add(proposals.Length - remaining.Count);
+        if (remaining.Count > 0)
         {
-            var (result, applied) = await AppendAsync(rest.ToImmutable(), append, cancellationToken);
+            var (result, applied) = await AppendAsync(remaining.ToImmutable(), append, cancellationToken);
             if (applied is null)
             {
                 return (result, null);

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Vectron.PlacementDriver.Replication.Integrity;
 
-/// <summary>Log messages of the comparison of states and histories. Event ids 2400-2499.</summary>
+/// <summary>Log messages about state and history comparisons. Event ids 2400-2499.</summary>
 internal static partial class IntegrityLog
 {
     [LoggerMessage(2400, LogLevel.Critical, "Node {NodeId} has stopped serving: {Reason}")]

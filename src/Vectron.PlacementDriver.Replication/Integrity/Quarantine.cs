@@ -49,12 +49,12 @@ internal sealed class Quarantine(
     /// </summary>
     public async Task CheckAsync(long index, StateHash expected)
     {
-        if (!digests.Known.TryGetValue(index, out var found) || found.Version != expected.Version || found == expected)
+        if (!digests.Known.TryGetValue(index, out var actual) || actual.Version != expected.Version || actual == expected)
         {
             return;
         }
 
-        var mismatch = new StateMismatch(index, found.Hash, expected.Hash);
+        var mismatch = new StateMismatch(index, actual.Hash, expected.Hash);
         if (Interlocked.CompareExchange(ref reason, mismatch.Describe(), string.Empty).Length > 0)
         {
             return;

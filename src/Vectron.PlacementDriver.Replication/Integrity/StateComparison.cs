@@ -20,7 +20,7 @@ internal sealed class StateComparison(
 {
     private long lastIndex;
     private (long Index, int Nodes) lastCompared;
-    private long lastUndecided;
+    private long lastUndecidedIndex;
 
     /// <summary>Runs until the node stops, and compares states at regular intervals while it is the leader.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -47,19 +47,19 @@ internal sealed class StateComparison(
     {
         var current = placement.Current;
         var isIdle = current.AppliedIndex == Interlocked.Exchange(ref lastIndex, current.AppliedIndex);
-        var wanted = isIdle ? current.AppliedIndex : 0;
-        if (wanted > 0)
+        var wantedIndex = isIdle ? current.AppliedIndex : 0;
+        if (wantedIndex > 0)
         {
             await digests.HashAsync(current).WaitAsync(cancellationToken);
         }
 
-        var request = new CompareStateRequest { WantedIndex = wanted };
+        var request = new CompareStateRequest { WantedIndex = wantedIndex };
         var peers = node.Engine.Members.Where(member => member.IsRemote).ToImmutableArray();
         var answers = await Task.WhenAll(peers.Select(peer => AskAsync(peer, request, cancellationToken)));
-        var found = answers.SelectMany(answer => answer)
+        var hashes = answers.SelectMany(answer => answer)
             .Concat(digests.Known.Select(own => (NodeId: nodeId, Index: own.Key, Hash: own.Value)))
             .ToLookup(digest => (digest.Index, digest.Hash.Version));
-        foreach (var digest in found.Where(group => group.Count() > 1).OrderBy(group => group.Key))
+        foreach (var digest in hashes.Where(group => group.Count() > 1).OrderBy(group => group.Key))
         {
             await ResolveAsync(digest.Key.Index, [.. digest.Select(each => (each.NodeId, each.Hash))], peers, cancellationToken);
         }
@@ -86,52 +86,52 @@ internal sealed class StateComparison(
     }
 
     private async Task ResolveAsync(
-        long index, ImmutableArray<(ulong NodeId, StateHash Hash)> found, ImmutableArray<PeerMember> peers, CancellationToken cancellationToken)
+        long index, ImmutableArray<(ulong NodeId, StateHash Hash)> hashes, ImmutableArray<PeerMember> peers, CancellationToken cancellationToken)
     {
-        var groups = found.GroupBy(each => each.Hash).OrderByDescending(group => group.Count()).ToList();
+        var groups = hashes.GroupBy(each => each.Hash).OrderByDescending(group => group.Count()).ToList();
         if (groups.Count == 1)
         {
-            NoteEqual(index, found.Length);
+            RecordMatch(index, hashes.Length);
             return;
         }
 
         if (groups[0].Count() * 2 <= peers.Length + 1)
         {
-            if (Interlocked.Exchange(ref lastUndecided, index) != index)
+            if (Interlocked.Exchange(ref lastUndecidedIndex, index) != index)
             {
-                IntegrityLog.Undecided(logger, index, string.Join(", ", found.Select(each => $"node {each.NodeId} {each.Hash.Hash}")));
+                IntegrityLog.Undecided(logger, index, string.Join(", ", hashes.Select(each => $"node {each.NodeId} {each.Hash.Hash}")));
             }
 
             return;
         }
 
         var expected = groups[0].Key;
-        foreach (var (differing, hash) in found.Where(each => each.Hash != expected))
+        foreach (var (differingNodeId, hash) in hashes.Where(each => each.Hash != expected))
         {
-            IntegrityLog.Differs(logger, differing, index, hash.Hash, expected.Hash);
-            ReplicationMetrics.StatesDiffering.Add(1, new KeyValuePair<string, object?>("node", differing));
-            await TellAsync(differing, index, expected, peers, cancellationToken);
+            IntegrityLog.Differs(logger, differingNodeId, index, hash.Hash, expected.Hash);
+            ReplicationMetrics.StatesDiffering.Add(1, new KeyValuePair<string, object?>("node", differingNodeId));
+            await TellAsync(differingNodeId, index, expected, peers, cancellationToken);
         }
     }
 
     private async Task TellAsync(
-        ulong differing, long index, StateHash expected, ImmutableArray<PeerMember> peers, CancellationToken cancellationToken)
+        ulong differingNodeId, long index, StateHash expected, ImmutableArray<PeerMember> peers, CancellationToken cancellationToken)
     {
-        if (differing == nodeId)
+        if (differingNodeId == nodeId)
         {
             await quarantine.CheckAsync(index, expected);
             return;
         }
 
         var verdict = DigestFields.ToVerdict(index, expected);
-        foreach (var peer in peers.Where(peer => peer.Identity.NodeId == differing))
+        foreach (var peer in peers.Where(peer => peer.Identity.NodeId == differingNodeId))
         {
             _ = await AskAsync(peer, verdict, cancellationToken);
         }
     }
 
     // A node that had not applied the entry yet is counted at the next comparison.
-    private void NoteEqual(long index, int nodes)
+    private void RecordMatch(long index, int nodes)
     {
         if ((index, nodes).CompareTo(lastCompared) > 0)
         {

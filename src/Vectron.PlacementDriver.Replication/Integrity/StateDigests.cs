@@ -14,7 +14,7 @@ internal sealed class StateDigests
     /// <summary>Length of a period of the cluster's clock, milliseconds.</summary>
     public const long PeriodMs = 20_000;
 
-    private const int Kept = 8;
+    private const int MaxHashes = 8;
 
     private readonly Lock sync = new();
     private ImmutableSortedDictionary<long, StateHash> known = ImmutableSortedDictionary<long, StateHash>.Empty;
@@ -64,7 +64,7 @@ internal sealed class StateDigests
         lock (sync)
         {
             known = known.SetItem(snapshot.AppliedIndex, hash);
-            while (known.Count > Kept)
+            while (known.Count > MaxHashes)
             {
                 known = known.Remove(known.Keys.First());
             }

@@ -57,13 +57,13 @@ internal sealed class FirstStart(
             }
 
             problem = string.Join("; ", waiting.Select(answer => answer.Problem));
-            if (lastLogged == long.MinValue || time.GetElapsedTime(lastLogged) >= options.Timings.WaitingNotice)
+            if (lastLogged == long.MinValue || time.GetElapsedTime(lastLogged) >= options.Timings.WaitingLogInterval)
             {
                 lastLogged = time.GetTimestamp();
                 TransportLog.FirstStartWaits(logger, local.InitialMembers, problem);
             }
 
-            await Task.Delay(options.Timings.HelloPause, time, cancellationToken);
+            await Task.Delay(options.Timings.HelloRetryDelay, time, cancellationToken);
         }
     }
 
@@ -97,7 +97,7 @@ internal sealed class FirstStart(
         var self = local.Identity;
         if (!answer.KnownIncarnations.TryGetValue(self.NodeId, out var known))
         {
-            return $"{name} belongs to a cluster of nodes {Ids(answer)}, without this one";
+            return $"{name} belongs to a cluster that does not include this node (members: {FormatMemberIds(answer)})";
         }
 
         if (known == self.Incarnation.ToString("N"))
@@ -105,15 +105,15 @@ internal sealed class FirstStart(
             // A member that knows this node must also agree on the other members. Otherwise two different initial lists
             // could each form a majority.
             return local.InitialIds.SetEquals(answer.KnownIncarnations.Keys) ? null
-                : $"{name} belongs to a cluster of nodes {Ids(answer)}, but this node's -initial-members names {string.Join(", ", local.InitialIds)}";
+                : $"{name} belongs to a cluster with the members {FormatMemberIds(answer)}, but this node's -initial-members lists {string.Join(", ", local.InitialIds)}";
         }
 
         return $"{name} knows this node as {known}, but this data directory is new and has incarnation {self.Incarnation:N}" +
-              $"{(local.Neighbours.Length > 0 ? $". It lies next to the directory of {local.Neighbours}: check whether volumes were swapped" : "")}. Restore the " +
+              $"{(local.Neighbours.Length > 0 ? $". It is next to {local.Neighbours}: check whether volumes were swapped" : "")}. Restore the " +
               $"old directory, or readmit node {self.NodeId} with incarnation {self.Incarnation:N}";
     }
 
-    private static string Ids(HelloResponse answer) => string.Join(", ", answer.KnownIncarnations.Keys.Order());
+    private static string FormatMemberIds(HelloResponse answer) => string.Join(", ", answer.KnownIncarnations.Keys.Order());
 
     private static string? FindDifference(string name, NodeIdentity other, LocalPeer local)
     {

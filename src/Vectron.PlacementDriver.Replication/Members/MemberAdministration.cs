@@ -51,29 +51,29 @@ public sealed class MemberAdministration
             return NotLeader;
         }
 
-        if (Current.Find(nodeId) is { } present)
+        if (Current.Find(nodeId) is { } existing)
         {
-            return present.Address.Equals(address)
-                ? new(MemberChangeOutcome.Done, $"{present} is a member already; if it lost its data directory, readmit it")
-                : Refuse($"{present} is a member under another address: remove it first");
+            return existing.Address.Equals(address)
+                ? new(MemberChangeOutcome.Done, $"{existing} is already a member; if it lost its data directory, readmit it")
+                : Refuse($"{existing} is a member under another address: remove it first");
         }
 
-        var (found, obstacle) = await AskAsync(nodeId, address, cancellationToken);
-        obstacle ??= FindObstacle(nodeId, address, found);
+        var (identity, obstacle) = await AskAsync(nodeId, address, cancellationToken);
+        obstacle ??= FindObstacle(nodeId, address, identity);
         if (obstacle is not null)
         {
             return obstacle;
         }
 
-        var member = new PeerIdentity(nodeId, Guid.ParseExact(found!.Incarnation, "N"), address);
+        var member = new PeerIdentity(nodeId, Guid.ParseExact(identity!.Incarnation, "N"), address);
         if (await node.ProveLeadershipAsync(witness: default, cancellationToken) is null)
         {
             return NotLeader;
         }
 
-        if (FindSizeProblem(Current.Count) is { } fault)
+        if (FindSizeProblem(Current.Count) is { } problem)
         {
-            return Refuse(fault);
+            return Refuse(problem);
         }
 
         return dryRun
@@ -99,7 +99,7 @@ public sealed class MemberAdministration
 
         if (member.MemberId == node.Local.Identity.MemberId)
         {
-            return Refuse($"node {nodeId} leads: transfer the leadership first");
+            return Refuse($"node {nodeId} is the leader: transfer leadership first");
         }
 
         var remaining = (await survey.AskAllAsync(cancellationToken)).Where(report => report.NodeId != nodeId).ToArray();
@@ -112,7 +112,7 @@ public sealed class MemberAdministration
         }
 
         return dryRun
-            ? new(MemberChangeOutcome.Done, $"{member} would no longer be a member; {serving} of the {remaining.Length} others serve")
+            ? new(MemberChangeOutcome.Done, $"{member} would no longer be a member; {serving} of the {remaining.Length} other members are serving")
             : Describe(await node.Membership.RemoveAsync(nodeId, cancellationToken), member, isMember: false, "is no longer a member: stop it");
     }
 
@@ -143,8 +143,8 @@ public sealed class MemberAdministration
         }
 
         var member = new PeerIdentity(nodeId, incarnation, address);
-        var (found, obstacle) = await AskAsync(nodeId, address, cancellationToken);
-        obstacle ??= FindObstacle(member, found);
+        var (identity, obstacle) = await AskAsync(nodeId, address, cancellationToken);
+        obstacle ??= FindObstacle(member, identity);
         if (obstacle is not null)
         {
             return obstacle;
@@ -161,7 +161,7 @@ public sealed class MemberAdministration
     // Nodes at feature level 1 refuse to start with five initial members.
     private string? FindSizeProblem(int count) => count switch
     {
-        >= MembershipChanges.LargestSize => $"there are {count} members: a cluster has at most five, and one more while a node is replaced",
+        >= MembershipChanges.MaxClusterSize => $"there are {count} members: a cluster may have at most five, plus one while a node is being replaced",
         > 3 when featureLevel() < FeatureLevels.FiveNodes =>
             $"there are {count} members, and feature level {featureLevel()} allows no more: upgrade every node first",
         _ => null,
@@ -191,30 +191,30 @@ public sealed class MemberAdministration
             cancellationToken.ThrowIfCancellationRequested();
             return (null, new MemberChangeResult(
                 MemberChangeOutcome.Unreachable,
-                UnsentCall.FindMisconfiguration(failure) is { } mistake
-                    ? $"node {nodeId} at {address} cannot be reached: {mistake}"
+                UnsentCall.FindMisconfiguration(failure) is { } misconfiguration
+                    ? $"node {nodeId} at {address} cannot be reached: {misconfiguration}"
                     : $"nothing answers at {address} ({failure.StatusCode}): start node {nodeId} there, then retry"));
         }
     }
 
-    private MemberChangeResult? FindObstacle(ulong nodeId, PeerAddress address, NodeIdentity? found) =>
-        found is null || found.NodeId != nodeId || found.ClusterNumber != node.Local.ClusterNumber
-            ? Refuse($"the node at {address} is node {found?.NodeId} of cluster {found?.ClusterNumber}: correct -node-id or -cluster-id")
-        : !found.Empty && found.ClusterUid != node.Local.ClusterUid
+    private MemberChangeResult? FindObstacle(ulong nodeId, PeerAddress address, NodeIdentity? identity) =>
+        identity is null || identity.NodeId != nodeId || identity.ClusterNumber != node.Local.ClusterNumber
+            ? Refuse($"the node at {address} is node {identity?.NodeId} of cluster {identity?.ClusterNumber}: correct -node-id or -cluster-id")
+        : !identity.Empty && identity.ClusterUid != node.Local.ClusterUid
             ? Refuse($"node {nodeId} at {address} holds the data of another cluster: give it an empty -data-dir")
-        : PeerHello.FindFeatureLevelProblem(found, featureLevel()) is { } fault ? Refuse(fault)
-        : !Guid.TryParseExact(found.Incarnation, "N", out _) ? Refuse($"node {nodeId} at {address} has no incarnation")
+        : PeerHello.FindFeatureLevelProblem(identity, featureLevel()) is { } problem ? Refuse(problem)
+        : !Guid.TryParseExact(identity.Incarnation, "N", out _) ? Refuse($"node {nodeId} at {address} has no incarnation")
         : null;
 
-    private MemberChangeResult? FindObstacle(PeerIdentity member, NodeIdentity? found)
+    private MemberChangeResult? FindObstacle(PeerIdentity member, NodeIdentity? identity)
     {
         var local = node.Local;
-        return found is null || found.NodeId != member.NodeId || found.ClusterNumber != local.ClusterNumber
-            || (found.ClusterUid.Length > 0 && found.ClusterUid != local.ClusterUid)
+        return identity is null || identity.NodeId != member.NodeId || identity.ClusterNumber != local.ClusterNumber
+            || (identity.ClusterUid.Length > 0 && identity.ClusterUid != local.ClusterUid)
                 ? Refuse($"the node at {member.Address} is not node {member.NodeId} of this cluster: correct its settings")
-            : found.Incarnation != member.Incarnation.ToString("N")
-                ? Refuse($"node {member.NodeId} at {member.Address} runs with incarnation {found.Incarnation}: readmit that incarnation if it is the right one")
-            : PeerHello.FindFeatureLevelProblem(found, featureLevel()) is { } fault ? Refuse(fault)
+            : identity.Incarnation != member.Incarnation.ToString("N")
+                ? Refuse($"node {member.NodeId} at {member.Address} runs with incarnation {identity.Incarnation}: readmit that incarnation if it is the right one")
+            : PeerHello.FindFeatureLevelProblem(identity, featureLevel()) is { } problem ? Refuse(problem)
             : null;
     }
 }

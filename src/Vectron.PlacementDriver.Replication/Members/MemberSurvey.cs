@@ -25,18 +25,18 @@ internal sealed class MemberSurvey(RaftNode node, StatusReporter status, Replica
     /// <summary>This node's own answer.</summary>
     public DescribeResponse Describe()
     {
-        var own = status.Describe();
+        var localStatus = status.Describe();
         return new DescribeResponse
         {
             Version = options.Version,
-            Role = own.Role.ToString(),
-            Term = own.Term,
-            LeaderNodeId = own.LeaderNodeId,
-            LastIndex = own.LastIndex,
-            CommitIndex = own.CommitIndex,
-            AppliedIndex = own.AppliedIndex,
+            Role = localStatus.Role.ToString(),
+            Term = localStatus.Term,
+            LeaderNodeId = localStatus.LeaderNodeId,
+            LastIndex = localStatus.LastIndex,
+            CommitIndex = localStatus.CommitIndex,
+            AppliedIndex = localStatus.AppliedIndex,
             SnapshotIndex = node.SnapshotIndex,
-            WaitingFor = own.WaitingFor,
+            WaitingFor = localStatus.WaitingFor,
             UnixMs = time.GetUtcNow().ToUnixTimeMilliseconds(),
             DiskFreeBytes = disk.AvailableFreeSpace,
             DiskTotalBytes = disk.TotalSize,
@@ -52,7 +52,7 @@ internal sealed class MemberSurvey(RaftNode node, StatusReporter status, Replica
         var report = new MemberReport(member.NodeId, member.Address.ToString(), member.Incarnation.ToString("N"));
         if (member.MemberId == node.Local.Identity.MemberId)
         {
-            return Read(report, Describe(), time.GetUtcNow(), TimeSpan.Zero);
+            return WithAnswer(report, Describe(), time.GetUtcNow(), TimeSpan.Zero);
         }
 
         if (node.Engine.Members.FirstOrDefault(known => known.Identity == member)?.Channel is not { } channel)
@@ -62,10 +62,10 @@ internal sealed class MemberSurvey(RaftNode node, StatusReporter status, Replica
 
         try
         {
-            var sent = time.GetTimestamp();
+            var sentAt = time.GetTimestamp();
             var answer = await channel.DescribeAsync(AnswerTimeout, cancellationToken);
-            var roundTrip = time.GetElapsedTime(sent);
-            return Read(report, answer, time.GetUtcNow() - (roundTrip / 2), roundTrip);
+            var roundTrip = time.GetElapsedTime(sentAt);
+            return WithAnswer(report, answer, time.GetUtcNow() - (roundTrip / 2), roundTrip);
         }
         catch (RpcException failure)
         {
@@ -85,7 +85,7 @@ internal sealed class MemberSurvey(RaftNode node, StatusReporter status, Replica
         : CallGuard.IsDirectoryMismatch(failure) ? MemberProblem.OtherDirectory
         : MemberProblem.Silent;
 
-    private static MemberReport Read(MemberReport report, DescribeResponse answer, DateTimeOffset at, TimeSpan roundTrip) =>
+    private static MemberReport WithAnswer(MemberReport report, DescribeResponse answer, DateTimeOffset answeredAt, TimeSpan roundTrip) =>
         report with
         {
             Version = answer.Version,
@@ -99,7 +99,7 @@ internal sealed class MemberSurvey(RaftNode node, StatusReporter status, Replica
                 answer.AppliedIndex,
                 answer.WaitingFor),
             SnapshotIndex = answer.SnapshotIndex,
-            ClockOffset = TimeSpan.FromMilliseconds(answer.UnixMs - at.ToUnixTimeMilliseconds()),
+            ClockOffset = TimeSpan.FromMilliseconds(answer.UnixMs - answeredAt.ToUnixTimeMilliseconds()),
             RoundTrip = roundTrip,
             DiskFreeBytes = answer.DiskFreeBytes,
             DiskTotalBytes = answer.DiskTotalBytes,

@@ -16,13 +16,13 @@ internal sealed class MembershipChanges(
     RaftEngine engine, LocalPeer local, MemberList members, PeerHello hello, ILogger logger) : IDisposable
 {
     /// <summary>The maximum number of members: five, plus one while a node is being replaced.</summary>
-    public const int LargestSize = 6;
+    public const int MaxClusterSize = 6;
 
     // A snapshot transfer needs many rounds, because each round waits only briefly. For an unreachable member, the
     // rounds fail fast.
     private const int CatchUpRounds = 1000;
 
-    private readonly SemaphoreSlim changing = new(1);
+    private readonly SemaphoreSlim changeLock = new(1);
 
     /// <summary>Whether <see cref="PublishListAsync"/> has anything to write.</summary>
     public bool IsListDue => members.Current.Version == 0 || local.FormerAddress is not null;
@@ -37,12 +37,12 @@ internal sealed class MembershipChanges(
         {
             var leadership = await engine.WaitForLeadershipAsync(cancellationToken);
             using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, leadership);
-            await changing.WaitAsync(linked.Token);
+            await changeLock.WaitAsync(linked.Token);
             try
             {
                 // Commit an empty entry, so that any list from an earlier leader is applied first.
                 await CommitEmptyEntryAsync(linked.Token);
-                if (IsListDue && !await IsReachedAtFormerAddressAsync(linked.Token))
+                if (IsListDue && !await AnswersAtFormerAddressAsync(linked.Token))
                 {
                     var list = new MemberConfiguration(members.Current.Sorted.Select(
                         member => member.MemberId == local.Identity.MemberId ? local.Identity : member));
@@ -51,7 +51,7 @@ internal sealed class MembershipChanges(
             }
             finally
             {
-                _ = changing.Release();
+                _ = changeLock.Release();
             }
         }
         catch (Exception e) when (IsLossOfLeadership(e))
@@ -89,7 +89,7 @@ internal sealed class MembershipChanges(
         cancellationToken);
 
     /// <inheritdoc />
-    public void Dispose() => changing.Dispose();
+    public void Dispose() => changeLock.Dispose();
 
     private static bool IsLossOfLeadership(Exception e) =>
         e is NotLeaderException or OperationCanceledException or StaleTermException or ObjectDisposedException
@@ -97,7 +97,7 @@ internal sealed class MembershipChanges(
 
     private async Task<MemberChangeOutcome> ChangeAsync(Func<Task<MemberChangeOutcome>> change, CancellationToken cancellationToken)
     {
-        await changing.WaitAsync(cancellationToken);
+        await changeLock.WaitAsync(cancellationToken);
         try
         {
             // Commit an empty entry, so that any list from an earlier leader or an interrupted change is applied first.
@@ -113,13 +113,13 @@ internal sealed class MembershipChanges(
         }
         finally
         {
-            _ = changing.Release();
+            _ = changeLock.Release();
         }
     }
 
     // If this node still answers at its former address, it has not moved. The configured address is then wrong, and
     // must not be sent to the other nodes.
-    private async Task<bool> IsReachedAtFormerAddressAsync(CancellationToken cancellationToken)
+    private async Task<bool> AnswersAtFormerAddressAsync(CancellationToken cancellationToken)
     {
         if (local.FormerAddress is not { } former)
         {
@@ -128,15 +128,15 @@ internal sealed class MembershipChanges(
 
         try
         {
-            var own = local.Identity;
-            var answer = await hello.AskAsync(own.NodeId, former, isEmpty: false, cancellationToken);
-            var isHere = answer.Receiver?.Incarnation == own.Incarnation.ToString("N");
-            if (isHere)
+            var self = local.Identity;
+            var answer = await hello.AskAsync(self.NodeId, former, isEmpty: false, cancellationToken);
+            var isThisNode = answer.Receiver?.Incarnation == self.Incarnation.ToString("N");
+            if (isThisNode)
             {
-                ConsensusLog.NotMoved(logger, own.NodeId, former, own.Address);
+                ConsensusLog.NotMoved(logger, self.NodeId, former, self.Address);
             }
 
-            return isHere;
+            return isThisNode;
         }
         catch (RpcException)
         {
@@ -150,12 +150,12 @@ internal sealed class MembershipChanges(
     private async Task<MemberChangeOutcome> AddCoreAsync(PeerIdentity member, CancellationToken cancellationToken)
     {
         var current = members.Current;
-        if (current.Find(member.NodeId) is { } present)
+        if (current.Find(member.NodeId) is { } existing)
         {
-            return present.Incarnation == member.Incarnation ? MemberChangeOutcome.Done : MemberChangeOutcome.Refused;
+            return existing.Incarnation == member.Incarnation ? MemberChangeOutcome.Done : MemberChangeOutcome.Refused;
         }
 
-        if (current.Count >= LargestSize)
+        if (current.Count >= MaxClusterSize)
         {
             return MemberChangeOutcome.Refused;
         }

@@ -14,8 +14,8 @@ internal sealed class PeerHello(LocalPeer local, RaftTimings timings, TimeProvid
         var supported = Math.Max(FeatureLevels.First, (int)node.MaxFeatureLevel);
         return supported >= featureLevel
             ? null
-            : $"node {node.NodeId} (version {node.Version}) supports feature levels up to {supported}, and the cluster is at {featureLevel}: " +
-              "start it with the version of the other nodes and without -max-feature-level";
+            : $"node {node.NodeId} (version {node.Version}) supports feature levels up to {supported}, but the cluster is at level {featureLevel}: " +
+              "run the same version as the other nodes, without -max-feature-level";
     }
 
     /// <summary>Asks one node.</summary>
@@ -54,7 +54,7 @@ internal sealed class PeerHello(LocalPeer local, RaftTimings timings, TimeProvid
             }
             catch (RpcException) when (time.GetElapsedTime(began) < timings.HelloRetryTime)
             {
-                await Task.Delay(timings.HelloPause, time, cancellationToken);
+                await Task.Delay(timings.HelloRetryDelay, time, cancellationToken);
             }
         }
     }

@@ -16,13 +16,13 @@ internal sealed class RemovalCheck(RaftEngine cluster, LocalPeer local, PeerHell
     /// <summary>Checks periodically until the node stops, because a removed node may be added again.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        using var timer = new PeriodicTimer(timings.WaitingNotice, time);
+        using var timer = new PeriodicTimer(timings.WaitingLogInterval, time);
         while (await timer.WaitForNextTickAsync(cancellationToken))
         {
             var current = local.Members;
             if (local.IsAdmitted && cluster.Leader is null && await IsExcludedAsync(current, cancellationToken))
             {
-                cluster.NoticeRemoval(current.Version);
+                cluster.RecordRemoval(current.Version);
             }
         }
     }
@@ -34,7 +34,7 @@ internal sealed class RemovalCheck(RaftEngine cluster, LocalPeer local, PeerHell
             try
             {
                 var answer = await hello.AskAsync(member.NodeId, member.Address, isEmpty: false, cancellationToken);
-                if (BelongsToThisCluster(answer) && answer.MembersVersion > members.Version && !Knows(answer))
+                if (BelongsToThisCluster(answer) && answer.MembersVersion > members.Version && !ListsThisNode(answer))
                 {
                     return true;
                 }
@@ -50,7 +50,7 @@ internal sealed class RemovalCheck(RaftEngine cluster, LocalPeer local, PeerHell
 
     private bool BelongsToThisCluster(HelloResponse answer) => answer.Receiver?.ClusterNumber == local.ClusterNumber;
 
-    private bool Knows(HelloResponse answer) =>
+    private bool ListsThisNode(HelloResponse answer) =>
         answer.KnownIncarnations.TryGetValue(local.Identity.NodeId, out var incarnation)
         && incarnation == local.Identity.Incarnation.ToString("N");
 }

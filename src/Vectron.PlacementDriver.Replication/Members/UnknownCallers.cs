@@ -11,13 +11,13 @@ namespace Vectron.PlacementDriver.Replication.Members;
 /// </summary>
 internal sealed class UnknownCallers(LocalPeer local, TimeProvider time, ILogger logger)
 {
-    private const int MaxKnown = 100;
+    private const int MaxReported = 100;
 
     private static readonly TimeSpan Window = TimeSpan.FromMinutes(1);
 
     private readonly Lock sync = new();
     private readonly HashSet<string> reported = new(StringComparer.Ordinal);
-    private long windowBegan = time.GetTimestamp();
+    private long windowStart = time.GetTimestamp();
 
     /// <summary>Checks the sender of a Hello request.</summary>
     /// <param name="caller">The identity that the caller claims.</param>
@@ -48,13 +48,13 @@ internal sealed class UnknownCallers(LocalPeer local, TimeProvider time, ILogger
     {
         lock (sync)
         {
-            if (time.GetElapsedTime(windowBegan) >= Window)
+            if (time.GetElapsedTime(windowStart) >= Window)
             {
-                windowBegan = time.GetTimestamp();
+                windowStart = time.GetTimestamp();
                 reported.Clear();
             }
 
-            return reported.Count < MaxKnown && reported.Add(incarnation);
+            return reported.Count < MaxReported && reported.Add(incarnation);
         }
     }
 }

@@ -65,15 +65,15 @@ public static class OfflineDirectory
 
     private static string FindNodeDirectory(string path)
     {
-        var full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
-        if (File.Exists(Path.Combine(full, IdentityName)))
+        var fullPath = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+        if (File.Exists(Path.Combine(fullPath, IdentityName)))
         {
-            return full;
+            return fullPath;
         }
 
-        string[] nodes = Directory.Exists(full)
-            ? [.. Directory.GetDirectories(full, "node-*").Where(one => File.Exists(Path.Combine(one, IdentityName)))]
-            : throw new DataDirectoryException($"{path} {(File.Exists(full) ? "is not a directory" : "does not exist")}");
+        string[] nodes = Directory.Exists(fullPath)
+            ? [.. Directory.GetDirectories(fullPath, "node-*").Where(folder => File.Exists(Path.Combine(folder, IdentityName)))]
+            : throw new DataDirectoryException($"{path} {(File.Exists(fullPath) ? "is not a directory" : "does not exist")}");
         return nodes switch
         {
             [var only] => only,
@@ -109,7 +109,7 @@ public static class OfflineDirectory
         var oldest = snapshots.Current?.Index ?? 0;
         if (index < oldest)
         {
-            throw new DataDirectoryException($"the state at index {index} is no longer available: the oldest one is at index {oldest}");
+            throw new DataDirectoryException($"the state at index {index} is no longer available: the oldest state is at index {oldest}");
         }
 
         var placement = new BoundedPlacement(index ?? long.MaxValue, seen);
@@ -119,18 +119,18 @@ public static class OfflineDirectory
         await using var logScope = log;
         await log.InitializeAsync(cancellationToken);
         var (committed, last) = (log.LastCommittedEntryIndex, log.LastEntryIndex);
-        var reachable = withUncommitted ? last : committed;
-        if (index > reachable)
+        var lastAvailable = withUncommitted ? last : committed;
+        if (index > lastAvailable)
         {
-            throw new DataDirectoryException($"index {index} does not exist yet: the last one is {reachable}");
+            throw new DataDirectoryException($"index {index} does not exist yet: the last index is {lastAvailable}");
         }
 
-        if (reachable > committed)
+        if (lastAvailable > committed)
         {
-            _ = await log.CommitAsync(reachable, cancellationToken);
+            _ = await log.CommitAsync(lastAvailable, cancellationToken);
         }
 
-        await log.WaitForApplyAsync(reachable, cancellationToken);
+        await log.WaitForApplyAsync(lastAvailable, cancellationToken);
         return new OfflineState(
             identity.NodeId, identity.ClusterNumber, directory.LearnedClusterUid ?? "", oldest, committed, last,
             placement.Current);

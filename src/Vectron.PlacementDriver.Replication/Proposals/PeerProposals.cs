@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Replication.Proposals;
 
 /// <summary>
 /// Handles a follower's batch on the leader. The batch is either appended here or refused. It is never forwarded again,
-/// because two nodes that each take the other for the leader would pass it back and forth.
+/// because two nodes that each believe the other is the leader would pass it back and forth.
 /// </summary>
 internal sealed class PeerProposals(LeaderCommit commit)
 {

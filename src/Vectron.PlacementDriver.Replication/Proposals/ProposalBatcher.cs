@@ -47,7 +47,7 @@ internal sealed partial class ProposalBatcher(
     /// <param name="time">The clock.</param>
     public static bool IsOverdue(long began, DateTime deadline, TimeProvider time) =>
         time.GetElapsedTime(began) is var waited && (waited > LeaderWait
-            || (deadline - time.GetUtcNow().UtcDateTime is var left && left < ResponseMargin && left <= waited));
+            || (deadline - time.GetUtcNow().UtcDateTime is var remaining && remaining < ResponseMargin && remaining <= waited));
 
     public void Start() => loop = Task.Run(() => RunAsync(stopping.Token));
 
@@ -109,16 +109,16 @@ internal sealed partial class ProposalBatcher(
 
     // Waits for a task, and meanwhile refuses proposals that have waited too long for a leader. The token must also
     // cancel the awaited task.
-    private async Task WaitForAsync(Task turn, CancellationToken cancellationToken)
+    private async Task WaitForAsync(Task task, CancellationToken cancellationToken)
     {
-        while (!turn.IsCompleted)
+        while (!task.IsCompleted)
         {
-            await Task.WhenAny(turn, Task.Delay(RetryDelay, time, cancellationToken));
+            await Task.WhenAny(task, Task.Delay(RetryDelay, time, cancellationToken));
             var hasNoLeader = !route.IsLeaderKnown;
-            Refuse(queue.TakeHeads(pending => hasNoLeader && IsOverdue(pending.EnqueuedAt, pending.Deadline, time)), route.WhyUnavailable);
+            Refuse(queue.TakeHeads(pending => hasNoLeader && IsOverdue(pending.EnqueuedAt, pending.Deadline, time)), route.UnavailableReason);
         }
 
-        await turn;
+        await task;
     }
 
     private async Task SendAsync(List<PendingProposal> batch, CancellationToken cancellationToken)
@@ -181,18 +181,18 @@ internal sealed partial class ProposalBatcher(
     private void RefuseOverdue(List<PendingProposal> batch)
     {
         var overdue = batch.FindAll(pending => IsOverdue(pending.EnqueuedAt, pending.Deadline, time));
-        Refuse(overdue, route.WhyUnavailable);
+        Refuse(overdue, route.UnavailableReason);
         batch.RemoveAll(pending => pending.IsCompleted);
     }
 
-    private static void Refuse(List<PendingProposal> batch, string why)
+    private static void Refuse(List<PendingProposal> batch, string reason)
     {
         ReplicationMetrics.Proposals.Add(batch.Count, ReplicationMetrics.Tag("result", "refused"));
-        batch.ForEach(pending => pending.Fail(new ReplicaException(ReplicaFailure.Unavailable, why)));
+        batch.ForEach(pending => pending.Fail(new ReplicaException(ReplicaFailure.Unavailable, reason)));
     }
 
     [LoggerMessage(2301, LogLevel.Warning,
-        "The outcome of {Count} proposals, the first {ProposalId}, is unknown: leadership changed before their commit was confirmed")]
+        "The outcome of {Count} proposals (starting with {ProposalId}) is unknown: leadership changed before their commit was confirmed")]
     private static partial void LogOutcomeUnknown(ILogger logger, int count, Guid proposalId);
 
     [LoggerMessage(2303, LogLevel.Error, "A batch of {Count} proposals failed unexpectedly; its outcome is unknown")]

@@ -38,11 +38,11 @@ internal sealed class ProposalForwarder(IConsensus node, LeaderWatch leaders, Fu
             await node.WaitForApplyAsync(response.Index, cancellationToken);
             return (SendResult.Applied, new PendingBatch.Stamp(response.Index, outcomes));
         }
-        catch (RpcException refused) when (NothingWasAppended(refused))
+        catch (RpcException refusal) when (NothingWasAppended(refusal))
         {
             return (SendResult.NotAppended, null);
         }
-        catch (Exception lost) when (lost is RpcException or OperationCanceledException or NodeBrokenException)
+        catch (Exception failure) when (failure is RpcException or OperationCanceledException or NodeBrokenException)
         {
             // This includes a node that stops before it has applied the committed entry.
             return (SendResult.Unknown, null);
@@ -50,7 +50,7 @@ internal sealed class ProposalForwarder(IConsensus node, LeaderWatch leaders, Fu
     }
 
     /// <summary>Whether the leader refused the batch, or the call never left this node.</summary>
-    private static bool NothingWasAppended(RpcException refused) =>
-        refused.StatusCode == StatusCode.FailedPrecondition
-        || UnsentCall.Is(refused);
+    private static bool NothingWasAppended(RpcException refusal) =>
+        refusal.StatusCode == StatusCode.FailedPrecondition
+        || UnsentCall.Is(refusal);
 }

@@ -16,7 +16,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
 
     private readonly int bulkCapacity = Math.Max(1, capacity / 2);
     private long waitingBytes;
-    private int urgent;
+    private int urgentCount;
     private TaskCompletionSource urgentArrived = new();
 
     /// <summary>The most bytes that may wait, measured as in the log. A single proposal may be larger.</summary>
@@ -51,7 +51,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
         var pending = new PendingProposal(proposal, time.GetTimestamp(), cancellationToken) { Trace = trace, Deadline = deadline };
         var bytes = Interlocked.Add(ref waitingBytes, pending.Bytes);
         var fits = bytes <= ByteCapacity || bytes == pending.Bytes;
-        Interlocked.Add(ref urgent, pending.IsUrgent ? 1 : 0);
+        Interlocked.Add(ref urgentCount, pending.IsUrgent ? 1 : 0);
         if (fits && waiting.Writer.TryWrite(pending))
         {
             if (pending.IsUrgent)
@@ -62,7 +62,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
             return pending;
         }
 
-        Forget(pending);
+        SubtractFromTotals(pending);
         pending.Dispose();
         if (waiting.Reader.Completion.IsCompleted || closed)
         {
@@ -74,7 +74,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
             ReplicaFailure.Overloaded,
             fits
                 ? $"{capacity} writes are already waiting; try again later or raise -max-queue"
-                : $"writes of {ByteCapacity >> 20} MiB are already waiting; try again later");
+                : $"{ByteCapacity >> 20} MiB of writes are already waiting; try again later");
     }
 
     private volatile bool closed;
@@ -95,7 +95,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
     {
         var source = new TaskCompletionSource();
         Interlocked.Exchange(ref urgentArrived, source);
-        if (Volatile.Read(ref urgent) > 0)
+        if (Volatile.Read(ref urgentCount) > 0)
         {
             _ = source.TrySetResult();
         }
@@ -105,8 +105,8 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
 
     /// <summary>Takes proposals whose callers still wait, in order.</summary>
     /// <param name="most">The most proposals to take.</param>
-    /// <param name="mostBytes">The most bytes to take; the first proposal alone may exceed this.</param>
-    public List<PendingProposal> Take(int most, long mostBytes = long.MaxValue)
+    /// <param name="maxBytes">The most bytes to take; the first proposal alone may exceed this.</param>
+    public List<PendingProposal> Take(int most, long maxBytes = long.MaxValue)
     {
         var batch = new List<PendingProposal>(Math.Min(most, Count));
         var bytes = 0L;
@@ -115,7 +115,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
             if (!next.IsCompleted)
             {
                 bytes += next.Bytes;
-                if (bytes > mostBytes && batch.Count > 0)
+                if (bytes > maxBytes && batch.Count > 0)
                 {
                     break;
                 }
@@ -123,7 +123,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
                 batch.Add(next);
             }
 
-            Remove();
+            RemoveHead();
         }
 
         return batch;
@@ -143,23 +143,23 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
                 overdue.Add(head);
             }
 
-            Remove();
+            RemoveHead();
         }
 
         return overdue;
     }
 
-    private void Remove()
+    private void RemoveHead()
     {
         if (waiting.Reader.TryRead(out var head))
         {
-            Forget(head);
+            SubtractFromTotals(head);
         }
     }
 
-    private void Forget(PendingProposal pending)
+    private void SubtractFromTotals(PendingProposal pending)
     {
         Interlocked.Add(ref waitingBytes, -pending.Bytes);
-        Interlocked.Add(ref urgent, pending.IsUrgent ? -1 : 0);
+        Interlocked.Add(ref urgentCount, pending.IsUrgent ? -1 : 0);
     }
 }

@@ -13,7 +13,7 @@ internal sealed class ProposalRoute(
     IConsensus node, LeaderCommit commit, ProposalForwarder forwarder, Func<string> whyUnavailable)
 {
     /// <summary>The reason given to callers that time out waiting for a leader.</summary>
-    public string WhyUnavailable => whyUnavailable();
+    public string UnavailableReason => whyUnavailable();
 
     /// <summary>Whether this node leads, so that batches go to its own log.</summary>
     public bool IsLocal => node.IsLeader;

@@ -20,7 +20,7 @@ internal sealed class ReplicatedPlacement : IReplicatedState
     private readonly List<Action<PlacementSnapshot, StateChanges?>> observers = [];
     private volatile PlacementSnapshot current = PlacementSnapshot.Empty;
 
-    private Action<string>? identified;
+    private Action<string>? onIdentified;
     private bool isIdentityNotified;
 
     /// <summary>Creates an empty state.</summary>
@@ -34,7 +34,7 @@ internal sealed class ReplicatedPlacement : IReplicatedState
     {
         set
         {
-            identified = value;
+            onIdentified = value;
             NotifyIdentity();
         }
     }
@@ -67,7 +67,7 @@ internal sealed class ReplicatedPlacement : IReplicatedState
         Publish();
         NotifyIdentity();
         (entry.Context as PendingBatch)?.Offer(entry.Term, entry.Index, batch, outcomes);
-        Measure(began, outcomes);
+        RecordMetrics(began, outcomes);
     }
 
     /// <inheritdoc />
@@ -115,7 +115,7 @@ internal sealed class ReplicatedPlacement : IReplicatedState
         if (state.FeatureLevel > maxFeatureLevel)
         {
             throw new UnreadableStateException(
-                $"the cluster is at feature level {state.FeatureLevel} and this node was started with -max-feature-level {maxFeatureLevel}: "
+                $"the cluster is at feature level {state.FeatureLevel}, but this node was started with -max-feature-level {maxFeatureLevel}: "
                 + "start it without that flag, because a cluster never returns to a lower level")
             {
                 IsOfHigherLevel = true,
@@ -136,7 +136,7 @@ internal sealed class ReplicatedPlacement : IReplicatedState
         }
     }
 
-    private static void Measure(long began, ImmutableArray<CommandOutcome> outcomes)
+    private static void RecordMetrics(long began, ImmutableArray<CommandOutcome> outcomes)
     {
         ReplicationMetrics.ApplyTime.Record(Stopwatch.GetElapsedTime(began).TotalSeconds);
         var accepted = 0;
@@ -154,9 +154,9 @@ internal sealed class ReplicatedPlacement : IReplicatedState
 
     private void NotifyIdentity()
     {
-        if (!isIdentityNotified && identified is not null && current.Identity is { } identity)
+        if (!isIdentityNotified && onIdentified is not null && current.Identity is { } identity)
         {
-            identified(identity.Uid);
+            onIdentified(identity.Uid);
             isIdentityNotified = true;
         }
     }

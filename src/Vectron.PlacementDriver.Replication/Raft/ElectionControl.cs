@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// </summary>
 internal sealed class ElectionControl(RaftEngine cluster) : IDisposable
 {
-    private const int AtOnceMs = 1;
+    private const int ImmediateTimeoutMs = 1;
     private const int NoWaitMs = 0;
     private const int MaxTries = 10;
 
@@ -43,7 +43,7 @@ internal sealed class ElectionControl(RaftEngine cluster) : IDisposable
 
             // Leaving standby starts a timer with the field's current value. The field is then restored, so that the
             // election gets the full timeout.
-            using (Shorten(AtOnceMs))
+            using (ShortenTimeout(ImmediateTimeoutMs))
             {
                 return await cluster.EnableStandbyModeAsync(cancellationToken)
                     && await cluster.RevertToNormalModeAsync(cluster.Lifetime);
@@ -106,7 +106,7 @@ internal sealed class ElectionControl(RaftEngine cluster) : IDisposable
     /// Makes this node vote for any up-to-date candidate, even if it recently heard from a leader, until the result is
     /// disposed. A leader uses this after resigning. Call this method only while the node is excluded from elections.
     /// </summary>
-    public IDisposable VoteAtOnce() => Shorten(NoWaitMs);
+    public IDisposable VoteImmediately() => ShortenTimeout(NoWaitMs);
 
     /// <summary>
     /// Resets the time of the last leader contact if the leader itself asked for this election, so that this node can
@@ -116,7 +116,7 @@ internal sealed class ElectionControl(RaftEngine cluster) : IDisposable
     {
         if (request.AskedToStand && request.Term >= cluster.AuditTrail.Term)
         {
-            Timestamp.VolatileWrite(ref Timer<PeerMember>.LastSignOf(cluster), default);
+            Timestamp.VolatileWrite(ref Timer<PeerMember>.LastLeaderContactOf(cluster), default);
         }
     }
 
@@ -133,25 +133,25 @@ internal sealed class ElectionControl(RaftEngine cluster) : IDisposable
         }
     }
 
-    private Shortened Shorten(int milliseconds) => new(cluster, milliseconds);
+    private ShortenedTimeout ShortenTimeout(int milliseconds) => new(cluster, milliseconds);
 
-    private sealed class Shortened : IDisposable
+    private sealed class ShortenedTimeout : IDisposable
     {
         private readonly RaftEngine cluster;
-        private readonly int before;
+        private readonly int previousTimeout;
 
-        public Shortened(RaftEngine cluster, int milliseconds)
+        public ShortenedTimeout(RaftEngine cluster, int milliseconds)
         {
             this.cluster = cluster;
-            before = Interlocked.Exchange(ref Timer<PeerMember>.ElectionTimeoutOf(cluster), milliseconds);
+            previousTimeout = Interlocked.Exchange(ref Timer<PeerMember>.ElectionTimeoutOf(cluster), milliseconds);
         }
 
         // Two scopes may overlap and end in any order, so restore only DotNext's original timeout.
         public void Dispose()
         {
-            if (before > AtOnceMs)
+            if (previousTimeout > ImmediateTimeoutMs)
             {
-                _ = Interlocked.Exchange(ref Timer<PeerMember>.ElectionTimeoutOf(cluster), before);
+                _ = Interlocked.Exchange(ref Timer<PeerMember>.ElectionTimeoutOf(cluster), previousTimeout);
             }
         }
     }
@@ -165,6 +165,6 @@ internal sealed class ElectionControl(RaftEngine cluster) : IDisposable
 
         /// <summary>When a leader was last heard from.</summary>
         [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "lastUpdated")]
-        public static extern ref Timestamp LastSignOf(RaftCluster<TMember> cluster);
+        public static extern ref Timestamp LastLeaderContactOf(RaftCluster<TMember> cluster);
     }
 }

@@ -32,7 +32,7 @@ internal sealed class EntryWriter(IRaftEngine engine)
         {
             return ReplicationOutcome.NotLeader; // Thrown before the entry reached the log.
         }
-        catch (Exception e) when (e is NotLeaderException or OperationCanceledException || IsBreakdown(e))
+        catch (Exception e) when (e is NotLeaderException or OperationCanceledException || IsLogFailure(e))
         {
             return ReplicationOutcome.Unknown;
         }
@@ -43,6 +43,6 @@ internal sealed class EntryWriter(IRaftEngine engine)
     }
 
     /// <summary>Whether the log throws this exception after a flush or the state machine has failed.</summary>
-    public static bool IsBreakdown(Exception e) =>
+    public static bool IsLogFailure(Exception e) =>
         e is IntegrityException or PendingTaskInterruptedException or ObjectDisposedException or IOException;
 }

@@ -22,13 +22,13 @@ internal sealed class FollowerReplicator : IDisposable
     private readonly IRaftEngine engine;
     private readonly TimeProvider time;
     private readonly ILogger logger;
-    private readonly ITimer pace;
-    private readonly CancellationTokenSource ending;
-    private readonly CancellationToken ended;
-    private long lastSent;
+    private readonly ITimer paceTimer;
+    private readonly CancellationTokenSource stopSource;
+    private readonly CancellationToken stopToken;
+    private long lastSentAt;
     private (long Index, long At) committed;
     private long awaitedIndex;
-    private int wakes;
+    private int pendingWakeups;
     private bool isTimerSet;
 
     /// <summary>
@@ -41,9 +41,9 @@ internal sealed class FollowerReplicator : IDisposable
         this.engine = engine;
         this.time = time;
         this.logger = logger;
-        ending = CancellationTokenSource.CreateLinkedTokenSource(engine.Lifetime);
-        ended = ending.Token;
-        pace = time.CreateTimer(static feed => ((FollowerReplicator)feed!).OnTimer(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        stopSource = CancellationTokenSource.CreateLinkedTokenSource(engine.Lifetime);
+        stopToken = stopSource.Token;
+        paceTimer = time.CreateTimer(static feed => ((FollowerReplicator)feed!).OnTimer(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>Sends the append requests.</summary>
@@ -52,7 +52,7 @@ internal sealed class FollowerReplicator : IDisposable
     /// <summary>Signals that there may be something to send. Never waits for the member.</summary>
     public void Wake()
     {
-        if (Interlocked.Increment(ref wakes) == 1)
+        if (Interlocked.Increment(ref pendingWakeups) == 1)
         {
             _ = FeedAsync();
         }
@@ -74,9 +74,9 @@ internal sealed class FollowerReplicator : IDisposable
     /// <inheritdoc />
     public void Dispose()
     {
-        pace.Dispose();
-        ending.Cancel();
-        ending.Dispose();
+        paceTimer.Dispose();
+        stopSource.Cancel();
+        stopSource.Dispose();
     }
 
     private void OnTimer()
@@ -87,13 +87,13 @@ internal sealed class FollowerReplicator : IDisposable
 
     private async Task FeedAsync()
     {
-        int seen;
+        int handledWakeups;
         do
         {
-            seen = Volatile.Read(ref wakes);
+            handledWakeups = Volatile.Read(ref pendingWakeups);
             await SendWhatIsDueAsync();
         }
-        while (Interlocked.Add(ref wakes, -seen) > 0);
+        while (Interlocked.Add(ref pendingWakeups, -handledWakeups) > 0);
     }
 
     private async Task SendWhatIsDueAsync()
@@ -102,8 +102,8 @@ internal sealed class FollowerReplicator : IDisposable
         {
             while (engine.LeadershipTerm is var term && IsDue(term))
             {
-                lastSent = time.GetTimestamp();
-                await Appends.FeedAsync(engine, term, ended);
+                lastSentAt = time.GetTimestamp();
+                await Appends.FeedAsync(engine, term, stopToken);
             }
         }
         catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
@@ -129,23 +129,23 @@ internal sealed class FollowerReplicator : IDisposable
             return false;
         }
 
-        var early = sent < engine.LastIndex ? UntilEntries() : UntilCommit();
-        if (early > TimeSpan.Zero && early < TimeSpan.MaxValue && !Interlocked.Exchange(ref isTimerSet, true))
+        var remainingWait = sent < engine.LastIndex ? TimeUntilEntriesDue() : TimeUntilCommitDue();
+        if (remainingWait > TimeSpan.Zero && remainingWait < TimeSpan.MaxValue && !Interlocked.Exchange(ref isTimerSet, true))
         {
             // Timers have a resolution of one millisecond. With a shorter delay, this timer would fire immediately and
             // spin.
-            _ = pace.Change(Pace, Timeout.InfiniteTimeSpan);
+            _ = paceTimer.Change(Pace, Timeout.InfiniteTimeSpan);
         }
 
-        return early <= TimeSpan.Zero;
+        return remainingWait <= TimeSpan.Zero;
     }
 
     // Only requests with entries count. Heartbeats and commit updates are answered at once, so entries need not wait for them.
-    private TimeSpan UntilEntries() => Appends.EntriesInFlight == 0 ? TimeSpan.Zero : Pace - time.GetElapsedTime(lastSent);
+    private TimeSpan TimeUntilEntriesDue() => Appends.EntriesInFlight == 0 ? TimeSpan.Zero : Pace - time.GetElapsedTime(lastSentAt);
 
     // The next entry normally carries the commit index. If no entry follows soon, send the index alone. Waiting for the
     // next heartbeat would delay the watchers on that member.
-    private TimeSpan UntilCommit()
+    private TimeSpan TimeUntilCommitDue()
     {
         var index = engine.CommitIndex;
         if (index <= Appends.CommitSent)

@@ -31,8 +31,8 @@ internal sealed class LeaderWatch(TimeProvider? time = null) : IDisposable
         isLeaderKnown = hasLeader;
         // The old source is not disposed, because callers may still link to its token. It has no timer, so nothing
         // leaks.
-        var ended = Interlocked.Exchange(ref untilChange, new CancellationTokenSource());
-        _ = ended.CancelAsync();
+        var previous = Interlocked.Exchange(ref untilChange, new CancellationTokenSource());
+        _ = previous.CancelAsync();
     }
 
     /// <inheritdoc/>

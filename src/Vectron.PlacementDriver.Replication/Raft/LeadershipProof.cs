@@ -36,12 +36,12 @@ internal sealed class LeadershipProof(IRaftEngine engine, ulong self, TimeProvid
 
         var term = engine.LeadershipTerm;
         var index = engine.CommitIndex;
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, leadership);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, leadership);
         try
         {
-            while (!await IsMajorityInAsync(term, witness, either.Token))
+            while (!await IsMajorityInTermAsync(term, witness, linked.Token))
             {
-                await Task.Delay(RetryPause, time, either.Token);
+                await Task.Delay(RetryPause, time, linked.Token);
             }
         }
         catch (OperationCanceledException) when (leadership.IsCancellationRequested)
@@ -53,10 +53,10 @@ internal sealed class LeadershipProof(IRaftEngine engine, ulong self, TimeProvid
         return leadership.IsCancellationRequested || engine.Term != term ? null : index;
     }
 
-    private async ValueTask<bool> IsMajorityInAsync(long term, TermWitness witness, CancellationToken cancellationToken)
+    private async ValueTask<bool> IsMajorityInTermAsync(long term, TermWitness witness, CancellationToken cancellationToken)
     {
         var members = engine.Electors;
-        var asked = new List<Task<long?>>(members.Count);
+        var pendingAnswers = new List<Task<long?>>(members.Count);
         var known = 0;
         foreach (var member in members)
         {
@@ -70,14 +70,14 @@ internal sealed class LeadershipProof(IRaftEngine engine, ulong self, TimeProvid
         {
             if (known * 2 <= members.Count && member.IsRemote && member.NodeId != witness.NodeId)
             {
-                asked.Add(member.AskTermAsync());
+                pendingAnswers.Add(member.AskTermAsync());
             }
         }
 
-        while (known * 2 <= members.Count && asked.Count > 0)
+        while (known * 2 <= members.Count && pendingAnswers.Count > 0)
         {
-            var answered = await Task.WhenAny(asked).WaitAsync(cancellationToken);
-            asked.Remove(answered);
+            var answered = await Task.WhenAny(pendingAnswers).WaitAsync(cancellationToken);
+            pendingAnswers.Remove(answered);
             known += await answered is { } seen && seen <= term ? 1 : 0;
         }
 

@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// entry, keeps this node out of elections, asks the follower to start an election, and votes for that follower at
 /// once.
 /// </summary>
-internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, ElectionControl candidacy, EntryGate entries, ILogger logger)
+internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, ElectionControl elections, EntryGate entries, ILogger logger)
 {
     // This leaves time for several elections, started by the successor or by the followers' timers.
     private const int TimeoutsWithoutLeader = 4;
@@ -82,7 +82,7 @@ internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, El
         }
         finally
         {
-            await candidacy.ReturnAsync(cluster.Lifetime);
+            await elections.ReturnAsync(cluster.Lifetime);
         }
     }
 
@@ -96,10 +96,10 @@ internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, El
                 return false;
             }
 
-            using var shortly = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            shortly.CancelAfter(cluster.ElectionTimeout);
-            await entries.CloseAsync().WaitAsync(shortly.Token);
-            return await FindSuccessorAsync(shortly.Token) is { } successor
+            using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            timeout.CancelAfter(cluster.ElectionTimeout);
+            await entries.CloseAsync().WaitAsync(timeout.Token);
+            return await FindSuccessorAsync(timeout.Token) is { } successor
                 && await TransferToAsync(successor, cancellationToken);
         }
         catch (Exception e) when (e is OperationCanceledException or NotLeaderException or QuorumUnreachableException or TimeoutException)
@@ -118,13 +118,13 @@ internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, El
     /// </summary>
     public async Task<ulong> FindSuccessorIdAsync(CancellationToken cancellationToken)
     {
-        using var shortly = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        shortly.CancelAfter(cluster.ElectionTimeout);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(cluster.ElectionTimeout);
         try
         {
             return cluster.LeadershipToken.IsCancellationRequested
                 ? 0
-                : (await FindSuccessorAsync(shortly.Token))?.Identity.NodeId ?? 0;
+                : (await FindSuccessorAsync(timeout.Token))?.Identity.NodeId ?? 0;
         }
         catch (Exception e) when (e is OperationCanceledException or NotLeaderException or QuorumUnreachableException)
         {
@@ -140,23 +140,23 @@ internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, El
             return false;
         }
 
-        await candidacy.SuspendElectionsAsync(cancellationToken);
+        await elections.SuspendElectionsAsync(cancellationToken);
         ConsensusLog.HandedOver(logger, local.Identity.NodeId, successor.Identity.NodeId);
-        var longest = cluster.ElectionTimeout * TimeoutsWithoutLeader;
-        using (candidacy.VoteAtOnce())
+        var maxWait = cluster.ElectionTimeout * TimeoutsWithoutLeader;
+        using (elections.VoteImmediately())
         {
-            await AskToStandAsync(successor, term, cancellationToken);
+            await RequestElectionAsync(successor, term, cancellationToken);
 
             // Limit the wait. If the successor has died, this node may be the only node with every entry, so no other
             // node can be elected.
-            _ = await cluster.WaitForLeaderAsync(longest, cancellationToken);
+            _ = await cluster.WaitForLeaderAsync(maxWait, cancellationToken);
         }
 
         return true;
     }
 
     // If the request fails or the successor loses, the followers' timers start a normal election.
-    private async Task AskToStandAsync(PeerMember successor, long term, CancellationToken cancellationToken)
+    private async Task RequestElectionAsync(PeerMember successor, long term, CancellationToken cancellationToken)
     {
         try
         {
@@ -175,7 +175,7 @@ internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, El
     private async Task<PeerMember?> FindSuccessorAsync(CancellationToken cancellationToken)
     {
         // A follower may have died or lost its disk since its last answer, so it must answer now.
-        var asked = Stopwatch.GetTimestamp();
+        var askedAt = Stopwatch.GetTimestamp();
         while (cluster.Members.Any(member => member.IsRemote))
         {
             // Read the last index before the round. Under load, no follower would ever match an index that is read
@@ -188,7 +188,7 @@ internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, El
             }
 
             bool IsReady(PeerMember member) =>
-                member.Replicator is { } replicator && replicator.Appends.MatchIndexIn(cluster.LeadershipTerm) >= last && member.LastConfirmedStart >= asked;
+                member.Replicator is { } replicator && replicator.Appends.MatchIndexIn(cluster.LeadershipTerm) >= last && member.LastConfirmedStart >= askedAt;
         }
 
         return null;

@@ -10,7 +10,7 @@ internal sealed class LibraryLog(ILogger inner) : ILogger
 {
     // DotNext's event ids for role changes, an unavailable member, a failed append, and a member that needs a snapshot
     // or is slow.
-    private static readonly int[] Repeated = [74002, 74003, 74004, 74005, 74010, 74015, 74018, 74044];
+    private static readonly int[] NoisyEventIds = [74002, 74003, 74004, 74005, 74010, 74015, 74018, 74044];
 
     /// <inheritdoc/>
     public IDisposable? BeginScope<TState>(TState state)
@@ -23,7 +23,7 @@ internal sealed class LibraryLog(ILogger inner) : ILogger
     public void Log<TState>(
         LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
-        var level = Repeated.Contains(eventId.Id) ? LogLevel.Debug : logLevel;
+        var level = NoisyEventIds.Contains(eventId.Id) ? LogLevel.Debug : logLevel;
         if (inner.IsEnabled(level))
         {
             inner.Log(level, eventId, state, exception, formatter);

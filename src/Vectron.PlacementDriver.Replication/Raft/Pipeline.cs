@@ -21,13 +21,13 @@ internal sealed class Pipeline(IRaftEngine engine)
     public bool ReachesMajority(long term)
     {
         var members = engine.Electors;
-        var reached = 0;
+        var reachableCount = 0;
         foreach (var member in members)
         {
-            reached += !member.IsRemote || member.Replicator?.Appends.SentIndexIn(term) is not null ? 1 : 0;
+            reachableCount += !member.IsRemote || member.Replicator?.Appends.SentIndexIn(term) is not null ? 1 : 0;
         }
 
-        return members.Count > 1 && reached * 2 > members.Count;
+        return members.Count > 1 && reachableCount * 2 > members.Count;
     }
 
     /// <summary>Signals that the log has grown, or that more of it is committed.</summary>
@@ -55,7 +55,7 @@ internal sealed class Pipeline(IRaftEngine engine)
     public void Advance()
     {
         var term = engine.LeadershipTerm;
-        var own = engine.LastIndex;
+        var localIndex = engine.LastIndex;
         Interlocked.MemoryBarrier();
         var members = engine.Electors;
         if (term == 0 || engine.Term != term || members.Count > MaxMembers)
@@ -67,15 +67,15 @@ internal sealed class Pipeline(IRaftEngine engine)
         var count = 0;
         foreach (var member in members)
         {
-            known[count++] = !member.IsRemote ? own : member.Replicator?.Appends.MatchIndexIn(term) ?? 0;
+            known[count++] = !member.IsRemote ? localIndex : member.Replicator?.Appends.MatchIndexIn(term) ?? 0;
         }
 
         known = known[..count];
         known.Sort();
-        var majority = count == 0 ? 0 : known[(count - 1) / 2];
-        if (majority > engine.CommitIndex)
+        var majorityIndex = count == 0 ? 0 : known[(count - 1) / 2];
+        if (majorityIndex > engine.CommitIndex)
         {
-            _ = CommitAsync(majority);
+            _ = CommitAsync(majorityIndex);
         }
     }
 
@@ -86,7 +86,7 @@ internal sealed class Pipeline(IRaftEngine engine)
             await engine.CommitAsync(index, engine.Lifetime);
             Wake();
         }
-        catch (Exception e) when (e is OperationCanceledException || EntryWriter.IsBreakdown(e))
+        catch (Exception e) when (e is OperationCanceledException || EntryWriter.IsLogFailure(e))
         {
             // The node is stopping or its disk has failed. The log reports disk failures to the watchdog.
         }

@@ -11,19 +11,19 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 internal sealed partial class RaftEngine
 {
     private readonly Channel<TaskCompletionSource> changes = Channel.CreateUnbounded<TaskCompletionSource>();
-    private Task following = Task.CompletedTask;
-    private long removedIn = MemberList.NoVersion;
+    private Task memberSyncLoop = Task.CompletedTask;
+    private long removedInVersion = MemberList.NoVersion;
 
     /// <summary>
     /// Whether this node has learned that it was removed, and has received no newer member list since.
     /// </summary>
-    public bool WasRemoved => Volatile.Read(ref removedIn) is not MemberList.NoVersion and var version && version == members.Current.Version;
+    public bool WasRemoved => Volatile.Read(ref removedInVersion) is not MemberList.NoVersion and var version && version == members.Current.Version;
 
     /// <summary>Completes once Raft uses the newest member list that was saved.</summary>
     public Task SyncMembersAsync()
     {
-        var turn = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        return changes.Writer.TryWrite(turn) ? turn.Task : Task.CompletedTask;
+        var completion = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        return changes.Writer.TryWrite(completion) ? completion.Task : Task.CompletedTask;
     }
 
     /// <summary>
@@ -39,9 +39,9 @@ internal sealed partial class RaftEngine
 
     /// <summary>Records that this node is no longer a member.</summary>
     /// <param name="version">The version of the member list that showed this; a newer list may contain the node again.</param>
-    public void NoticeRemoval(long version)
+    public void RecordRemoval(long version)
     {
-        if (Volatile.Read(ref removedIn) < version && Interlocked.Exchange(ref removedIn, version) != version)
+        if (Volatile.Read(ref removedInVersion) < version && Interlocked.Exchange(ref removedInVersion, version) != version)
         {
             ConsensusLog.Removed(Logger, local.Identity.NodeId);
         }
@@ -62,9 +62,9 @@ internal sealed partial class RaftEngine
 
     // A new list proves that the previous list is committed. A node that acknowledges the new list must already use the
     // previous list to count majorities, so adopt the previous list now instead of waiting for the state machine.
-    private async ValueTask<Result<ReplicationStatus>> AdoptMemberListsAsync(ValueTask<Result<ReplicationStatus>> taking)
+    private async ValueTask<Result<ReplicationStatus>> AdoptMemberListsAsync(ValueTask<Result<ReplicationStatus>> appendTask)
     {
-        var result = await taking;
+        var result = await appendTask;
         await AdoptCommittedListsAsync(LifecycleToken);
         return result;
     }
@@ -84,23 +84,23 @@ internal sealed partial class RaftEngine
 
     private async Task ProcessMemberChangesAsync()
     {
-        await foreach (var turn in changes.Reader.ReadAllAsync())
+        await foreach (var completion in changes.Reader.ReadAllAsync())
         {
             try
             {
                 await ApplyMemberListAsync(members.Current, LifecycleToken);
-                _ = turn.TrySetResult();
+                _ = completion.TrySetResult();
             }
             catch (OperationCanceledException)
             {
-                _ = turn.TrySetCanceled();
+                _ = completion.TrySetCanceled();
             }
 #pragma warning disable CA1031 // The waiting caller gets the exception, and the loop must go on with the next list.
             catch (Exception failure)
 #pragma warning restore CA1031
             {
                 ConsensusLog.MembersNotFollowed(Logger, failure, members.Current.Version);
-                _ = turn.TrySetException(failure);
+                _ = completion.TrySetException(failure);
             }
         }
     }
@@ -138,7 +138,7 @@ internal sealed partial class RaftEngine
 
         if (wasAdmitted && !list.Sorted.Any(member => member.MemberId == local.Identity.MemberId))
         {
-            NoticeRemoval(list.Version);
+            RecordRemoval(list.Version);
         }
     }
 }

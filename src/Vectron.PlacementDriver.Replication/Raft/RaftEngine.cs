@@ -18,7 +18,7 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
 {
     // A new leader's first round resends at most this many uncommitted entries from earlier terms.
-    private const int MaxRepeated = 16;
+    private const int MaxResentEntries = 16;
 
     private readonly INodeLog log;
     private readonly LocalPeer local;
@@ -100,7 +100,7 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
         IRaftCluster.SetConfigurationStorage(AuditTrail, members);
         await ApplyMemberListAsync(members.Current, cancellationToken);
         members.ConfigurationChanged += OnMembersChangedAsync;
-        following = ProcessMemberChangesAsync();
+        memberSyncLoop = ProcessMemberChangesAsync();
         if (Members.Count == 1 && !Members.Single().IsRemote)
         {
             // DotNext would let a single node resume its old term, although entries that it wrote in that term may have
@@ -121,7 +121,7 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
         members.ConfigurationChanged -= OnMembersChangedAsync;
         _ = changes.Writer.TryComplete();
         await base.StopAsync(cancellationToken);
-        await following;
+        await memberSyncLoop;
     }
 
     /// <summary>Creates a member that is not in the list yet, so that it can catch up first.</summary>
@@ -136,7 +136,7 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
         RemoveMemberAsync(member.MemberId, members, removed => removed.Identity, cancellationToken);
 
     ValueTask IRaftEngine.ReplicateAsync(BinaryLogEntry entry, CancellationToken cancellationToken) =>
-        Pipeline.ReachesMajority(entry.Term) ? ReplicateAheadAsync(entry, cancellationToken) : ReplicateAsync(entry, cancellationToken);
+        Pipeline.ReachesMajority(entry.Term) ? ReplicatePipelinedAsync(entry, cancellationToken) : ReplicateAsync(entry, cancellationToken);
 
     ValueTask<bool> IRaftEngine.ReadEntriesAsync(long first, long last, AppendEntriesRequest request, CancellationToken cancellationToken) =>
         log.CopyAsync(first, last, request, cancellationToken);
@@ -150,10 +150,10 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
     /// <summary>Appends the request's entries that are not in the log yet. The caller cannot cancel it.</summary>
     public ValueTask<Result<ReplicationStatus>> TakeEntriesAsync(PeerCaller caller, AppendEntriesRequest request, AppendOverlap overlap)
     {
-        var taking = AppendEntriesAsync(
+        var appendTask = AppendEntriesAsync(
             IdOf(caller), request.Term, new WireEntryProducer(request.Entries, overlap.Skipped),
             overlap.PrevIndex, overlap.PrevTerm, request.CommitIndex, stateVersion: 0, LifecycleToken);
-        return HasMemberList(request) ? AdoptMemberListsAsync(taking) : taking;
+        return HasMemberList(request) ? AdoptMemberListsAsync(appendTask) : appendTask;
     }
 
     /// <summary>Installs a snapshot: first the member list, then the state.</summary>
@@ -172,7 +172,7 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
     public ValueTask<bool> GiveUpLeadershipAsync(CancellationToken cancellationToken) => ResignAsync(cancellationToken);
 
     // Like DotNext's ReplicateAsync, but uses the pipeline instead of starting a replication round.
-    private async ValueTask ReplicateAheadAsync(BinaryLogEntry entry, CancellationToken cancellationToken)
+    private async ValueTask ReplicatePipelinedAsync(BinaryLogEntry entry, CancellationToken cancellationToken)
     {
         var leadership = LeadershipToken;
         if (leadership.IsCancellationRequested)
@@ -180,12 +180,12 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
             throw new NotLeaderException();
         }
 
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, leadership);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, leadership);
         try
         {
-            var index = await AuditTrail.AppendAsync(entry, either.Token);
+            var index = await AuditTrail.AppendAsync(entry, linked.Token);
             Pipeline.Wake();
-            await AuditTrail.WaitForApplyAsync(index, either.Token);
+            await AuditTrail.WaitForApplyAsync(index, linked.Token);
         }
         catch (OperationCanceledException e) when (leadership.IsCancellationRequested)
         {
@@ -213,7 +213,7 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
         else
         {
             var last = AuditTrail.LastEntryIndex;
-            FirstRound = (last + 1, Math.Max(AuditTrail.LastCommittedEntryIndex + 1, last - MaxRepeated));
+            FirstRound = (last + 1, Math.Max(AuditTrail.LastCommittedEntryIndex + 1, last - MaxResentEntries));
             Volatile.Write(ref leadershipTerm, AuditTrail.Term);
             ReplicationMetrics.ElectionsWon.Add(1);
             ConsensusLog.Leads(Logger, self, AuditTrail.Term);

@@ -76,7 +76,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
             options.Timings, log, Local, members,
             (engine, identity) => new PeerMember(identity, engine, Local, Snapshots, options.Timings, time, logger), logger);
         gate = new AppendGate(Engine, logger) { Conflict = conflict };
-        receiver = new SnapshotReceiver(Engine, gate, Snapshots, options.LargestSnapshot, logger);
+        receiver = new SnapshotReceiver(Engine, gate, Snapshots, options.MaxSnapshotBytes, logger);
         elections = new ElectionControl(Engine);
         History = new HistoryKeeper(Directory, Snapshots, Engine, elections, gate, logger);
         PeerServer = new PeerServer(
@@ -174,8 +174,8 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         await History.StepDownOnConflictAsync();
         background = Task.WhenAll(
             watchdog.RunAsync(Lifetime),
-            StopQuietlyAsync(FirstStart.RunAsync(Lifetime)),
-            StopQuietlyAsync(removalCheck.RunAsync(Lifetime)));
+            IgnoreCancellationAsync(FirstStart.RunAsync(Lifetime)),
+            IgnoreCancellationAsync(removalCheck.RunAsync(Lifetime)));
     }
 
     /// <summary>
@@ -209,15 +209,15 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     /// </exception>
     public ValueTask WaitForApplyAsync(long index, CancellationToken cancellationToken) => AppliedIndex >= index && !Broken.IsCompleted
         ? ValueTask.CompletedTask
-        : WaitForApplyLaterAsync(index, cancellationToken);
+        : WaitForApplySlowAsync(index, cancellationToken);
 
-    private async ValueTask WaitForApplyLaterAsync(long index, CancellationToken cancellationToken)
+    private async ValueTask WaitForApplySlowAsync(long index, CancellationToken cancellationToken)
     {
         try
         {
             await log.WaitForApplyAsync(index, cancellationToken);
         }
-        catch (Exception e) when (EntryWriter.IsBreakdown(e))
+        catch (Exception e) when (EntryWriter.IsLogFailure(e))
         {
             throw new NodeBrokenException(e);
         }
@@ -265,7 +265,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         lifetime.Dispose();
     }
 
-    private static async Task StopQuietlyAsync(Task task)
+    private static async Task IgnoreCancellationAsync(Task task)
     {
         try
         {
@@ -279,7 +279,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
 
     // A leader that cannot write snapshots will soon run out of disk space, so try to transfer leadership. If there is
     // no up-to-date follower, this node stays the leader.
-    private void StartLeadershipTransfer() => _ = Task.Run(() => StopQuietlyAsync(LeadershipTransfer.TransferAsync(Lifetime)));
+    private void StartLeadershipTransfer() => _ = Task.Run(() => IgnoreCancellationAsync(LeadershipTransfer.TransferAsync(Lifetime)));
 
     private void PublishMembersWhenDue()
     {

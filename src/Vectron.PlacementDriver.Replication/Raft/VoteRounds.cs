@@ -32,16 +32,16 @@ internal sealed class VoteRounds(RaftTimings timings, Func<int> countMembers)
         where T : class
     {
         var round = Join(member, term, isPreVote);
-        var asking = ask(round.Deadline);
-        _ = asking.ContinueWith(static failed => failed.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
-        if (await Task.WhenAny(asking, round.Won.Task).WaitAsync(cancellationToken) != asking)
+        var request = ask(round.Deadline);
+        _ = request.ContinueWith(static failed => failed.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
+        if (await Task.WhenAny(request, round.Won.Task).WaitAsync(cancellationToken) != request)
         {
             return null;
         }
 
         try
         {
-            var answer = await asking;
+            var answer = await request;
             if (agrees(answer) && Interlocked.Increment(ref round.Agreed) * 2 > countMembers())
             {
                 _ = round.Won.TrySetResult();
@@ -64,9 +64,9 @@ internal sealed class VoteRounds(RaftTimings timings, Func<int> countMembers)
         {
             if (current is null || current.Question != (term, isPreVote) || !current.Asked.Add(member))
             {
-                var times = Volatile.Read(ref doublings);
-                var deadline = (isPreVote ? timings.PreVote : timings.Vote) * (1 << times);
-                current = new Round((term, isPreVote), times, deadline < timings.Append ? deadline : timings.Append) { Asked = { member } };
+                var doublingCount = Volatile.Read(ref doublings);
+                var deadline = (isPreVote ? timings.PreVote : timings.Vote) * (1 << doublingCount);
+                current = new Round((term, isPreVote), doublingCount, deadline < timings.Append ? deadline : timings.Append) { Asked = { member } };
             }
 
             return current;

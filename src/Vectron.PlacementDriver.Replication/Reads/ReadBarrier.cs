@@ -15,8 +15,8 @@ internal sealed class ReadBarrier
     private const int BusyThreshold = 256;
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan AskDeadline = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan ApplyLimit = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan ReadIndexTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ApplyTimeout = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan PauseWhenBusy = TimeSpan.FromMilliseconds(1);
 
     private readonly IConsensus node;
@@ -84,11 +84,11 @@ internal sealed class ReadBarrier
         {
             try
             {
-                await applied.AsTask().WaitAsync(ApplyLimit, time);
+                await applied.AsTask().WaitAsync(ApplyTimeout, time);
             }
             catch (TimeoutException)
             {
-                throw new ReplicaException(ReplicaFailure.Unavailable, "this node lags too far behind the leader; ask another one");
+                throw new ReplicaException(ReplicaFailure.Unavailable, "this node lags too far behind the leader; try another node");
             }
         }
 
@@ -105,7 +105,7 @@ internal sealed class ReadBarrier
 
         try
         {
-            return (await leader.ReadIndexAsync(term, AskDeadline, leaders.UntilChange)).CommitIndex;
+            return (await leader.ReadIndexAsync(term, ReadIndexTimeout, leaders.UntilChange)).CommitIndex;
         }
         catch (Exception e) when (e is RpcException or ObjectDisposedException)
         {

@@ -32,7 +32,7 @@ internal sealed class RequestCoalescer<T>(
     private readonly Lock gate = new();
     private readonly KeyValuePair<string, object?> tag = ReplicationMetrics.Tag("asked_by", askedBy ?? "");
     private List<TaskCompletionSource<T>> next = [];
-    private TaskCompletionSource? crowded;
+    private TaskCompletionSource? thresholdReached;
     private int callers;
     private int served;
     private bool running;
@@ -51,7 +51,7 @@ internal sealed class RequestCoalescer<T>(
 
             if (callers == crowd)
             {
-                _ = crowded?.TrySetResult();
+                _ = thresholdReached?.TrySetResult();
             }
 
             joined = next[^1].Task;
@@ -75,7 +75,7 @@ internal sealed class RequestCoalescer<T>(
             {
                 var began = Stopwatch.GetTimestamp();
                 var answer = await round();
-                Measure(began);
+                RecordMetrics(began);
                 Complete(batches, batch => batch.SetResult(answer));
             }
             catch (OperationCanceledException cancelled)
@@ -89,14 +89,14 @@ internal sealed class RequestCoalescer<T>(
                 Complete(batches, batch => batch.SetException(failure));
             }
 
-            if (pause?.Invoke(served) is { Ticks: > 0 } length)
+            if (pause?.Invoke(served) is { Ticks: > 0 } pauseLength)
             {
-                await PauseAsync(length);
+                await PauseAsync(pauseLength);
             }
         }
     }
 
-    private Task PauseAsync(TimeSpan length)
+    private Task PauseAsync(TimeSpan pauseLength)
     {
         lock (gate)
         {
@@ -105,12 +105,12 @@ internal sealed class RequestCoalescer<T>(
                 return Task.CompletedTask;
             }
 
-            crowded = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            return Task.WhenAny(crowded.Task, Task.Delay(length, time ?? TimeProvider.System));
+            thresholdReached = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            return Task.WhenAny(thresholdReached.Task, Task.Delay(pauseLength, time ?? TimeProvider.System));
         }
     }
 
-    private void Measure(long began)
+    private void RecordMetrics(long began)
     {
         if (askedBy is not null)
         {

@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// </summary>
 internal static class CheckedFile
 {
-    private const int LargestFile = 1 << 20;
+    private const int MaxFileBytes = 1 << 20;
 
     /// <summary>Writes the file durably.</summary>
     public static void Write<T>(string path, string kind, int version, T content, JsonTypeInfo<T> type) =>
@@ -21,7 +21,7 @@ internal static class CheckedFile
     public static byte[] Encode<T>(string kind, int version, T content, JsonTypeInfo<T> type)
     {
         var json = JsonSerializer.SerializeToUtf8Bytes(content, type);
-        return [.. Encoding.ASCII.GetBytes(Heading(kind, version, json)), .. json];
+        return [.. Encoding.ASCII.GetBytes(FormatHeader(kind, version, json)), .. json];
     }
 
     /// <summary>Reads the file.</summary>
@@ -30,7 +30,7 @@ internal static class CheckedFile
         where T : class
     {
         var length = new FileInfo(path).Length;
-        return length <= LargestFile
+        return length <= MaxFileBytes
             ? Decode(File.ReadAllBytes(path), path, kind, version, type)
             : throw DataDirectoryException.Damaged($"{path} is damaged: it is too large ({length} bytes)");
     }
@@ -46,20 +46,20 @@ internal static class CheckedFile
         where T : class
     {
         var end = bytes.IndexOf((byte)'\n');
-        var heading = end < 0 ? [] : Encoding.ASCII.GetString(bytes[..end]).Split(' ');
-        if (heading.Length != 3 || heading[0] != kind || !int.TryParse(heading[1], out var found) || found < 1)
+        var headerFields = end < 0 ? [] : Encoding.ASCII.GetString(bytes[..end]).Split(' ');
+        if (headerFields.Length != 3 || headerFields[0] != kind || !int.TryParse(headerFields[1], out var fileVersion) || fileVersion < 1)
         {
             throw DataDirectoryException.Damaged($"{name} is damaged: it has no valid {kind} header");
         }
 
-        if (found > version)
+        if (fileVersion > version)
         {
             throw new DataDirectoryException(
-                $"{name} has version {found}, but this program knows versions up to {version}: run the newer program");
+                $"{name} has version {fileVersion}, but this program knows versions up to {version}: run the newer program");
         }
 
         var json = bytes[(end + 1)..];
-        if (Heading(kind, found, json) != Encoding.ASCII.GetString(bytes[..(end + 1)]))
+        if (FormatHeader(kind, fileVersion, json) != Encoding.ASCII.GetString(bytes[..(end + 1)]))
         {
             throw DataDirectoryException.Damaged($"{name} is damaged: its checksum does not match");
         }
@@ -74,6 +74,6 @@ internal static class CheckedFile
         }
     }
 
-    private static string Heading(string kind, int version, ReadOnlySpan<byte> json) =>
+    private static string FormatHeader(string kind, int version, ReadOnlySpan<byte> json) =>
         $"{kind} {version} {Convert.ToHexStringLower(SHA256.HashData(json))}\n";
 }

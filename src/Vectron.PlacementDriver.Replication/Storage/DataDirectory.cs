@@ -162,7 +162,7 @@ internal sealed class DataDirectory : IDisposable
         _ = Directory.CreateDirectory(SnapshotPath);
         DurableFile.DeleteDirectory(UnfinishedLogPath); // An interrupted conversion may have filled the disk.
         RequireMarkedFiles();
-        RefuseQuarantined();
+        ThrowIfQuarantined();
         if (File.Exists(IdentityPath))
         {
             Identity = ReadIdentity(Path);
@@ -170,7 +170,7 @@ internal sealed class DataDirectory : IDisposable
         else
         {
             Neighbours = FindNeighbours();
-            Identity = MakeIdentity(clusterNumber, nodeId);
+            Identity = CreateIdentity(clusterNumber, nodeId);
         }
 
         if (Identity.ClusterNumber != clusterNumber || Identity.NodeId != nodeId)
@@ -198,7 +198,7 @@ internal sealed class DataDirectory : IDisposable
         .Select(other => System.IO.Path.GetFileName(other))
         .Order(StringComparer.Ordinal));
 
-    private DirectoryIdentity MakeIdentity(ulong clusterNumber, ulong nodeId)
+    private DirectoryIdentity CreateIdentity(ulong clusterNumber, ulong nodeId)
     {
         var identity = new DirectoryIdentity(clusterNumber, nodeId, Guid.NewGuid());
         CheckedFile.Write(IdentityPath, IdentityKind, Version, identity, StorageJson.Default.DirectoryIdentity);
@@ -213,7 +213,7 @@ internal sealed class DataDirectory : IDisposable
         var marker = ReadMarker();
         if (marker is null)
         {
-            RefuseOrphans();
+            ThrowIfMarkerLost();
             return;
         }
 
@@ -227,15 +227,15 @@ internal sealed class DataDirectory : IDisposable
 
     // A node without a marker has not voted or acknowledged anything. If files exist that are only created after the
     // marker, the marker was lost.
-    private void RefuseOrphans()
+    private void ThrowIfMarkerLost()
     {
         if (File.Exists(MembersPath) || LogSegments.HasContent(LogPath) || LogFiles.HasEntries(FirstLogPath) || SnapshotStore.HasSnapshots(SnapshotPath))
         {
-            throw Missing(MarkerPath);
+            throw MissingFileError(MarkerPath);
         }
     }
 
-    private void RefuseQuarantined()
+    private void ThrowIfQuarantined()
     {
         if (File.Exists(VerdictPath))
         {
@@ -253,7 +253,7 @@ internal sealed class DataDirectory : IDisposable
 
         if (!Directory.Exists(FirstLogPath) && !File.Exists(SealPath))
         {
-            throw Missing(LogPath);
+            throw MissingFileError(LogPath);
         }
 
         Require(SealPath);
@@ -264,11 +264,11 @@ internal sealed class DataDirectory : IDisposable
     {
         if (!File.Exists(path))
         {
-            throw Missing(path);
+            throw MissingFileError(path);
         }
     }
 
-    private DataDirectoryException Missing(string path) => new(
+    private DataDirectoryException MissingFileError(string path) => new(
         $"data directory {Path} has lost {path}: starting without it could forget acknowledged writes. Restore it, " +
         "or, if a majority serves without this node, empty the directory and readmit the node");
 }

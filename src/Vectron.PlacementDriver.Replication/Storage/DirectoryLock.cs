@@ -47,7 +47,7 @@ internal sealed class DirectoryLock : IDisposable
     {
         try
         {
-            using var free = new FileStream(Path.Combine(directory, LockName), FileMode.Open, FileAccess.ReadWrite, FileShare.None);
+            using var probe = new FileStream(Path.Combine(directory, LockName), FileMode.Open, FileAccess.ReadWrite, FileShare.None);
             return false;
         }
         catch (IOException e)

@@ -17,14 +17,14 @@ internal sealed class DiskWatch(ReplicationOptions options, TimeProvider time, I
     private static readonly TimeSpan ReportWindow = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan PauseBetweenWarnings = TimeSpan.FromMinutes(1);
 
-    private readonly Queue<(long At, TimeSpan Took)> slow = new();
-    private long began = NotWriting;
+    private readonly Queue<(long At, TimeSpan Took)> slowWrites = new();
+    private long writeStartedAt = NotWriting;
     private long? warnedAt;
 
     /// <summary>
     /// A message if the current write has taken far longer than the append deadline; otherwise empty.
     /// </summary>
-    public string Stall => Volatile.Read(ref began) is not NotWriting and var since && time.GetElapsedTime(since) is var waited
+    public string Stall => Volatile.Read(ref writeStartedAt) is not NotWriting and var since && time.GetElapsedTime(since) is var waited
         && waited > options.Timings.Append * 2
             ? string.Create(CultureInfo.InvariantCulture, $"the disk has not finished a write to the log for {waited.TotalSeconds:F0} s")
             : "";
@@ -34,12 +34,12 @@ internal sealed class DiskWatch(ReplicationOptions options, TimeProvider time, I
     {
         get
         {
-            lock (slow)
+            lock (slowWrites)
             {
-                return slow.Count == MinSlowWrites && time.GetElapsedTime(slow.Peek().At) <= ReportWindow
+                return slowWrites.Count == MinSlowWrites && time.GetElapsedTime(slowWrites.Peek().At) <= ReportWindow
                     ? string.Create(
                         CultureInfo.InvariantCulture,
-                        $"recent writes to the log took up to {slow.Max(write => write.Took).TotalMilliseconds:F0} ms, and should take less than {options.Timings.SlowWrite.TotalMilliseconds:F0} ms")
+                        $"recent writes to the log took up to {slowWrites.Max(write => write.Took).TotalMilliseconds:F0} ms, and should take less than {options.Timings.SlowWrite.TotalMilliseconds:F0} ms")
                     : "";
             }
         }
@@ -48,15 +48,15 @@ internal sealed class DiskWatch(ReplicationOptions options, TimeProvider time, I
     /// <summary>Called before a write.</summary>
     public void Begin()
     {
-        Volatile.Write(ref began, time.GetTimestamp());
+        Volatile.Write(ref writeStartedAt, time.GetTimestamp());
         options.BeforeLogWrite?.Invoke();
     }
 
     /// <summary>Called after that write.</summary>
     public void End()
     {
-        var took = time.GetElapsedTime(Interlocked.Exchange(ref began, NotWriting));
-        if (took <= options.Timings.SlowWrite)
+        var duration = time.GetElapsedTime(Interlocked.Exchange(ref writeStartedAt, NotWriting));
+        if (duration <= options.Timings.SlowWrite)
         {
             return;
         }
@@ -64,19 +64,19 @@ internal sealed class DiskWatch(ReplicationOptions options, TimeProvider time, I
         ReplicationMetrics.SlowWrites.Add(1);
         ReserveThreads();
         var now = time.GetTimestamp();
-        lock (slow)
+        lock (slowWrites)
         {
-            slow.Enqueue((now, took));
-            if (slow.Count > MinSlowWrites)
+            slowWrites.Enqueue((now, duration));
+            if (slowWrites.Count > MinSlowWrites)
             {
-                _ = slow.Dequeue();
+                _ = slowWrites.Dequeue();
             }
         }
 
         if (warnedAt is not { } last || time.GetElapsedTime(last, now) >= PauseBetweenWarnings)
         {
             warnedAt = now;
-            StorageLog.SlowWrite(logger, (long)took.TotalMilliseconds, (long)options.Timings.SlowWrite.TotalMilliseconds);
+            StorageLog.SlowWrite(logger, (long)duration.TotalMilliseconds, (long)options.Timings.SlowWrite.TotalMilliseconds);
         }
     }
 

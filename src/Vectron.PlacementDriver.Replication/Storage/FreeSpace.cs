@@ -20,7 +20,7 @@ internal sealed class FreeSpace
     private readonly string directory;
     private readonly Func<long> available;
     private readonly TimeProvider time;
-    private long plentyAt = Never;
+    private long plentySeenAt = Never;
 
     /// <summary>Watches the disk of a directory.</summary>
     /// <param name="directory">An existing directory.</param>
@@ -41,17 +41,17 @@ internal sealed class FreeSpace
     /// <exception cref="IOException">Fewer than <see cref="Reserve"/> bytes are free.</exception>
     public void Require()
     {
-        if (Volatile.Read(ref plentyAt) is not Never and var checkedAt && time.GetElapsedTime(checkedAt) < RecheckInterval)
+        if (Volatile.Read(ref plentySeenAt) is not Never and var checkedAt && time.GetElapsedTime(checkedAt) < RecheckInterval)
         {
             return;
         }
 
         var free = available();
-        Volatile.Write(ref plentyAt, free >= Plenty ? time.GetTimestamp() : Never);
+        Volatile.Write(ref plentySeenAt, free >= Plenty ? time.GetTimestamp() : Never);
         if (free < Reserve)
         {
             throw new IOException(
-                $"the disk of {directory} is full: {free} bytes are free, the log needs {Reserve}. Free some space and start again");
+                $"the disk of {directory} is full: {free} bytes are free, but the log needs {Reserve}. Free some space and start again");
         }
     }
 }

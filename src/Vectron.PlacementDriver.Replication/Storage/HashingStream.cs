@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// <param name="space">Checks that the disk does not fill up.</param>
 internal sealed class HashingStream(Stream target, FreeSpace space) : Stream
 {
-    private const int Step = 4 << 20;
+    private const int SpaceCheckBytes = 4 << 20;
 
     private readonly IncrementalHash hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
 
@@ -42,7 +42,7 @@ internal sealed class HashingStream(Stream target, FreeSpace space) : Stream
     {
         // Check the free space only once per 4 MiB. A smaller snapshot is always allowed, because it lets the log
         // shrink.
-        if ((Written + buffer.Length) / Step > Written / Step && !space.HasRoomFor(Step))
+        if ((Written + buffer.Length) / SpaceCheckBytes > Written / SpaceCheckBytes && !space.HasRoomFor(SpaceCheckBytes))
         {
             throw new IOException("the disk has no room for the snapshot in addition to the log");
         }

@@ -16,7 +16,7 @@ internal interface INodeLog : IPersistentState, IAsyncDisposable
     /// The maximum number of entries per read. A request rarely holds more. Without this limit, DotNext would read
     /// everything that a follower lacks on every heartbeat, even while the follower is down.
     /// </summary>
-    const int LongestList = 4096;
+    const int MaxEntriesPerRead = 4096;
 
     /// <summary>The last entry that the state contains.</summary>
     long LastAppliedIndex { get; }

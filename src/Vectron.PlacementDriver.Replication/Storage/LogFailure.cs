@@ -12,6 +12,6 @@ internal static class LogFailure
                 $"this node cannot use the log in {folder}: {newer.Message}. Its data is intact: keep it, and start the " +
                 "version that the other nodes run", failure)
             : new DataDirectoryException(
-                $"the log is damaged and cannot be used, in {folder}: {(failure.InnerException ?? failure).Message}. " +
+                $"the log is damaged, so {folder} cannot be used: {(failure.InnerException ?? failure).Message}. " +
                 DataDirectoryException.Advice, failure);
 }

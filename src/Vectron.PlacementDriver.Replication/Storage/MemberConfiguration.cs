@@ -68,7 +68,7 @@ internal sealed class MemberConfiguration : IClusterConfiguration<PeerIdentity>
     /// <summary>The member with this node id, whatever its incarnation; null when there is none.</summary>
     public PeerIdentity? Find(ulong nodeId)
     {
-        // Every call of a client gets here several times, so this must not allocate.
+        // This runs several times per client call, so it must not allocate.
         foreach (var member in sorted)
         {
             if (member.NodeId == nodeId)

@@ -21,7 +21,7 @@ internal sealed class MemberList : IClusterConfigurationStorage<PeerIdentity>
 
     private readonly DataDirectory directory;
     private readonly ILogger logger;
-    private readonly SemaphoreSlim saving = new(1);
+    private readonly SemaphoreSlim saveLock = new(1);
     private volatile MemberConfiguration current;
 
     /// <summary>Reads the list, or starts without one.</summary>
@@ -65,11 +65,11 @@ internal sealed class MemberList : IClusterConfigurationStorage<PeerIdentity>
     }
 
     /// <inheritdoc />
-    public void Dispose() => saving.Dispose();
+    public void Dispose() => saveLock.Dispose();
 
     private async ValueTask<bool> SaveAsync(MemberConfiguration members, CancellationToken cancellationToken)
     {
-        await saving.WaitAsync(cancellationToken);
+        await saveLock.WaitAsync(cancellationToken);
         try
         {
             if (members.Version <= current.Version)
@@ -85,7 +85,7 @@ internal sealed class MemberList : IClusterConfigurationStorage<PeerIdentity>
         }
         finally
         {
-            _ = saving.Release();
+            _ = saveLock.Release();
         }
 
         if (ConfigurationChanged is { } changed)

@@ -26,27 +26,27 @@ internal static class NodeLogs
         var disk = new DiskWatch(options, time ?? TimeProvider.System, logger);
         if (!LogSegments.Exist(directory.LogPath))
         {
-            var hasFirst = Directory.Exists(directory.FirstLogPath);
-            if (hasFirst
+            var hasLegacyLog = Directory.Exists(directory.FirstLogPath);
+            if (hasLegacyLog
                 ? machine.FeatureLevel < FeatureLevels.SegmentLog || !LogConversion.HasRoom(directory, logger)
                 : options.MaxFeatureLevel < FeatureLevels.SegmentLog)
             {
                 return DurableLog.Open(directory, machine, disk, options.LogPageSize, logger, beforeFlush);
             }
 
-            if (hasFirst)
+            if (hasLegacyLog)
             {
                 LogConversion.Run(directory, machine, disk, options.LogPageSize, logger);
             }
         }
 
         var log = SegmentLog.Open(directory, machine, disk, logger, beforeFlush);
-        DeleteFirst(directory);
+        DeleteLegacyLog(directory);
         return log;
     }
 
     // Deletes the old log, including any leftovers from a crash. The new log's directory entry must be on disk first.
-    private static void DeleteFirst(DataDirectory directory)
+    private static void DeleteLegacyLog(DataDirectory directory)
     {
         if (File.Exists(directory.SealPath) || Directory.Exists(directory.FirstLogPath))
         {

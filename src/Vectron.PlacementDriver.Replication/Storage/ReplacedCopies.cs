@@ -20,13 +20,13 @@ internal static class ReplacedCopies
     /// <returns>The copy's folder, which is named after the commit index.</returns>
     public static string Add(DataDirectory directory, SnapshotStore snapshots, long commitIndex)
     {
-        var all = Directory.CreateDirectory(Path.Combine(directory.Path, FolderName)).FullName;
-        var copy = Path.Combine(all, commitIndex.ToString("D20", CultureInfo.InvariantCulture));
-        var unfinished = Path.Combine(all, "copy" + DurableFile.UnfinishedSuffix);
+        var copiesFolder = Directory.CreateDirectory(Path.Combine(directory.Path, FolderName)).FullName;
+        var copy = Path.Combine(copiesFolder, commitIndex.ToString("D20", CultureInfo.InvariantCulture));
+        var unfinished = Path.Combine(copiesFolder, "copy" + DurableFile.UnfinishedSuffix);
         DurableFile.DeleteDirectory(unfinished);
         try
         {
-            Fill(unfinished, directory, snapshots);
+            CopyFiles(unfinished, directory, snapshots);
             DurableFile.DeleteDirectory(copy); // A failed snapshot installation may have left one.
             Directory.Move(unfinished, copy);
         }
@@ -35,9 +35,9 @@ internal static class ReplacedCopies
             DurableFile.DeleteDirectory(unfinished);
         }
 
-        DurableFile.SynchronizeDirectory(all);
+        DurableFile.SynchronizeDirectory(copiesFolder);
         DurableFile.SynchronizeDirectory(directory.Path);
-        foreach (var old in Directory.GetDirectories(all).Where(other => other != copy).OrderDescending(StringComparer.Ordinal).Skip(Kept - 1))
+        foreach (var old in Directory.GetDirectories(copiesFolder).Where(other => other != copy).OrderDescending(StringComparer.Ordinal).Skip(Kept - 1))
         {
             DurableFile.DeleteDirectory(old);
         }
@@ -47,26 +47,26 @@ internal static class ReplacedCopies
 
     // Copy the files that record the log's end first, then the log, then the snapshot. In this order, the copy is
     // complete even if a new snapshot finishes meanwhile.
-    private static void Fill(string target, DataDirectory directory, SnapshotStore snapshots)
+    private static void CopyFiles(string target, DataDirectory directory, SnapshotStore snapshots)
     {
         var space = new FreeSpace(directory.Path);
-        string[] small = [.. Directory.GetFiles(directory.Path, "*.json"), directory.SealPath, Path.Combine(directory.LogPath, LogEnd.FileName)];
-        foreach (var file in small.Where(File.Exists))
+        string[] metadataFiles = [.. Directory.GetFiles(directory.Path, "*.json"), directory.SealPath, Path.Combine(directory.LogPath, LogEnd.FileName)];
+        foreach (var file in metadataFiles.Where(File.Exists))
         {
-            Copy(file, PlaceOf(file), space);
+            Copy(file, DestinationOf(file), space);
         }
 
         // Link the newest segment first, because old ones may be deleted meanwhile and the copy must have no gap.
-        _ = LogSegments.FilesIn(directory.LogPath).Reverse().All(segment => TryLink(segment, PlaceOf(segment), space));
+        _ = LogSegments.FilesIn(directory.LogPath).Reverse().All(segment => TryLink(segment, DestinationOf(segment), space));
         if (Directory.Exists(directory.FirstLogPath))
         {
             foreach (var file in Directory.GetFiles(directory.FirstLogPath, "*", SearchOption.AllDirectories).OrderBy(file => file.Length))
             {
-                Copy(file, PlaceOf(file), space);
+                Copy(file, DestinationOf(file), space);
             }
         }
 
-        if (snapshots.Current is { } snapshot && !TryLink(snapshot.Path, PlaceOf(snapshot.Path), space))
+        if (snapshots.Current is { } snapshot && !TryLink(snapshot.Path, DestinationOf(snapshot.Path), space))
         {
             throw new FileNotFoundException($"{snapshot.Path} was replaced meanwhile");
         }
@@ -76,26 +76,26 @@ internal static class ReplacedCopies
             DurableFile.SynchronizeDirectory(folder);
         }
 
-        string PlaceOf(string file)
+        string DestinationOf(string file)
         {
-            var place = Path.Combine(target, Path.GetRelativePath(directory.Path, file));
-            _ = Directory.CreateDirectory(Path.GetDirectoryName(place)!);
-            return place;
+            var destination = Path.Combine(target, Path.GetRelativePath(directory.Path, file));
+            _ = Directory.CreateDirectory(Path.GetDirectoryName(destination)!);
+            return destination;
         }
     }
 
     // Returns false if the file no longer exists.
-    private static bool TryLink(string file, string place, FreeSpace space)
+    private static bool TryLink(string file, string destination, FreeSpace space)
     {
-        if (!DurableFile.TryLink(file, place) && File.Exists(file))
+        if (!DurableFile.TryLink(file, destination) && File.Exists(file))
         {
-            Copy(file, place, space);
+            Copy(file, destination, space);
         }
 
-        return File.Exists(place);
+        return File.Exists(destination);
     }
 
-    private static void Copy(string file, string place, FreeSpace space)
+    private static void Copy(string file, string destination, FreeSpace space)
     {
         using var source = DurableFile.OpenWithoutLock(file);
         if (!space.HasRoomFor(source.Length))
@@ -103,7 +103,7 @@ internal static class ReplacedCopies
             throw new IOException($"the disk has no room for a copy of {file}. Free some space");
         }
 
-        using var copy = DurableFile.Create(place);
+        using var copy = DurableFile.Create(destination);
         source.CopyTo(copy);
         copy.Flush();
     }

@@ -28,11 +28,11 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 internal sealed class ReplicatedStateMachine : IAsyncDisposable
 {
     private const long LogAllowance = 16 << 20;
-    private const int LeastShareOfSnapshot = 4;
+    private const int SnapshotGrowthDivisor = 4;
 
     private static readonly TimeSpan ReplayAllowance = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan IdleReplayAllowance = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan MinRest = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MinIdleSnapshotAge = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(5);
 
     private readonly IReplicatedState state;
@@ -46,8 +46,8 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
     private long captureIndex;
     private long capturedAt;
     private long bytesSinceCapture;
-    private TimeSpan appliedSinceCapture;
-    private TimeSpan lastSave;
+    private TimeSpan applyTimeSinceCapture;
+    private TimeSpan lastSaveDuration;
     private volatile string snapshotProblem = string.Empty;
     private long failedAt;
     private bool isSnapshotRequested;
@@ -131,7 +131,7 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
         {
             var began = time.GetTimestamp();
             state.Apply(new AppliedEntry(index, entry.Term, payload, context));
-            appliedSinceCapture += time.GetElapsedTime(began);
+            applyTimeSinceCapture += time.GetElapsedTime(began);
         }
 
         appliedIndex = index;
@@ -154,7 +154,7 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
         captureIndex = index;
         capturedAt = time.GetTimestamp();
         bytesSinceCapture = 0;
-        appliedSinceCapture = TimeSpan.Zero;
+        applyTimeSinceCapture = TimeSpan.Zero;
         var captured = state.Capture();
         Volatile.Write(ref snapshotting, Task.Run(() => Save(captured, index, term)));
     }
@@ -186,19 +186,19 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
         var length = snapshots.CurrentLength;
         return bytesSinceCapture >= LogAllowance + length
             || (index - captureIndex >= snapshotInterval
-                && (length < LogAllowance || bytesSinceCapture >= length / LeastShareOfSnapshot));
+                && (length < LogAllowance || bytesSinceCapture >= length / SnapshotGrowthDivisor));
     }
 
     private bool IsReplayLong()
     {
-        if (appliedSinceCapture < IdleReplayAllowance)
+        if (applyTimeSinceCapture < IdleReplayAllowance)
         {
             return false;
         }
 
         var sinceCapture = time.GetElapsedTime(capturedAt);
-        return (appliedSinceCapture >= ReplayAllowance && appliedSinceCapture >= lastSave)
-            || (sinceCapture >= MinRest && sinceCapture >= 10 * lastSave && snapshots.CurrentLength >= LogAllowance);
+        return (applyTimeSinceCapture >= ReplayAllowance && applyTimeSinceCapture >= lastSaveDuration)
+            || (sinceCapture >= MinIdleSnapshotAge && sinceCapture >= 10 * lastSaveDuration && snapshots.CurrentLength >= LogAllowance);
     }
 
     private void Save(ICapturedState captured, long index, long term)
@@ -207,8 +207,8 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
         {
             var began = time.GetTimestamp();
             snapshots.Save(captured, index, term);
-            lastSave = time.GetElapsedTime(began); // Other threads read this only after the save has finished.
-            ReplicationMetrics.SnapshotTime.Record(lastSave.TotalSeconds);
+            lastSaveDuration = time.GetElapsedTime(began); // Other threads read this only after the save has finished.
+            ReplicationMetrics.SnapshotTime.Record(lastSaveDuration.TotalSeconds);
             ReplicationMetrics.SnapshotsSaved.Add(1);
             snapshotProblem = string.Empty;
         }
@@ -216,10 +216,10 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
         {
             ReplicationMetrics.SnapshotsFailed.Add(1);
             StorageLog.SnapshotFailed(logger, e, index);
-            var isNew = snapshotProblem.Length == 0;
+            var isFirstFailure = snapshotProblem.Length == 0;
             Volatile.Write(ref failedAt, time.GetTimestamp());
             snapshotProblem = $"the snapshot of index {index} cannot be written, so the log keeps growing: {e.Message}";
-            if (isNew)
+            if (isFirstFailure)
             {
                 SnapshotFailed?.Invoke();
             }
@@ -254,7 +254,7 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
 
         captureIndex = index;
         bytesSinceCapture = 0;
-        appliedSinceCapture = TimeSpan.Zero;
+        applyTimeSinceCapture = TimeSpan.Zero;
         StorageLog.SnapshotInstalled(logger, index, term);
     }
 }

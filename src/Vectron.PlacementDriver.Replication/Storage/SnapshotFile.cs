@@ -68,15 +68,15 @@ internal static class SnapshotFile
     {
         using var file = OpenRead(path);
         var header = ReadHeader(file, path);
-        var verified = Task.Run(() => Verify(path));
+        var verification = Task.Run(() => Verify(path));
         try
         {
-            state.Restore(file, header.Index, header.Term, RequireSound);
+            state.Restore(file, header.Index, header.Term, ThrowIfDamaged);
         }
         catch (Exception e) when (e is not DataDirectoryException)
         {
             // A damaged file can cause any exception, so check for damage first.
-            RequireSound();
+            ThrowIfDamaged();
             if (e is InvalidDataException)
             {
                 var problem = $"{path} cannot be restored: {e.Message}";
@@ -88,7 +88,7 @@ internal static class SnapshotFile
             throw;
         }
 
-        void RequireSound() => verified.GetAwaiter().GetResult();
+        void ThrowIfDamaged() => verification.GetAwaiter().GetResult();
     }
 
     /// <summary>Opens a file for reading. It stays readable after its name has been deleted.</summary>
@@ -106,6 +106,6 @@ internal static class SnapshotFile
         var header = new byte[SnapshotFileHeader.Size];
         return file.ReadAtLeast(header, header.Length, throwOnEndOfStream: false) == header.Length
             ? SnapshotFileHeader.Decode(header, path)
-            : throw DataDirectoryException.Damaged($"{path} is damaged: it ends within its header");
+            : throw DataDirectoryException.Damaged($"{path} is damaged: its header is truncated");
     }
 }

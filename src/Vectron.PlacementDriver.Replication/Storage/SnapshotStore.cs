@@ -12,9 +12,9 @@ internal sealed class SnapshotStore
     private readonly string directory;
     private readonly ILogger logger;
     private readonly FreeSpace space;
-    private readonly Lock publishing = new();
+    private readonly Lock publishLock = new();
     private volatile StoredSnapshot? current;
-    private int sending;
+    private int activeTransfers;
 
     /// <summary>Opens the folder, deletes unfinished snapshots, and finds the newest finished one.</summary>
     public SnapshotStore(string directory, ILogger logger, FreeSpace? space = null)
@@ -30,7 +30,7 @@ internal sealed class SnapshotStore
         // The node may have crashed after renaming the newest snapshot but before syncing the directory. Sync it now,
         // because the log is about to delete the entries that the snapshot covers.
         DurableFile.SynchronizeDirectory(directory);
-        current = All().MaxBy(snapshot => snapshot.Index);
+        current = EnumerateSnapshots().MaxBy(snapshot => snapshot.Index);
         CurrentLength = current?.Bytes ?? 0;
     }
 
@@ -74,7 +74,7 @@ internal sealed class SnapshotStore
     /// </summary>
     public void Publish(string unfinished, long index, long term)
     {
-        lock (publishing)
+        lock (publishLock)
         {
             if (current is { } newer && newer.Index >= index)
             {
@@ -98,24 +98,24 @@ internal sealed class SnapshotStore
         current is { } snapshot && snapshot.Index == index ? SnapshotFile.OpenRead(snapshot.Path) : null;
 
     /// <summary>Whether a snapshot is being sent to another node.</summary>
-    public bool IsBeingSent => Volatile.Read(ref sending) > 0;
+    public bool IsBeingSent => Volatile.Read(ref activeTransfers) > 0;
 
     /// <summary>Makes <see cref="IsBeingSent"/> true until <see cref="EndSending"/>.</summary>
-    public void BeginSending() => Interlocked.Increment(ref sending);
+    public void BeginSending() => Interlocked.Increment(ref activeTransfers);
 
     /// <inheritdoc cref="BeginSending"/>
-    public void EndSending() => Interlocked.Decrement(ref sending);
+    public void EndSending() => Interlocked.Decrement(ref activeTransfers);
 
     /// <summary>Deletes the snapshots below an index.</summary>
     public void DeleteBelow(long index)
     {
-        foreach (var snapshot in All().Where(snapshot => snapshot.Index < index && snapshot.Index != current?.Index))
+        foreach (var snapshot in EnumerateSnapshots().Where(snapshot => snapshot.Index < index && snapshot.Index != current?.Index))
         {
             File.Delete(snapshot.Path);
         }
     }
 
-    private IEnumerable<StoredSnapshot> All()
+    private IEnumerable<StoredSnapshot> EnumerateSnapshots()
     {
         foreach (var path in Directory.EnumerateFiles(directory))
         {

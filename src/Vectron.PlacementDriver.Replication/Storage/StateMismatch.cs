@@ -9,5 +9,5 @@ internal sealed record StateMismatch(long Index, string Found, string Expected)
     /// <summary>What happened and what to do, as one sentence.</summary>
     public string Describe() =>
         $"this node's state after log entry {Index} has the hash {Found}, but the majority has {Expected}: stop this node, keep a " +
-        "copy of its data directory for the report, empty the directory and readmit the node";
+        "copy of its data directory for a bug report, empty the directory and readmit the node";
 }

@@ -14,7 +14,7 @@ internal static partial class StorageLog
     [LoggerMessage(2102, LogLevel.Information, "State restored from {Path}: index {Index}, term {Term}")]
     public static partial void SnapshotRestored(ILogger logger, string path, long index, long term);
 
-    [LoggerMessage(2103, LogLevel.Information, "Snapshot of the leader installed: index {Index}, term {Term}")]
+    [LoggerMessage(2103, LogLevel.Information, "Installed the leader's snapshot: index {Index}, term {Term}")]
     public static partial void SnapshotInstalled(ILogger logger, long index, long term);
 
     [LoggerMessage(2105, LogLevel.Error, "{Path} was damaged and has been repaired: it said that the log ends at {Found}, but entries up to {Known} were stored")]

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 internal static class AppendIntake
 {
     // The leader has only a few requests in flight, so this limit is rarely reached.
-    private const int MaxJoined = 64;
+    private const int MaxMergedRequests = 64;
     private const int MaxEntries = 1_024;
 
     /// <summary>Answers every request in turn until the leader or <paramref name="cancellationToken"/> ends the stream.</summary>
@@ -24,23 +24,23 @@ internal static class AppendIntake
         Func<AppendEntriesRequest, Task<AppendEntriesResponse>> appendAsync, CancellationToken cancellationToken)
     {
         using var reading = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var coming = requests.MoveNext(reading.Token);
+        var nextRead = requests.MoveNext(reading.Token);
         try
         {
-            while (await coming)
+            while (await nextRead)
             {
                 var request = requests.Current;
-                var joined = 1;
-                coming = requests.MoveNext(reading.Token);
-                while (joined < MaxJoined && coming.IsCompletedSuccessfully && await coming
+                var mergedCount = 1;
+                nextRead = requests.MoveNext(reading.Token);
+                while (mergedCount < MaxMergedRequests && nextRead.IsCompletedSuccessfully && await nextRead
                     && TryJoin(request, requests.Current))
                 {
-                    joined++;
-                    coming = requests.MoveNext(reading.Token);
+                    mergedCount++;
+                    nextRead = requests.MoveNext(reading.Token);
                 }
 
                 var answer = await appendAsync(request);
-                for (; joined > 0; joined--)
+                for (; mergedCount > 0; mergedCount--)
                 {
                     await answers.WriteAsync(answer, cancellationToken);
                 }
@@ -50,7 +50,7 @@ internal static class AppendIntake
         {
             // Kestrel reuses HTTP/2 streams: a read that is left pending would make the next call on the stream fail.
             await reading.CancelAsync();
-            await ((Task)coming).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await ((Task)nextRead).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

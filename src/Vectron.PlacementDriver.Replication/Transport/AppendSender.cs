@@ -26,7 +26,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         ReplicationMetrics.Tag("peer", peer.NodeId.ToString(CultureInfo.InvariantCulture));
 
     private readonly SemaphoreSlim sendLock = new(1);
-    private readonly FollowerProgress position = new();
+    private readonly FollowerProgress progress = new();
     private int inFlight;
     private int entriesInFlight;
     private long bytesInFlight;
@@ -39,10 +39,10 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     /// The start time of the latest append that the member answered without reporting a newer term. It shows that the
     /// member still accepted this leader at that time.
     /// </summary>
-    public long LastConfirmedStart => position.LastConfirmedStart;
+    public long LastConfirmedStart => progress.LastConfirmedStart;
 
     /// <inheritdoc cref="FollowerProgress.MatchIndex"/>
-    public long MatchIndex => position.MatchIndex;
+    public long MatchIndex => progress.MatchIndex;
 
     /// <summary>The number of unanswered requests.</summary>
     public int InFlight => Volatile.Read(ref inFlight);
@@ -57,10 +57,10 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     public long CommitSent => Interlocked.Read(ref commitSent);
 
     /// <inheritdoc cref="FollowerProgress.MatchIndexIn"/>
-    public long MatchIndexIn(long term) => position.MatchIndexIn(term);
+    public long MatchIndexIn(long term) => progress.MatchIndexIn(term);
 
     /// <inheritdoc cref="FollowerProgress.SentIn"/>
-    public long? SentIndexIn(long term) => position.SentIn(term)?.Index;
+    public long? SentIndexIn(long term) => progress.SentIn(term)?.Index;
 
     /// <summary>Sends the entries after <paramref name="prevIndex"/>, or a heartbeat when there are none.</summary>
     public async Task<Result<ReplicationStatus>> SendAsync<TEntry, TList>(
@@ -84,7 +84,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
                     CommitIndex = commitIndex,
                 };
                 next += await CopyAsync<TEntry, TList>(entries, next, request, cancellationToken);
-                sending = Begin(request, cancellationToken);
+                sending = StartRequestAsync(request, cancellationToken);
             }
             finally
             {
@@ -106,7 +106,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         await sendLock.WaitAsync(cancellationToken);
         try
         {
-            sending = Begin(request, cancellationToken);
+            sending = StartRequestAsync(request, cancellationToken);
         }
         finally
         {
@@ -122,7 +122,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     /// </summary>
     public async Task FeedAsync(IRaftEngine log, long term, CancellationToken cancellationToken)
     {
-        if (position.SentIn(term) is not { } from)
+        if (progress.SentIn(term) is not { } from)
         {
             return;
         }
@@ -130,7 +130,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         // Read before taking the lock, to avoid a deadlock. A round holds the log's read lock while it waits for our
         // lock, and the log admits no new readers while its cleanup waits for that round.
         var request = new AppendEntriesRequest { Term = term, PrevIndex = from.Index, PrevTerm = from.Term };
-        var isThere = log.LastIndex is var last && last <= from.Index
+        var hasEntriesInLog = log.LastIndex is var last && last <= from.Index
             || await log.ReadEntriesAsync(from.Index + 1, last, request, cancellationToken);
         await sendLock.WaitAsync(cancellationToken);
         try
@@ -138,18 +138,18 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
             // The log's term changes before a newer leader's entries or commit index can arrive. So if the term is
             // still unchanged here, the entries and the commit index belong to this leader.
             request.CommitIndex = log.CommitIndex;
-            if (log.Term != term || position.SentIn(term) != from)
+            if (log.Term != term || progress.SentIn(term) != from)
             {
                 return;
             }
 
-            if (!isThere)
+            if (!hasEntriesInLog)
             {
-                position.Lost(term);
+                progress.Lost(term);
                 return;
             }
 
-            _ = IgnoreFailureAsync(Begin(request, cancellationToken));
+            _ = IgnoreFailureAsync(StartRequestAsync(request, cancellationToken));
         }
         finally
         {
@@ -205,7 +205,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     }
 
     // Call this only while holding the lock, so that requests are sent in the order of their sequence numbers.
-    private async Task<Result<ReplicationStatus>> Begin(AppendEntriesRequest request, CancellationToken cancellationToken)
+    private async Task<Result<ReplicationStatus>> StartRequestAsync(AppendEntriesRequest request, CancellationToken cancellationToken)
     {
         request.Sequence = nextSequence();
         commitSent = Math.Max(commitSent, request.CommitIndex);
@@ -219,15 +219,15 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         _ = Interlocked.Add(ref bytesInFlight, size);
         try
         {
-            var answering = channel.AppendEntriesAsync(request, cancellationToken);
-            position.Sent(end);
-            var response = await answering;
+            var responseTask = channel.AppendEntriesAsync(request, cancellationToken);
+            progress.Sent(end);
+            var response = await responseTask;
             ReplicationMetrics.PeerAppendTime.Record(Stopwatch.GetElapsedTime(start).TotalSeconds, tag);
             return Take(response, end, start);
         }
         catch
         {
-            position.Lost(request.Term);
+            progress.Lost(request.Term);
             throw;
         }
         finally
@@ -243,13 +243,13 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     {
         if (response.Term <= end.Leadership)
         {
-            position.Confirmed(start);
+            progress.Confirmed(start);
         }
 
         var outcome = WireOutcome.Read(response.Outcome);
         if (outcome is HeartbeatResult.Replicated or HeartbeatResult.ReplicatedWithLeaderTerm)
         {
-            position.Matched(end);
+            progress.Matched(end);
 
             // Once DotNext on a member has answered ReplicatedWithLeaderTerm, it keeps doing so, even for entries of
             // earlier terms. The leader would then commit those entries by counting replicas, although a newer leader
@@ -258,7 +258,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         }
         else
         {
-            position.Lost(end.Leadership);
+            progress.Lost(end.Leadership);
         }
 
         return new Result<ReplicationStatus>

@@ -18,7 +18,7 @@ internal sealed class AppendStream : IDisposable
     private readonly Lock sync = new();
     private readonly Queue<AppendEntriesRequest> unsent = new();
     private readonly Queue<Unanswered> unanswered = new();
-    private readonly ITimer watch;
+    private readonly ITimer timeoutTimer;
     private bool isWriting;
     private RpcException? failure;
     private long lastAnswered;
@@ -35,7 +35,7 @@ internal sealed class AppendStream : IDisposable
         this.call = call;
         this.timeout = timeout;
         this.time = time;
-        watch = time.CreateTimer(static stream => ((AppendStream)stream!).CheckTimeout(), this, timeout, timeout / ChecksPerTimeout);
+        timeoutTimer = time.CreateTimer(static stream => ((AppendStream)stream!).CheckTimeout(), this, timeout, timeout / ChecksPerTimeout);
         _ = ReadAsync();
     }
 
@@ -119,7 +119,7 @@ internal sealed class AppendStream : IDisposable
                 TakeUnanswered().Answer.SetResult(call.ResponseStream.Current);
             }
 
-            Fail(StatusCode.Unavailable, "the peer ended the stream of appends");
+            Fail(StatusCode.Unavailable, "the peer closed the append stream");
         }
         catch (RpcException e)
         {
@@ -157,7 +157,7 @@ internal sealed class AppendStream : IDisposable
 
     private void Fail(RpcException reason)
     {
-        Unanswered[] lost;
+        Unanswered[] abandoned;
         lock (sync)
         {
             if (failure is not null)
@@ -166,13 +166,13 @@ internal sealed class AppendStream : IDisposable
             }
 
             failure = reason;
-            lost = [.. unanswered];
+            abandoned = [.. unanswered];
             unanswered.Clear();
             unsent.Clear();
         }
 
-        watch.Dispose();
-        foreach (var (answer, _) in lost)
+        timeoutTimer.Dispose();
+        foreach (var (answer, _) in abandoned)
         {
             answer.SetException(reason);
             _ = answer.Task.Exception; // Mark as observed: the caller may have given up.

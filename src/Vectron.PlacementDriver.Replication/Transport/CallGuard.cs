@@ -25,7 +25,7 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
         var members = local.Members;
         if (!local.IsAdmitted)
         {
-            throw Refuse($"{Here} is not admitted to the cluster yet");
+            throw Refuse($"{ThisNode} is not admitted to the cluster yet");
         }
 
         return members.Find(caller.From) is { } known && known.Incarnation == caller.FromIncarnation
@@ -58,42 +58,42 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
     /// <exception cref="RpcException">FAILED_PRECONDITION or INVALID_ARGUMENT, naming both sides.</exception>
     public void RequireSameDirectories(ServerCallContext context) => _ = RequireMatchingIdentities(context);
 
-    private string Here => $"node {local.Identity.NodeId} ({local.Identity.Incarnation:N})";
+    private string ThisNode => $"node {local.Identity.NodeId} ({local.Identity.Incarnation:N})";
 
     private PeerCaller RequireMatchingIdentities(ServerCallContext context)
     {
         var caller = PeerMetadata.Read(context.RequestHeaders);
-        if (context.GetHttpContext().Features.Get<AuthenticatedNode>() is { } proven && proven.NodeId != caller.From)
+        if (context.GetHttpContext().Features.Get<AuthenticatedNode>() is { } authenticated && authenticated.NodeId != caller.From)
         {
-            throw Refuse($"the caller says that it is node {caller.From}, but its certificate is that of node {proven.NodeId}");
+            throw Refuse($"the caller says that it is node {caller.From}, but its certificate belongs to node {authenticated.NodeId}");
         }
 
         if (caller.Cluster != local.ClusterNumber)
         {
-            throw Refuse($"{Here} belongs to cluster {local.ClusterNumber}, but node {caller.From} is calling from cluster {caller.Cluster}");
+            throw Refuse($"{ThisNode} belongs to cluster {local.ClusterNumber}, but node {caller.From} is calling from cluster {caller.Cluster}");
         }
 
         if (caller.ClusterUid.Length > 0 && local.ClusterUid.Length > 0 && caller.ClusterUid != local.ClusterUid)
         {
-            throw Refuse($"{Here} belongs to cluster {local.ClusterUid}, but node {caller.From} is calling from cluster {caller.ClusterUid}");
+            throw Refuse($"{ThisNode} belongs to cluster {local.ClusterUid}, but node {caller.From} is calling from cluster {caller.ClusterUid}");
         }
 
         if (caller.To != local.Identity.NodeId)
         {
-            throw Refuse($"this is {Here}, but calling node {caller.From} wants node {caller.To}: correct the addresses");
+            throw Refuse($"this is {ThisNode}, but calling node {caller.From} wants node {caller.To}: correct the addresses");
         }
 
         return caller.ToIncarnation == local.Identity.Incarnation ? caller : throw RefuseDirectory(
-            $"this is {Here}, but calling node {caller.From} knows it as {caller.ToIncarnation:N}: its data directory is " +
+            $"this is {ThisNode}, but calling node {caller.From} knows it as {caller.ToIncarnation:N}: its data directory is " +
             $"not the one that was admitted. Restore that directory, or readmit node {local.Identity.NodeId} " +
             $"with incarnation {local.Identity.Incarnation:N}");
     }
 
     private string DescribeUnknown(PeerCaller caller) => local.Members.Find(caller.From) is { } known
-        ? $"{Here} knows node {caller.From} as {known.Incarnation:N}, not as {caller.FromIncarnation:N}: its data directory is " +
+        ? $"{ThisNode} knows node {caller.From} as {known.Incarnation:N}, not as {caller.FromIncarnation:N}: its data directory is " +
           $"not the one that was admitted. Restore that directory, or readmit node {caller.From} " +
           $"with incarnation {caller.FromIncarnation:N}"
-        : $"node {caller.From} ({caller.FromIncarnation:N}) is not a member of the cluster that {Here} knows";
+        : $"node {caller.From} ({caller.FromIncarnation:N}) is not a member of the cluster that {ThisNode} knows";
 
     /// <summary>Whether a node refused a call because its data directory is not the one that the caller knows.</summary>
     public static bool IsDirectoryMismatch(RpcException refusal) =>

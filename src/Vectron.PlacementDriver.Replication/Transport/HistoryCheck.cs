@@ -56,8 +56,8 @@ internal static class HistoryCheck
         IRaftEngine log, AppendEntriesRequest request, int count, ulong leader, CancellationToken cancellationToken)
     {
         var own = new AppendEntriesRequest();
-        var isThere = await log.ReadEntriesAsync(request.PrevIndex + 1, request.PrevIndex + count, own, cancellationToken);
-        for (var i = 0; isThere && i < own.Entries.Count; i++)
+        var isInLog = await log.ReadEntriesAsync(request.PrevIndex + 1, request.PrevIndex + count, own, cancellationToken);
+        for (var i = 0; isInLog && i < own.Entries.Count; i++)
         {
             if (own.Entries[i].Data != request.Entries[i].Data)
             {

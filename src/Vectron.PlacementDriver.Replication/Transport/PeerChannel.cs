@@ -25,7 +25,7 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
     private readonly GrpcChannel bulk;
     private readonly Client controlClient;
     private readonly Client bulkClient;
-    private readonly Lock streaming = new();
+    private readonly Lock streamLock = new();
     private AppendStream? stream;
     private Identification? streamIdentity;
     private Identification? identification;
@@ -108,30 +108,30 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
     public async Task<InstallSnapshotResponse> InstallSnapshotAsync(
         SnapshotHeader header, Stream content, CancellationToken cancellationToken)
     {
-        using var late = new CancellationTokenSource(timings.Snapshot, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, late.Token);
+        using var timeout = new CancellationTokenSource(timings.Snapshot, time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         try
         {
-            using var call = bulkClient.InstallSnapshot(new CallOptions(Identify().Metadata, cancellationToken: either.Token));
+            using var call = bulkClient.InstallSnapshot(new CallOptions(Identify().Metadata, cancellationToken: linked.Token));
             try
             {
-                await WriteAsync(call.RequestStream, header, content, () => late.CancelAfter(timings.Snapshot), either.Token);
+                await WriteAsync(call.RequestStream, header, content, () => timeout.CancelAfter(timings.Snapshot), linked.Token);
             }
-            catch (Exception e) when (e is RpcException or InvalidOperationException && !either.IsCancellationRequested)
+            catch (Exception e) when (e is RpcException or InvalidOperationException && !linked.IsCancellationRequested)
             {
                 // The peer refused the rest of the stream. Its response contains the reason.
             }
 
             return await call.ResponseAsync;
         }
-        catch (Exception e) when (e is RpcException or OperationCanceledException && late.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        catch (Exception e) when (e is RpcException or OperationCanceledException && timeout.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
             throw new RpcException(new Status(StatusCode.DeadlineExceeded, $"the node made no progress for {timings.Snapshot.TotalSeconds} s"));
         }
     }
 
     private static async Task WriteAsync(
-        IClientStreamWriter<InstallSnapshotRequest> stream, SnapshotHeader header, Stream content, Action written, CancellationToken cancellationToken)
+        IClientStreamWriter<InstallSnapshotRequest> stream, SnapshotHeader header, Stream content, Action onChunkWritten, CancellationToken cancellationToken)
     {
         await stream.WriteAsync(new InstallSnapshotRequest { Header = header }, cancellationToken);
         var buffer = new byte[ChunkSize];
@@ -139,7 +139,7 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
         {
             var part = new InstallSnapshotRequest { Chunk = Google.Protobuf.ByteString.CopyFrom(buffer, 0, read) };
             await stream.WriteAsync(part, cancellationToken);
-            written();
+            onChunkWritten();
         }
 
         await stream.CompleteAsync();
@@ -148,7 +148,7 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
     /// <inheritdoc />
     public void Dispose()
     {
-        lock (streaming)
+        lock (streamLock)
         {
             stream?.Dispose();
         }
@@ -168,7 +168,7 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
     // idle.
     private AppendStream Stream()
     {
-        lock (streaming)
+        lock (streamLock)
         {
             var identity = Identify();
             if (stream is null or { HasFailed: true } || (streamIdentity != identity && stream.IsIdle))

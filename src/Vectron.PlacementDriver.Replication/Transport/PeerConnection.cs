@@ -45,11 +45,11 @@ internal static class PeerConnection
     private static async ValueTask<Stream> ConnectAsync(
         Func<DnsEndPoint, CancellationToken, ValueTask<Stream>> dial, DnsEndPoint peer, TimeSpan limit, CancellationToken cancellationToken)
     {
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        end.CancelAfter(limit);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(limit);
         try
         {
-            return await dial(peer, end.Token);
+            return await dial(peer, timeout.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

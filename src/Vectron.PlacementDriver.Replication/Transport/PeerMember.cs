@@ -154,8 +154,8 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IElec
         {
             var result = await GuardAsync(
                 linked => appends.SendAsync<TEntry, TList>(term, entries, prevLogIndex, prevLogTerm, commitIndex, linked), cancellationToken);
-            return entries.Count >= INodeLog.LongestList
-                ? result with { Value = result.Value with { Result = Uncounted(result.Value.Result) } }
+            return entries.Count >= INodeLog.MaxEntriesPerRead
+                ? result with { Value = result.Value with { Result = ExcludeFromCommit(result.Value.Result) } }
                 : result;
         }
         catch (MemberUnavailableException) when (isRemoved)
@@ -182,7 +182,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IElec
             linked => snapshotSender.SendAsync(
                 term, snapshotIndex, snapshotTerm, members, configurationVersion, linked, lifetime.Token),
             cancellationToken);
-        return result with { Value = Uncounted(result.Value) };
+        return result with { Value = ExcludeFromCommit(result.Value) };
     }
 
     /// <inheritdoc />
@@ -242,7 +242,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IElec
     }
 
     // Keeps DotNext from counting a partial answer towards a commit. The pipeline counts it instead.
-    private HeartbeatResult Uncounted(HeartbeatResult result) =>
+    private HeartbeatResult ExcludeFromCommit(HeartbeatResult result) =>
         result is HeartbeatResult.ReplicatedWithLeaderTerm && cluster.Members.Count > MaxMembersForPartialAnswers
             ? HeartbeatResult.Replicated
             : result;

@@ -8,16 +8,16 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 internal static class PeerRequestCheck
 {
     // Far above any real index or term, and far below an overflow.
-    private const long Largest = 1L << 56;
+    private const long MaxIndexOrTerm = 1L << 56;
 
-    private const int LargestConfiguration = 1 << 20;
+    private const int MaxConfigurationBytes = 1 << 20;
 
     /// <summary>Checks a vote or pre-vote.</summary>
     /// <exception cref="RpcException">INVALID_ARGUMENT, naming the field.</exception>
     public static void Require(VoteRequest request)
     {
-        RequireRange("term", request.Term, 0, Largest);
-        RequireRange("last_index", request.LastIndex, 0, Largest);
+        RequireRange("term", request.Term, 0, MaxIndexOrTerm);
+        RequireRange("last_index", request.LastIndex, 0, MaxIndexOrTerm);
         RequireRange("last_term", request.LastTerm, 0, request.Term);
         RequireConfiguration(request.ConfigurationVersion, request.Configuration.Span, isRequired: request.ConfigurationVersion > 0);
     }
@@ -26,10 +26,10 @@ internal static class PeerRequestCheck
     /// <exception cref="RpcException">INVALID_ARGUMENT, naming the field.</exception>
     public static void Require(AppendEntriesRequest request)
     {
-        RequireRange("term", request.Term, 1, Largest);
-        RequireRange("prev_index", request.PrevIndex, 0, Largest);
+        RequireRange("term", request.Term, 1, MaxIndexOrTerm);
+        RequireRange("prev_index", request.PrevIndex, 0, MaxIndexOrTerm);
         RequireRange("prev_term", request.PrevTerm, 0, request.Term);
-        RequireRange("commit_index", request.CommitIndex, 0, Largest);
+        RequireRange("commit_index", request.CommitIndex, 0, MaxIndexOrTerm);
         RequireRange("sequence", request.Sequence, 1, long.MaxValue);
         var term = request.PrevTerm;
         for (var i = 0; i < request.Entries.Count; i++)
@@ -48,8 +48,8 @@ internal static class PeerRequestCheck
     /// <exception cref="RpcException">INVALID_ARGUMENT, naming the field.</exception>
     public static void Require(SnapshotHeader header, long largestSnapshot)
     {
-        RequireRange("term", header.Term, 1, Largest);
-        RequireRange("snapshot_index", header.SnapshotIndex, 1, Largest);
+        RequireRange("term", header.Term, 1, MaxIndexOrTerm);
+        RequireRange("snapshot_index", header.SnapshotIndex, 1, MaxIndexOrTerm);
         RequireRange("snapshot_term", header.SnapshotTerm, 0, header.Term);
         RequireRange("length", header.Length, SnapshotFileHeader.Size, largestSnapshot);
         RequireConfiguration(header.ConfigurationVersion, header.Configuration.Span, isRequired: true);
@@ -62,16 +62,16 @@ internal static class PeerRequestCheck
     {
         if (value < low || value > high)
         {
-            throw Invalid($"{field} is {value}, not between {low} and {high}");
+            throw Invalid($"{field} is {value}, but must be between {low} and {high}");
         }
     }
 
     private static void RequireConfiguration(long version, ReadOnlySpan<byte> members, bool isRequired)
     {
-        RequireRange("configuration_version", version, 0, Largest);
+        RequireRange("configuration_version", version, 0, MaxIndexOrTerm);
         if (isRequired)
         {
-            RequireRange("configuration length", members.Length, 1, LargestConfiguration);
+            RequireRange("configuration length", members.Length, 1, MaxConfigurationBytes);
             RequireMembers("configuration", members);
         }
     }

@@ -62,7 +62,7 @@ internal sealed class PeerServer(
     public override async Task<AppendEntriesResponse> AppendEntries(AppendEntriesRequest request, ServerCallContext context)
     {
         RequireServing();
-        using var span = ReplicationTracing.StartTaking(request.Traceparent, request.Entries.Count);
+        using var span = ReplicationTracing.StartReceiveSpan(request.Traceparent, request.Entries.Count);
         return await gate.AppendAsync(request, guard.RequireLeader(context), context.CancellationToken);
     }
 
@@ -72,11 +72,11 @@ internal sealed class PeerServer(
         ServerCallContext context)
     {
         RequireServing();
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, cluster.Lifetime);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, cluster.Lifetime);
         try
         {
             await AppendIntake.RunAsync(
-                requestStream, responseStream, request => AppendEntries(request, context), either.Token);
+                requestStream, responseStream, request => AppendEntries(request, context), linked.Token);
         }
         catch (OperationCanceledException) when (cluster.Lifetime.IsCancellationRequested)
         {

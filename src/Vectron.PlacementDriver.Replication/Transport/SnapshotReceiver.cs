@@ -10,8 +10,8 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 internal sealed class SnapshotReceiver(
     RaftEngine cluster, AppendGate gate, SnapshotStore snapshots, long largestSnapshot, ILogger logger) : IDisposable
 {
-    private readonly SemaphoreSlim receiving = new(1);
-    private CancellationTokenSource newest = new();
+    private readonly SemaphoreSlim receiveLock = new(1);
+    private CancellationTokenSource currentTransfer = new();
 
     /// <summary>
     /// Receives a snapshot, and aborts any earlier transfer. A leader sends one snapshot at a time, so the earlier
@@ -32,36 +32,36 @@ internal sealed class SnapshotReceiver(
         }
 
         var replaced = new CancellationTokenSource();
-        await Interlocked.Exchange(ref newest, replaced).CancelAsync();
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, replaced.Token);
+        await Interlocked.Exchange(ref currentTransfer, replaced).CancelAsync();
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, replaced.Token);
         try
         {
-            return await ReceiveAsync(stream, header, caller, either.Token);
+            return await ReceiveAsync(stream, header, caller, linked.Token);
         }
         catch (OperationCanceledException) when (replaced.IsCancellationRequested)
         {
-            throw new RpcException(new Status(StatusCode.Aborted, "a later snapshot has begun"));
+            throw new RpcException(new Status(StatusCode.Aborted, "a newer snapshot transfer has started"));
         }
     }
 
     /// <inheritdoc />
-    public void Dispose() => receiving.Dispose();
+    public void Dispose() => receiveLock.Dispose();
 
     private async Task<InstallSnapshotResponse> ReceiveAsync(
         IAsyncStreamReader<InstallSnapshotRequest> stream, SnapshotHeader header, PeerCaller caller, CancellationToken cancellationToken)
     {
-        await receiving.WaitAsync(cancellationToken);
+        await receiveLock.WaitAsync(cancellationToken);
         try
         {
             var path = snapshots.NewUnfinishedPath();
             using var snapshot = new ReceivedSnapshot(path, header.SnapshotTerm);
             await StoreAsync(stream, header, path, cancellationToken);
-            RequireSound(header, path);
+            VerifySnapshot(header, path);
             return await gate.InstallAsync(header, snapshot, caller, cancellationToken);
         }
         finally
         {
-            _ = receiving.Release();
+            _ = receiveLock.Release();
         }
     }
 
@@ -69,7 +69,7 @@ internal sealed class SnapshotReceiver(
     {
         if (!await stream.MoveNext(cancellationToken) || stream.Current.Header is not { } header)
         {
-            throw PeerRequestCheck.Invalid("a snapshot begins with its header");
+            throw PeerRequestCheck.Invalid("a snapshot must begin with its header");
         }
 
         PeerRequestCheck.Require(header, largestSnapshot);
@@ -85,12 +85,12 @@ internal sealed class SnapshotReceiver(
             var part = stream.Current;
             if (part.PartCase is not InstallSnapshotRequest.PartOneofCase.Chunk)
             {
-                throw PeerRequestCheck.Invalid("only chunks follow the header of a snapshot");
+                throw PeerRequestCheck.Invalid("only chunks may follow the snapshot header");
             }
 
             if (part.Chunk.Length > PeerChannel.ChunkSize)
             {
-                throw PeerRequestCheck.Invalid($"a chunk of {part.Chunk.Length} bytes is longer than {PeerChannel.ChunkSize}");
+                throw PeerRequestCheck.Invalid($"a chunk of {part.Chunk.Length} bytes is longer than the limit of {PeerChannel.ChunkSize}");
             }
 
             if (file.Length + part.Chunk.Length > header.Length)
@@ -120,7 +120,7 @@ internal sealed class SnapshotReceiver(
         }
     }
 
-    private static void RequireSound(SnapshotHeader header, string path)
+    private static void VerifySnapshot(SnapshotHeader header, string path)
     {
         SnapshotFileHeader stored;
         try

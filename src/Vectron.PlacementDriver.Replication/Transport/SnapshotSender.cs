@@ -49,7 +49,7 @@ internal sealed class SnapshotSender(
 
             if (file is not null)
             {
-                Begin(file, term, index, snapshotTerm, configuration, version, lifetime);
+                StartTransfer(file, term, index, snapshotTerm, configuration, version, lifetime);
                 file = null;
             }
 
@@ -70,7 +70,7 @@ internal sealed class SnapshotSender(
         appends.SendAsync(
             new AppendEntriesRequest { Term = term, PrevIndex = index, PrevTerm = snapshotTerm, CommitIndex = index }, cancellationToken);
 
-    private void Begin(
+    private void StartTransfer(
         FileStream file, long term, long index, long snapshotTerm, byte[] configuration, long version, CancellationToken lifetime)
     {
         var header = new SnapshotHeader

@@ -26,8 +26,8 @@ internal static class UnsentCall
     /// node may simply be down.
     /// </summary>
     public static string? FindMisconfiguration(RpcException failure) =>
-        IsUnknownHost(failure) ? "its host name cannot be resolved: correct the name, or the name server"
-        : PeerIsPlainText(failure) ? "it answers in plain text and this node speaks TLS: give all nodes -tls-cert, -tls-key and -tls-ca, or none"
+        IsUnknownHost(failure) ? "its host name cannot be resolved: correct the name or check DNS"
+        : PeerIsPlainText(failure) ? "it answers in plain text, but this node uses TLS: give all nodes -tls-cert, -tls-key and -tls-ca, or none"
         : PeerRequiresTls(failure) ? "it does not accept plain text: if it runs with TLS, this node needs -tls-cert, -tls-key and -tls-ca too"
         : FindCertificateRejection(failure);
 

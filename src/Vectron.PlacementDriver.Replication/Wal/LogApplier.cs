@@ -13,10 +13,10 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 internal sealed class LogApplier(ReplicatedStateMachine machine, Func<long, LogEntry?> next, Action<long> applied)
 #pragma warning restore CA1001
 {
-    private readonly SemaphoreSlim turn = new(1);
+    private readonly SemaphoreSlim applyLock = new(1);
     private readonly List<Waiter> waiters = [];
     private readonly TaskCompletionSource<Exception> failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private volatile Exception? ended;
+    private volatile Exception? stopError;
     private long signals;
     private long appliedIndex = machine.AppliedIndex;
 
@@ -27,15 +27,15 @@ internal sealed class LogApplier(ReplicatedStateMachine machine, Func<long, LogE
     public Task<Exception> Failed => failed.Task;
 
     /// <summary>Whether applying has stopped, because of an error or because the log was closed.</summary>
-    public bool IsEnded => ended is not null;
+    public bool IsEnded => stopError is not null;
 
     /// <summary>Throws if applying has stopped.</summary>
     /// <exception cref="IOException">The log or the state machine has failed, or was closed.</exception>
     public void ThrowIfEnded()
     {
-        if (ended is { } error)
+        if (stopError is { } error)
         {
-            throw Broken(error);
+            throw WrapFailure(error);
         }
     }
 
@@ -45,7 +45,7 @@ internal sealed class LogApplier(ReplicatedStateMachine machine, Func<long, LogE
     public void Signal()
     {
         _ = Interlocked.Increment(ref signals);
-        if (turn.Wait(0))
+        if (applyLock.Wait(0))
         {
             _ = RunAsync();
         }
@@ -54,7 +54,7 @@ internal sealed class LogApplier(ReplicatedStateMachine machine, Func<long, LogE
     /// <summary>Replaces the state while no entry is being applied.</summary>
     public async ValueTask InstallAsync(Func<ValueTask> install, CancellationToken cancellationToken)
     {
-        await turn.WaitAsync(cancellationToken);
+        await applyLock.WaitAsync(cancellationToken);
         try
         {
             await install();
@@ -62,7 +62,7 @@ internal sealed class LogApplier(ReplicatedStateMachine machine, Func<long, LogE
         }
         finally
         {
-            _ = turn.Release();
+            _ = applyLock.Release();
             Signal();
         }
 
@@ -75,9 +75,9 @@ internal sealed class LogApplier(ReplicatedStateMachine machine, Func<long, LogE
         Waiter waiter;
         lock (waiters)
         {
-            if (ended is { } error)
+            if (stopError is { } error)
             {
-                return ValueTask.FromException(Broken(error));
+                return ValueTask.FromException(WrapFailure(error));
             }
 
             if (AppliedIndex >= index)
@@ -95,34 +95,34 @@ internal sealed class LogApplier(ReplicatedStateMachine machine, Func<long, LogE
     /// <summary>Stops applying, and fails all current and future waiters.</summary>
     public void Fail(Exception error)
     {
-        End(error);
+        Stop(error);
         _ = failed.TrySetResult(error);
     }
 
     /// <summary>Stops applying, and waits for the entry in progress.</summary>
     public async Task CloseAsync()
     {
-        End(new ObjectDisposedException(nameof(SegmentLog)));
-        await turn.WaitAsync();
+        Stop(new ObjectDisposedException(nameof(SegmentLog)));
+        await applyLock.WaitAsync();
     }
 
-    private void End(Exception error)
+    private void Stop(Exception error)
     {
         Waiter[] waiting;
         lock (waiters)
         {
-            ended ??= error;
+            stopError ??= error;
             waiting = [.. waiters];
             waiters.Clear();
         }
 
         foreach (var waiter in waiting)
         {
-            _ = waiter.TrySetException(Broken(error));
+            _ = waiter.TrySetException(WrapFailure(error));
         }
     }
 
-    private static IOException Broken(Exception error) => new($"the log or the state machine failed: {error.Message}", error);
+    private static IOException WrapFailure(Exception error) => new($"the log or the state machine failed: {error.Message}", error);
 
     private async Task WaitAsync(Waiter waiter, CancellationToken cancellationToken)
     {
@@ -142,10 +142,10 @@ internal sealed class LogApplier(ReplicatedStateMachine machine, Func<long, LogE
 
     private async Task RunAsync()
     {
-        long seen;
+        long handledSignals;
         do
         {
-            seen = Volatile.Read(ref signals);
+            handledSignals = Volatile.Read(ref signals);
             try
             {
                 while (!IsEnded && next(AppliedIndex + 1) is { } entry)
@@ -166,10 +166,10 @@ internal sealed class LogApplier(ReplicatedStateMachine machine, Func<long, LogE
             }
 
             // Release the semaphore first, because the waiters continue on this thread.
-            _ = turn.Release();
+            _ = applyLock.Release();
             CompleteWaiters();
         }
-        while (!IsEnded && Volatile.Read(ref signals) != seen && turn.Wait(0));
+        while (!IsEnded && Volatile.Read(ref signals) != handledSignals && applyLock.Wait(0));
     }
 
     private void CompleteWaiters()

@@ -13,7 +13,7 @@ internal sealed class LogContent
 
     private readonly List<LogEntry> entries = [];
     private long bytes;
-    private int onDiskOnly;
+    private int onDiskOnlyCount;
 
     /// <summary>The index before the first entry. This is the snapshot's index, or 0.</summary>
     public long BaseIndex { get; private set; }
@@ -44,15 +44,15 @@ internal sealed class LogContent
             return [];
         }
 
-        var known = CollectionsMarshal.AsSpan(entries)[(int)Math.Max(0, first - BaseIndex - 1)..(int)(last - BaseIndex)];
-        return first > BaseIndex ? [.. known] : [new LogEntry(default) { Term = BaseTerm }, .. known];
+        var range = CollectionsMarshal.AsSpan(entries)[(int)Math.Max(0, first - BaseIndex - 1)..(int)(last - BaseIndex)];
+        return first > BaseIndex ? [.. range] : [new LogEntry(default) { Term = BaseTerm }, .. range];
     }
 
     /// <summary>Stores an entry, and removes any existing entries from its index on.</summary>
     public void Put(long index, LogEntry entry)
     {
-        var kept = (int)(index - BaseIndex - 1);
-        Remove(kept, entries.Count - kept);
+        var keptCount = (int)(index - BaseIndex - 1);
+        Remove(keptCount, entries.Count - keptCount);
         entries.Add(entry);
         bytes += entry.Length;
     }
@@ -69,7 +69,7 @@ internal sealed class LogContent
     public void Reset(long index, long term)
     {
         entries.Clear();
-        (bytes, onDiskOnly) = (0, 0);
+        (bytes, onDiskOnlyCount) = (0, 0);
         (BaseIndex, BaseTerm) = (index, term);
     }
 
@@ -78,22 +78,22 @@ internal sealed class LogContent
     /// </summary>
     public void Shrink(long upTo, LogSegments segments)
     {
-        while (bytes > MaxBytes && BaseIndex + onDiskOnly < upTo)
+        while (bytes > MaxBytes && BaseIndex + onDiskOnlyCount < upTo)
         {
-            bytes -= entries[onDiskOnly].Length;
-            entries[onDiskOnly] = entries[onDiskOnly].WithoutPayload(segments);
-            onDiskOnly++;
+            bytes -= entries[onDiskOnlyCount].Length;
+            entries[onDiskOnlyCount] = entries[onDiskOnlyCount].WithoutPayload(segments);
+            onDiskOnlyCount++;
         }
     }
 
     private void Remove(int first, int count)
     {
-        for (var i = Math.Max(first, onDiskOnly); i < first + count; i++)
+        for (var i = Math.Max(first, onDiskOnlyCount); i < first + count; i++)
         {
             bytes -= entries[i].Length;
         }
 
         entries.RemoveRange(first, count);
-        onDiskOnly -= Math.Clamp(onDiskOnly - first, 0, count);
+        onDiskOnlyCount -= Math.Clamp(onDiskOnlyCount - first, 0, count);
     }
 }

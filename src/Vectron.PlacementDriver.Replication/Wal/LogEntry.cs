@@ -9,12 +9,12 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 /// <summary>One entry of the log. Its payload is in memory, or is read from disk on demand.</summary>
 internal sealed class LogEntry : IRaftLogEntry
 {
-    private readonly ReadOnlyMemory<byte> kept;
+    private readonly ReadOnlyMemory<byte> cachedPayload;
     private readonly LogSegments? segments;
     private readonly ulong hash;
 
     /// <summary>Creates an entry whose payload is in memory.</summary>
-    public LogEntry(ReadOnlyMemory<byte> payload) => (kept, Length) = (payload, payload.Length);
+    public LogEntry(ReadOnlyMemory<byte> payload) => (cachedPayload, Length) = (payload, payload.Length);
 
     [SetsRequiredMembers]
     private LogEntry(LogEntry entry, LogSegments segments)
@@ -38,7 +38,7 @@ internal sealed class LogEntry : IRaftLogEntry
 
     /// <summary>The payload.</summary>
     /// <exception cref="IOException">The payload on disk is missing or damaged.</exception>
-    public ReadOnlyMemory<byte> Payload => segments is null ? kept : segments.Read(Position, Length, hash);
+    public ReadOnlyMemory<byte> Payload => segments is null ? cachedPayload : segments.Read(Position, Length, hash);
 
     /// <summary>Whether the payload has to be read from disk.</summary>
     public bool IsOnDiskOnly => segments is not null;

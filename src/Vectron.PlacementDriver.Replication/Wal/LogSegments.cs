@@ -22,8 +22,8 @@ internal sealed class LogSegments : IDisposable
 {
     private const string Extension = ".log";
     private const int NameDigits = 20;
-    private const long FullBytes = 16 << 20;
-    private const int EmptyBytes = LogFrame.HeaderSize + LogRecords.StartSize;
+    private const long MaxSegmentBytes = 16 << 20;
+    private const int EmptySegmentBytes = LogFrame.HeaderSize + LogRecords.StartSize;
 
     private readonly Lock sync = new();
     private readonly string folder;
@@ -41,14 +41,14 @@ internal sealed class LogSegments : IDisposable
     public long End { get; private set; }
 
     /// <summary>Bytes in the last segment.</summary>
-    public long BytesOfLast => End - segments[^1].Position;
+    public long LastSegmentBytes => End - segments[^1].Position;
 
     /// <summary>Whether the next frame should start a new segment.</summary>
-    public bool IsFull => BytesOfLast >= FullBytes;
+    public bool IsFull => LastSegmentBytes >= MaxSegmentBytes;
 
     /// <summary>Whether a folder holds more than an empty log.</summary>
     public static bool HasContent(string folder) =>
-        FilesIn(folder) is var files && (files.Length > 1 || files.Any(path => new FileInfo(path).Length > EmptyBytes));
+        FilesIn(folder) is var files && (files.Length > 1 || files.Any(path => new FileInfo(path).Length > EmptySegmentBytes));
 
     /// <summary>Whether a folder holds a log.</summary>
     public static bool Exist(string folder) => FilesIn(folder).Length > 0;
@@ -178,7 +178,7 @@ internal sealed class LogSegments : IDisposable
         Path.GetFileNameWithoutExtension(path) is { Length: NameDigits } name
         && long.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out var position)
             ? position
-            : throw new DataDirectoryException($"{path} is not named like a file of the log: move it out of that folder");
+            : throw new DataDirectoryException($"{path} is not a valid log file name: move it out of that folder");
 
     private static SafeFileHandle OpenForAppending(string path, FileMode mode) =>
         File.OpenHandle(path, mode, FileAccess.Write, FileShare.Read, FileOptions.WriteThrough);
@@ -235,7 +235,7 @@ internal sealed class LogSegments : IDisposable
         if (known is null && (read == 0 || read < bytes.Length))
         {
             throw DataDirectoryException.Damaged(
-                $"{path} is invalid after byte {read}, and {Path.Combine(folder, LogEnd.FileName)}, which records the end of the log, is missing or " +
+                $"{path} is invalid after byte {read}, and the log's end marker {Path.Combine(folder, LogEnd.FileName)} is missing or " +
                 $"damaged. Acknowledged writes may be lost. To accept that, {(read == 0 ? "remove the first file" : $"truncate the first file to {read} bytes")}");
         }
 

@@ -19,12 +19,12 @@ internal sealed partial class SegmentLog
         var folder = Directory.CreateDirectory(directory.LogPath).FullName;
         var content = new LogContent();
         var endPath = Path.Combine(folder, LogEnd.FileName);
-        var end = new LogEnd(endPath);
+        var endMarker = new LogEnd(endPath);
         LogSegments? segments = null;
         try
         {
-            var isEndLost = end.IsUnknown && (directory.IsMarked || machine.Snapshot is not null);
-            segments = LogSegments.Open(folder, isEndLost ? null : end.Position, content, logger);
+            var isEndLost = endMarker.IsUnknown && (directory.IsMarked || machine.Snapshot is not null);
+            segments = LogSegments.Open(folder, isEndLost ? null : endMarker.Position, content, logger);
             var snapshotIndex = machine.Snapshot?.Index ?? 0;
             if (snapshotIndex < content.BaseIndex)
             {
@@ -38,18 +38,18 @@ internal sealed partial class SegmentLog
                 StorageLog.EndUnknown(logger, endPath, content.LastIndex);
             }
 
-            if (end.IsUnknown)
+            if (endMarker.IsUnknown)
             {
-                end.Reach(segments.End, commitIndex: 0);
-                end.Synchronize();
+                endMarker.Reach(segments.End, commitIndex: 0);
+                endMarker.Synchronize();
             }
 
-            return new SegmentLog(folder, content, segments, end, machine, disk, new LogCleaner(machine, logger), beforeFlush);
+            return new SegmentLog(folder, content, segments, endMarker, machine, disk, new LogCleaner(machine, logger), beforeFlush);
         }
         catch
         {
             segments?.Dispose();
-            end.Dispose();
+            endMarker.Dispose();
             throw;
         }
     }

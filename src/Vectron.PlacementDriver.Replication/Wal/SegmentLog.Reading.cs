@@ -33,7 +33,7 @@ internal sealed partial class SegmentLog
                 (snapshot, snapshotIndex, startIndex) = (newest, newest.Index, newest.Index + 1);
             }
 
-            entries = content.CopyOf(startIndex, reader.LogEntryMetadataOnly ? endIndex : Math.Min(endIndex, startIndex + INodeLog.LongestList - 1));
+            entries = content.CopyOf(startIndex, reader.LogEntryMetadataOnly ? endIndex : Math.Min(endIndex, startIndex + INodeLog.MaxEntriesPerRead - 1));
             isFromDisk = Array.Exists(entries, entry => entry.IsOnDiskOnly);
             if (isFromDisk)
             {

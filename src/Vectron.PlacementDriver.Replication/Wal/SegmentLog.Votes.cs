@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 /// <summary>Stores this node's term and vote. Both are on disk before any other node learns of them.</summary>
 internal sealed partial class SegmentLog
 {
-    private VoteCandidate? expected;
+    private VoteCandidate? expectedCandidate;
     private volatile bool isWritingVote;
 
     bool INodeLog.IsWritingVote => isWritingVote;
@@ -23,9 +23,9 @@ internal sealed partial class SegmentLog
         }
     }
 
-    void INodeLog.Expect(VoteCandidate candidate) => Volatile.Write(ref expected, candidate);
+    void INodeLog.Expect(VoteCandidate candidate) => Volatile.Write(ref expectedCandidate, candidate);
 
-    void INodeLog.Forget(VoteCandidate candidate) => Interlocked.CompareExchange(ref expected, null, candidate);
+    void INodeLog.Forget(VoteCandidate candidate) => Interlocked.CompareExchange(ref expectedCandidate, null, candidate);
 
     bool IPersistentState.IsVotedFor(in ClusterMemberId id)
     {
@@ -53,7 +53,7 @@ internal sealed partial class SegmentLog
     // DotNext stores the term first and the vote second. Storing the likely vote with the term saves the second write. DotNext still
     // decides whether to grant the vote, and a stored vote that is never granted is harmless.
     private ClusterMemberId? FindLikelyVote(long term) =>
-        Volatile.Read(ref expected) is { } candidate && candidate.Term == term && term > content.Vote.Term
+        Volatile.Read(ref expectedCandidate) is { } candidate && candidate.Term == term && term > content.Vote.Term
         && (candidate.LastTerm, candidate.LastIndex).CompareTo((content.LastTerm, content.LastIndex)) >= 0
             ? candidate.Id
             : null;
@@ -69,7 +69,7 @@ internal sealed partial class SegmentLog
             {
                 isWritingVote = true;
                 content.Vote = vote;
-                LogRecords.Write(waiting, vote);
+                LogRecords.Write(pendingFrame, vote);
             }
         }
 

@@ -5,15 +5,15 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 /// <summary>Writes records to disk, commits entries, and removes the entries that a snapshot replaces.</summary>
 internal sealed partial class SegmentLog
 {
-    private const int LargestBuffer = 4 << 20;
-    private const long WorthASegment = 1 << 20;
+    private const int MaxBufferBytes = 4 << 20;
+    private const long MinRolloverBytes = 1 << 20;
 
     private void Put(long index, LogEntry entry)
     {
         entry.Sequence = ++lastSequence;
         content.Put(index, entry);
-        LogRecords.Write(waiting, index, entry);
-        waitingEntries.Add((entry, waiting.WrittenCount - entry.Length));
+        LogRecords.Write(pendingFrame, index, entry);
+        pendingEntries.Add((entry, pendingFrame.WrittenCount - entry.Length));
     }
 
     private void PutAll(List<LogEntry> entries, long startIndex, bool skipCommitted)
@@ -26,7 +26,7 @@ internal sealed partial class SegmentLog
                 throw new InvalidOperationException($"entry {startIndex} is committed and cannot be replaced");
             }
 
-            leads = false;
+            isLeader = false;
             for (var i = (int)Math.Max(0, commitIndex - startIndex + 1); i < entries.Count; i++)
             {
                 Put(startIndex + i, entries[i]);
@@ -34,7 +34,7 @@ internal sealed partial class SegmentLog
         }
     }
 
-    private void WriteForLeader()
+    private void WriteIgnoringErrors()
     {
         try
         {
@@ -53,13 +53,13 @@ internal sealed partial class SegmentLog
         try
         {
             applier.ThrowIfEnded();
-            lock (writing)
+            lock (writeLock)
             {
                 BeginWriting();
 
                 // Reset inside the lock, so that a stalled disk blocks only one more thread, not one per entry.
                 Volatile.Write(ref isWriteDue, 0);
-                WriteWaiting();
+                WritePending();
                 RemoveReplaced();
                 isWriting = false;
             }
@@ -86,7 +86,7 @@ internal sealed partial class SegmentLog
             count = Math.Max(0, endIndex - commitIndex);
             if (count > 0)
             {
-                isSmall = leads && count == 1 && content[endIndex].Length <= MaxInlineBytes;
+                isSmall = isLeader && count == 1 && content[endIndex].Length <= MaxInlineBytes;
                 Volatile.Write(ref commitIndex, endIndex);
             }
         }
@@ -114,20 +114,20 @@ internal sealed partial class SegmentLog
         isWriting = true;
     }
 
-    private void WriteWaiting()
+    private void WritePending()
     {
         long sequence;
         LogStart start;
         lock (sync)
         {
-            if (waiting.WrittenCount == LogFrame.HeaderSize)
+            if (pendingFrame.WrittenCount == LogFrame.HeaderSize)
             {
                 return;
             }
 
-            (waiting, written) = (written, waiting);
-            (waitingEntries, writtenEntries) = (writtenEntries, waitingEntries);
-            (sequence, start) = (lastSequence, StartOfNext());
+            (pendingFrame, activeFrame) = (activeFrame, pendingFrame);
+            (pendingEntries, activeEntries) = (activeEntries, pendingEntries);
+            (sequence, start) = (lastSequence, NextSegmentStart());
         }
 
         var began = Stopwatch.GetTimestamp();
@@ -137,25 +137,25 @@ internal sealed partial class SegmentLog
             segments.Begin(nextStart);
         }
 
-        var position = segments.Write(written);
+        var position = segments.Write(activeFrame);
         Disk.End();
-        foreach (var (entry, offset) in writtenEntries)
+        foreach (var (entry, offset) in activeEntries)
         {
             entry.Position = position + offset;
         }
 
-        end.Reach(segments.End, commitIndex: 0);
+        endMarker.Reach(segments.End, commitIndex: 0);
         ReplicationMetrics.WalWriteTime.Record(Stopwatch.GetElapsedTime(began).TotalMilliseconds);
-        ReplicationMetrics.WalWriteSize.Record(written.WrittenCount);
+        ReplicationMetrics.WalWriteSize.Record(activeFrame.WrittenCount);
         nextStart = start;
         Volatile.Write(ref durableSequence, sequence);
-        writtenEntries.Clear();
-        written.ResetWrittenCount();
-        written.Advance(LogFrame.HeaderSize);
-        written = written.Capacity > LargestBuffer ? LogFrame.New() : written;
+        activeEntries.Clear();
+        activeFrame.ResetWrittenCount();
+        activeFrame.Advance(LogFrame.HeaderSize);
+        activeFrame = activeFrame.Capacity > MaxBufferBytes ? LogFrame.New() : activeFrame;
     }
 
-    private LogStart StartOfNext() => new(content.LastIndex, content.LastTerm, content.Vote);
+    private LogStart NextSegmentStart() => new(content.LastIndex, content.LastTerm, content.Vote);
 
     private bool IsOnDisk(long index)
     {
@@ -183,23 +183,23 @@ internal sealed partial class SegmentLog
             return;
         }
 
-        bool isNew;
+        bool isNewSnapshot;
         lock (sync)
         {
             content.Shrink(applier.AppliedIndex, segments);
-            isNew = index > content.BaseIndex;
-            if (isNew)
+            isNewSnapshot = index > content.BaseIndex;
+            if (isNewSnapshot)
             {
                 content.RemoveUpTo(index);
             }
         }
 
-        if (isNew && segments.BytesOfLast > WorthASegment)
+        if (isNewSnapshot && segments.LastSegmentBytes > MinRolloverBytes)
         {
             segments.Begin(nextStart);
         }
 
-        if (segments.ReleaseUpTo(index) is var released && (isNew || released is not null))
+        if (segments.ReleaseUpTo(index) is var released && (isNewSnapshot || released is not null))
         {
             cleaner.Delete(released, index);
         }
@@ -209,12 +209,12 @@ internal sealed partial class SegmentLog
     private void FollowSnapshot()
     {
         var (index, term) = machine.Snapshot is { } snapshot ? (snapshot.Index, snapshot.Term) : (0, 0);
-        lock (writing)
+        lock (writeLock)
         {
             BeginWriting();
             while (true)
             {
-                WriteWaiting();
+                WritePending();
                 lock (sync)
                 {
                     if (index <= content.LastIndex && content.TermOf(index) == term)
@@ -224,10 +224,10 @@ internal sealed partial class SegmentLog
                     }
 
                     // Pending records must be written before the log is reset.
-                    if (waiting.WrittenCount == LogFrame.HeaderSize)
+                    if (pendingFrame.WrittenCount == LogFrame.HeaderSize)
                     {
                         content.Reset(index, term);
-                        nextStart = StartOfNext();
+                        nextStart = NextSegmentStart();
                         segments.Begin(nextStart);
                         break;
                     }

@@ -25,20 +25,20 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
     private const int MaxInlineBytes = 64 * 1024;
 
     private readonly Lock sync = new();
-    private readonly Lock writing = new();
+    private readonly Lock writeLock = new();
     private readonly string folder;
     private readonly LogContent content;
-    private readonly LogEnd end;
+    private readonly LogEnd endMarker;
     private readonly LogSegments segments;
     private readonly LogApplier applier;
     private readonly LogCleaner cleaner;
     private readonly ReplicatedStateMachine machine;
     private readonly Func<CancellationToken, Task>? beforeFlush;
     private readonly FreeSpace space;
-    private ArrayBufferWriter<byte> waiting = LogFrame.New();
-    private ArrayBufferWriter<byte> written = LogFrame.New();
-    private List<(LogEntry Entry, int Offset)> waitingEntries = [];
-    private List<(LogEntry Entry, int Offset)> writtenEntries = [];
+    private ArrayBufferWriter<byte> pendingFrame = LogFrame.New();
+    private ArrayBufferWriter<byte> activeFrame = LogFrame.New();
+    private List<(LogEntry Entry, int Offset)> pendingEntries = [];
+    private List<(LogEntry Entry, int Offset)> activeEntries = [];
     private LogStart nextStart;
     private long commitIndex;
     private long lastSequence;
@@ -46,21 +46,21 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
     private TaskCompletionSource nextWrite = new();
     private int isWriteDue;
     private bool isWriting;
-    private bool leads;
+    private bool isLeader;
 
     private SegmentLog(
-        string folder, LogContent content, LogSegments segments, LogEnd end, ReplicatedStateMachine machine, DiskWatch disk,
+        string folder, LogContent content, LogSegments segments, LogEnd endMarker, ReplicatedStateMachine machine, DiskWatch disk,
         LogCleaner cleaner, Func<CancellationToken, Task>? beforeFlush)
         : base(new Options { Location = MakeUnusedFolder(folder) }, new UnusedStateMachine())
     {
-        (this.folder, this.content, this.segments, this.end) = (folder, content, segments, end);
+        (this.folder, this.content, this.segments, this.endMarker) = (folder, content, segments, endMarker);
         (this.machine, Disk, this.cleaner, this.beforeFlush) = (machine, disk, cleaner, beforeFlush);
         space = new FreeSpace(folder);
-        nextStart = StartOfNext();
-        applier = new LogApplier(machine, FindDue, applied => end.Reach(position: 0, applied));
+        nextStart = NextSegmentStart();
+        applier = new LogApplier(machine, FindDue, applied => endMarker.Reach(position: 0, applied));
         segments.OnDamage = applier.Fail;
         FollowSnapshot();
-        commitIndex = Math.Max(content.BaseIndex, Math.Min(end.CommitIndex, content.LastIndex));
+        commitIndex = Math.Max(content.BaseIndex, Math.Min(endMarker.CommitIndex, content.LastIndex));
     }
 
     /// <inheritdoc/>
@@ -142,7 +142,7 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
                 throw new StaleTermException(own.Term, content.LastTerm);
             }
 
-            leads = true;
+            isLeader = true;
             index = content.LastIndex + 1;
             Put(index, own);
         }
@@ -156,7 +156,7 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
         // Write in the background, so that the caller can send the entry to the followers meanwhile.
         if (Interlocked.Exchange(ref isWriteDue, 1) == 0)
         {
-            _ = ThreadPool.UnsafeQueueUserWorkItem(static log => log.WriteForLeader(), this, preferLocal: false);
+            _ = ThreadPool.UnsafeQueueUserWorkItem(static log => log.WriteIgnoringErrors(), this, preferLocal: false);
         }
 
         return index;
@@ -241,12 +241,12 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
     /// <inheritdoc/>
     protected override async ValueTask DisposeAsyncCore()
     {
-        WriteForLeader();
+        WriteIgnoringErrors();
         await applier.CloseAsync();
-        lock (writing)
+        lock (writeLock)
         {
             segments.Dispose();
-            end.Dispose();
+            endMarker.Dispose();
         }
 
         await cleaner.Done;

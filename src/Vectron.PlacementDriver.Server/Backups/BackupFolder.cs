@@ -18,7 +18,7 @@ internal sealed partial class BackupFolder(string path, ulong nodeId)
     private const int BufferBytes = 1 << 20;
 
     // The cluster's identity is on the second line of a backup, which ends well within this many bytes.
-    private const int StartBytes = 1 << 20;
+    private const int HeaderBytes = 1 << 20;
 
     /// <summary>When this node took its newest backup of a cluster; null if there is no backup.</summary>
     public DateTimeOffset? FindNewest(ClusterIdentity cluster) =>
@@ -36,26 +36,26 @@ internal sealed partial class BackupFolder(string path, ulong nodeId)
             ? Directory.CreateDirectory(path)
             : Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         var file = Path.Combine(
-            path, string.Create(CultureInfo.InvariantCulture, $"{now.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}-{Owner(cluster)}-index-{state.AppliedIndex}.jsonl"));
+            path, string.Create(CultureInfo.InvariantCulture, $"{now.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}-{OwnerName(cluster)}-index-{state.AppliedIndex}.jsonl"));
 
         // The name is the same each time, so a file that a crash left behind is removed here.
-        var unfinished = Path.Combine(path, $".{Owner(cluster)}{UnfinishedSuffix}");
-        File.Delete(unfinished);
+        var temporaryPath = Path.Combine(path, $".{OwnerName(cluster)}{UnfinishedSuffix}");
+        File.Delete(temporaryPath);
         try
         {
-            using (var output = new FileStream(unfinished, NewPrivateFile()))
+            using (var output = new FileStream(temporaryPath, PrivateFileOptions()))
             {
                 SnapshotCodec.Write(state, output);
                 output.Flush();
             }
 
-            Check(unfinished, state);
-            File.Move(unfinished, file, overwrite: true);
+            Check(temporaryPath, state);
+            File.Move(temporaryPath, file, overwrite: true);
             return file;
         }
         catch
         {
-            File.Delete(unfinished);
+            File.Delete(temporaryPath);
             throw;
         }
     }
@@ -93,19 +93,19 @@ internal sealed partial class BackupFolder(string path, ulong nodeId)
         try
         {
             using var input = File.OpenRead(file);
-            var buffer = new byte[Math.Min(input.Length, StartBytes)];
+            var buffer = new byte[Math.Min(input.Length, HeaderBytes)];
             input.ReadExactly(buffer);
             var reader = new Utf8JsonReader(buffer.AsSpan(Array.IndexOf(buffer, (byte)'\n') + 1));
             return JsonElement.ParseValue(ref reader).GetProperty("totals").GetProperty("identity").GetProperty("uid").ValueEquals(cluster.Uid);
         }
-        catch (Exception unknown) when (unknown is JsonException or KeyNotFoundException or InvalidOperationException or IOException or UnauthorizedAccessException)
+        catch (Exception exception) when (exception is JsonException or KeyNotFoundException or InvalidOperationException or IOException or UnauthorizedAccessException)
         {
             return false;
         }
     }
 
     // A backup holds the whole state, so other users must not read it. Each write reaches the disk before it returns.
-    private static FileStreamOptions NewPrivateFile()
+    private static FileStreamOptions PrivateFileOptions()
     {
         var options = new FileStreamOptions
         {
@@ -122,25 +122,25 @@ internal sealed partial class BackupFolder(string path, ulong nodeId)
         return options;
     }
 
-    private string Owner(ClusterIdentity cluster) =>
+    private string OwnerName(ClusterIdentity cluster) =>
         string.Create(CultureInfo.InvariantCulture, $"cluster-{cluster.Number}-{cluster.Uid}-node-{nodeId}");
 
     // Newest first, by log index, because the clock may have been set back.
     private IEnumerable<(string Path, DateTimeOffset Time, long Index)> List(ClusterIdentity cluster)
     {
-        var found = new List<(string Path, DateTimeOffset Time, long Index)>();
+        var backups = new List<(string Path, DateTimeOffset Time, long Index)>();
         foreach (var file in Directory.EnumerateFiles(path))
         {
             var name = FileName().Match(Path.GetFileName(file));
-            if (name.Groups["owner"].Value == Owner(cluster)
+            if (name.Groups["owner"].Value == OwnerName(cluster)
                 && DateTimeOffset.TryParseExact(name.Groups["time"].Value, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
                 && long.TryParse(name.Groups["index"].Value, CultureInfo.InvariantCulture, out var index))
             {
-                found.Add((file, time, index));
+                backups.Add((file, time, index));
             }
         }
 
-        return found.OrderByDescending(backup => backup.Index).ThenByDescending(backup => backup.Time);
+        return backups.OrderByDescending(backup => backup.Index).ThenByDescending(backup => backup.Time);
     }
 
     [GeneratedRegex(@"^(?<time>[0-9T]+Z)-(?<owner>.+)-index-(?<index>[0-9]+)\.jsonl\z")]

@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Server.Backups;
 /// </summary>
 internal sealed partial class BackupSchedule : BackgroundService
 {
-    private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryAfter = TimeSpan.FromMinutes(1);
 
     private readonly PlacementDriverOptions options;
@@ -22,11 +22,11 @@ internal sealed partial class BackupSchedule : BackgroundService
     private readonly OperatorNotices notices;
     private readonly ILogger<BackupSchedule> logger;
     private readonly BackupFolder? folder;
-    private DateTimeOffset? newest;
+    private DateTimeOffset? newestBackupTime;
     private long? failedAt;
 
     // The time of the newest backup or, without any backup, the last time that the cluster was seen empty.
-    private long ageFromUnixMs;
+    private long ageOriginUnixMs;
 
     public BackupSchedule(
         PlacementDriverOptions options, IReplica replica, TimeProvider time, OperatorNotices notices, IMeterFactory meters, ILogger<BackupSchedule> logger)
@@ -46,7 +46,7 @@ internal sealed partial class BackupSchedule : BackgroundService
     }
 
     /// <summary>The age of the newest backup, for the metric.</summary>
-    public TimeSpan Age => TimeSpan.FromMilliseconds(Math.Max(0, time.GetUtcNow().ToUnixTimeMilliseconds() - Volatile.Read(ref ageFromUnixMs)));
+    public TimeSpan Age => TimeSpan.FromMilliseconds(Math.Max(0, time.GetUtcNow().ToUnixTimeMilliseconds() - Volatile.Read(ref ageOriginUnixMs)));
 
     /// <summary>Saves a backup if one is due, and then deletes old ones.</summary>
     public async Task RunOnceAsync(CancellationToken cancellationToken)
@@ -88,7 +88,7 @@ internal sealed partial class BackupSchedule : BackgroundService
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(Tick, time);
+        using var timer = new PeriodicTimer(CheckInterval, time);
         while (folder is not null && await timer.WaitForNextTickAsync(stoppingToken))
         {
             await RunOnceAsync(stoppingToken);
@@ -99,8 +99,8 @@ internal sealed partial class BackupSchedule : BackgroundService
     // backups to be deleted.
     private bool IsDue(BackupFolder backups, ClusterIdentity cluster)
     {
-        newest ??= backups.FindNewest(cluster);
-        if (newest is not { } last)
+        newestBackupTime ??= backups.FindNewest(cluster);
+        if (newestBackupTime is not { } last)
         {
             return true;
         }
@@ -114,13 +114,13 @@ internal sealed partial class BackupSchedule : BackgroundService
     {
         var now = time.GetUtcNow();
         var file = backups.Save(state, now);
-        newest = now;
+        newestBackupTime = now;
         SetAgeOrigin(now);
         Log.Saved(logger, file, state.Revision);
         backups.Trim(state, file, options.BackupKeep);
     }
 
-    private void SetAgeOrigin(DateTimeOffset moment) => Volatile.Write(ref ageFromUnixMs, moment.ToUnixTimeMilliseconds());
+    private void SetAgeOrigin(DateTimeOffset moment) => Volatile.Write(ref ageOriginUnixMs, moment.ToUnixTimeMilliseconds());
 
     private static partial class Log
     {

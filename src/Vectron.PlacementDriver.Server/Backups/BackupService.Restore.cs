@@ -10,24 +10,24 @@ using Vectron.PlacementDriver.Server.Rpc;
 
 namespace Vectron.PlacementDriver.Server.Backups;
 
-/// <content>Restores a backup: each part becomes a command in the log, and the last command puts them together.</content>
+/// <content>Restores a backup: each part becomes a command in the log, and the last command assembles the parts.</content>
 internal sealed partial class BackupService
 {
     /// <inheritdoc/>
     public override async Task<BeginRestoreResponse> BeginRestore(BeginRestoreRequest request, ServerCallContext context)
     {
         var command = new RequestCheck().Pass(new BeginRestore(request.Reason));
-        await RequireLevelAsync(request, context);
+        await EnsureFeatureLevelAsync(request, context);
         if (request.DryRun)
         {
             var snapshot = await calls.ReadAsync(context);
             return RestoreRule.FindObstacle(snapshot) is { } obstacle
                 ? throw RpcStatus.Rejected(CommandOutcome.Rejected(RejectionReason.FailedPrecondition, obstacle))
-                : Answer(snapshot, restoreId: 0);
+                : ToResponse(snapshot, restoreId: 0);
         }
 
-        var begun = await calls.CarryOutAsync(command, request, context);
-        return Answer(begun.Snapshot, begun.Outcome.Id);
+        var committed = await calls.ExecuteCommandAsync(command, request, context);
+        return ToResponse(committed.Snapshot, committed.Outcome.Id);
     }
 
     /// <inheritdoc/>
@@ -35,7 +35,7 @@ internal sealed partial class BackupService
     {
         var command = new RequestCheck().Pass(
             new AddRestorePart(request.RestoreId, request.Number, ImmutableArray.Create(request.Data.Span)));
-        await calls.CarryOutAsync(command, request, context);
+        await calls.ExecuteCommandAsync(command, request, context);
         return new AddRestorePartResponse();
     }
 
@@ -43,7 +43,7 @@ internal sealed partial class BackupService
     public override async Task<FinishRestoreResponse> FinishRestore(FinishRestoreRequest request, ServerCallContext context)
     {
         var command = new RequestCheck().Pass(new FinishRestore(request.RestoreId, request.Parts, request.Sha256));
-        var state = (await calls.CarryOutAsync(command, request, context)).Snapshot;
+        var state = (await calls.ExecuteCommandAsync(command, request, context)).Snapshot;
         return new FinishRestoreResponse
         {
             Revision = state.Revision,
@@ -62,13 +62,13 @@ internal sealed partial class BackupService
         var snapshot = await calls.ReadAsync(context);
         var parts = snapshot.Incoming?.Parts.Length ?? 0;
         var command = new RequestCheck().Pass(new AbandonRestore(request.RestoreId, parts, request.Reason));
-        await calls.CarryOutAsync(command, request, context);
+        await calls.ExecuteCommandAsync(command, request, context);
         return new AbandonRestoreResponse();
     }
 
     // A new cluster stays at the first feature level for a few seconds, until its leader has checked every node. Raise
     // the level here, so that a restore does not have to wait.
-    private async Task RequireLevelAsync(BeginRestoreRequest request, ServerCallContext context)
+    private async Task EnsureFeatureLevelAsync(BeginRestoreRequest request, ServerCallContext context)
     {
         var level = (await calls.ReadAsync(context)).FeatureLevel;
         if (request.Version <= level)
@@ -78,12 +78,12 @@ internal sealed partial class BackupService
 
         var members = await calls.WithDeadlineAsync(
             context, cancellationToken => new ValueTask<ImmutableArray<MemberReport>>(replica.DescribeMembersAsync(cancellationToken)));
-        var tooOld = members.Where(member => member.MaxFeatureLevel < request.Version).Select(member => member.NodeId).ToArray();
-        if (tooOld.Length > 0)
+        var outdatedNodeIds = members.Where(member => member.MaxFeatureLevel < request.Version).Select(member => member.NodeId).ToArray();
+        if (outdatedNodeIds.Length > 0)
         {
             throw RpcStatus.Rejected(CommandOutcome.Rejected(RejectionReason.FailedPrecondition, string.Create(
                 CultureInfo.InvariantCulture,
-                $"the backup was made at feature level {request.Version}, and this cluster is at level {level}: node {string.Join(", ", tooOld)} "
+                $"the backup was made at feature level {request.Version}, and this cluster is at level {level}: node {string.Join(", ", outdatedNodeIds)} "
                 + $"does not support level {request.Version}, or does not answer. Run a version that supports it on every node, without -max-feature-level, and restore again")));
         }
 
@@ -94,7 +94,7 @@ internal sealed partial class BackupService
         }
     }
 
-    private static BeginRestoreResponse Answer(PlacementSnapshot snapshot, ulong restoreId) => new()
+    private static BeginRestoreResponse ToResponse(PlacementSnapshot snapshot, ulong restoreId) => new()
     {
         RestoreId = restoreId,
         ClusterNumber = snapshot.Identity?.Number ?? 0,

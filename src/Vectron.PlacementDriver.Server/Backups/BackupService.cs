@@ -25,7 +25,7 @@ internal sealed partial class BackupService(ReplicaCalls calls, IReplica replica
 
         // Limits the data that waits in the pipe: a slow reader pauses the writer.
         var pipe = new Pipe(new PipeOptions(pauseWriterThreshold: 4 * PartBytes, resumeWriterThreshold: 2 * PartBytes));
-        var writing = Task.Run(() => WriteAsync(snapshot, (int)Math.Clamp(request.MaxVersion, 1, int.MaxValue), pipe.Writer), CancellationToken.None);
+        var writeTask = Task.Run(() => WriteAsync(snapshot, (int)Math.Clamp(request.MaxVersion, 1, int.MaxValue), pipe.Writer), CancellationToken.None);
         try
         {
             await SendAsync(pipe.Reader, responseStream, cancellationToken);
@@ -33,7 +33,7 @@ internal sealed partial class BackupService(ReplicaCalls calls, IReplica replica
         finally
         {
             await pipe.Reader.CompleteAsync();
-            await writing;
+            await writeTask;
         }
     }
 

@@ -12,7 +12,7 @@ internal sealed class RestoreWatch(IReplica replica, TimeProvider time) : ISched
 {
     private ulong restoreId;
     private int parts;
-    private long since;
+    private long lastProgressAt;
 
     /// <inheritdoc/>
     public Command? Next()
@@ -26,10 +26,10 @@ internal sealed class RestoreWatch(IReplica replica, TimeProvider time) : ISched
         // Measure the time on this leader only, so that a clock jump or an outage does not abandon a restore.
         if (incoming.Id != restoreId || incoming.Parts.Length != parts)
         {
-            (restoreId, parts, since) = (incoming.Id, incoming.Parts.Length, time.GetTimestamp());
+            (restoreId, parts, lastProgressAt) = (incoming.Id, incoming.Parts.Length, time.GetTimestamp());
         }
 
-        return time.GetElapsedTime(since) >= RestoreRule.Patience
+        return time.GetElapsedTime(lastProgressAt) >= RestoreRule.Patience
             ? new AbandonRestore(restoreId, parts, $"no part arrived for {RestoreRule.Patience.TotalMinutes:0} minutes")
             : null;
     }

@@ -8,11 +8,11 @@ namespace Vectron.PlacementDriver.Server.Diagnostics;
 /// </summary>
 internal sealed class CallSampler(double share) : Sampler
 {
-    private readonly TraceIdRatioBasedSampler calls = new(share);
+    private readonly TraceIdRatioBasedSampler ratioSampler = new(share);
 
     /// <inheritdoc/>
     public override SamplingResult ShouldSample(in SamplingParameters samplingParameters) =>
         samplingParameters.Kind == ActivityKind.Server
-            ? calls.ShouldSample(samplingParameters)
+            ? ratioSampler.ShouldSample(samplingParameters)
             : new SamplingResult(SamplingDecision.Drop);
 }

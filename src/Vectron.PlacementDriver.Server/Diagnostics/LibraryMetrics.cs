@@ -12,36 +12,36 @@ internal static class LibraryMetrics
     /// <summary>The names of the library's meters.</summary>
     public static readonly string[] Meters = ["DotNext.IO.WriteAheadLog", "DotNext.Net.Cluster.Consensus.Raft.Server"];
 
-    private static readonly double[] Milliseconds = [0.1, 0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1000, 2500];
+    private static readonly double[] MillisecondBuckets = [0.1, 0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1000, 2500];
 
     // The exporter allocates all series of an instrument up front, 2,000 by default. Most instruments have only a few.
     private const int MaxSeries = 100;
 
     // These instruments have labels with many values: methods, status codes, or types of errors.
-    private static readonly string[] WithManySeries = ["vectron.pd.rpc.duration", "kestrel.", "dotnet.exceptions"];
+    private static readonly string[] HighCardinalityPrefixes = ["vectron.pd.rpc.duration", "kestrel.", "dotnet.exceptions"];
 
     /// <summary>Returns how an instrument of any meter is exported; null for the defaults.</summary>
     public static MetricStreamConfiguration? Configure(Instrument instrument) =>
         // Drop this Kestrel metric: it is updated twice per call with four labels, and requests never wait in that
         // queue.
         instrument.Name == "kestrel.queued_requests" ? MetricStreamConfiguration.Drop
-        : Array.Exists(WithManySeries, name => instrument.Name.StartsWith(name, StringComparison.Ordinal)) ? null
+        : Array.Exists(HighCardinalityPrefixes, name => instrument.Name.StartsWith(name, StringComparison.Ordinal)) ? null
         : !instrument.Meter.Name.StartsWith("DotNext.", StringComparison.Ordinal) ? new() { CardinalityLimit = MaxSeries }
         : instrument.Name switch
         {
             "entries-flush-duration" => Histogram(
-                "vectron.pd.wal.flush.duration", "One flush of the log to disk, in milliseconds.", Milliseconds),
+                "vectron.pd.wal.flush.duration", "One flush of the log to disk, in milliseconds.", MillisecondBuckets),
             "entries-append-bytes" => Histogram(
                 "vectron.pd.wal.append.size", "Bytes of one write into the log.", [256, 1024, 4096, 16_384, 65_536, 262_144, 1_048_576]),
             "broadcast-time" => Histogram(
-                "vectron.pd.raft.broadcast.duration", "From sending a round of appends to a majority's answers, on the leader, in milliseconds.", Milliseconds),
-            "transitions-to-candidate-count" => Named(
+                "vectron.pd.raft.broadcast.duration", "From sending a round of appends to a majority's answers, on the leader, in milliseconds.", MillisecondBuckets),
+            "transitions-to-candidate-count" => Renamed(
                 "vectron.pd.raft.elections.started", "Times this node stood for election."),
             _ => MetricStreamConfiguration.Drop,
         };
 
     // Drops the library's tags. They hold the node's address or folder, which never change within a process.
-    private static MetricStreamConfiguration Named(string name, string description) =>
+    private static MetricStreamConfiguration Renamed(string name, string description) =>
         new() { Name = name, Description = description, TagKeys = [], CardinalityLimit = MaxSeries };
 
     private static ExplicitBucketHistogramConfiguration Histogram(string name, string description, double[] boundaries) =>

@@ -13,7 +13,7 @@ internal static class LogSetup
     private const string Template = "{Timestamp:yyyy-MM-dd HH:mm:ss.fff} {Level:u3} {Message:lj}{NewLine}{Exception}";
 
     // Sources whose information messages matter to developers, not to operators.
-    private static readonly string[] Framework = ["Microsoft", "System", "Grpc", "OpenTelemetry"];
+    private static readonly string[] FrameworkSources = ["Microsoft", "System", "Grpc", "OpenTelemetry"];
 
     /// <summary>Configures the logger.</summary>
     public static void Configure(LoggerConfiguration logging, PlacementDriverOptions options)
@@ -28,7 +28,7 @@ internal static class LogSetup
         logging.MinimumLevel.Is(level).Enrich.WithProperty("node", options.NodeId).Enrich.With<VisibleProperties>();
         if (level == LogEventLevel.Information)
         {
-            foreach (var source in Framework)
+            foreach (var source in FrameworkSources)
             {
                 logging.MinimumLevel.Override(source, LogEventLevel.Warning);
             }
@@ -42,7 +42,7 @@ internal static class LogSetup
             logging.Filter.ByExcluding(IsAbandonedCall);
         }
 
-        // Actions of operators are always logged, however high the threshold is.
+        // Operator actions are always logged, however high the threshold is.
         logging.MinimumLevel.Override(AuditLog.Category, LogEventLevel.Information);
 
         // The framework logs an error once a second while a node is not ready. The node itself logs the reason.

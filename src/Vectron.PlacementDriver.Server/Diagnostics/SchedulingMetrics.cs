@@ -34,22 +34,22 @@ internal sealed class SchedulingMetrics
             counts[(int)state.Shards[id].Move!.Kind]++;
         }
 
-        return Enum.GetValues<MoveKind>().Select(kind => Tagged(counts[(int)kind], MoveName.Of(kind)));
+        return Enum.GetValues<MoveKind>().Select(kind => MeasurementOfKind(counts[(int)kind], MoveName.Of(kind)));
     }
 
     private IEnumerable<Measurement<int>> Reshapes()
     {
         var reshapes = replica.Current.Reshapes;
         return Enum.GetValues<ReshapeKind>().Select(
-            kind => Tagged(reshapes.Values.Count(reshape => reshape.Kind == kind), ReshapeName.Of(kind)));
+            kind => MeasurementOfKind(reshapes.Values.Count(reshape => reshape.Kind == kind), ReshapeName.Of(kind)));
     }
 
     private IEnumerable<Measurement<int>> Pauses()
     {
         var pauses = replica.Current.Pauses;
         return Enum.GetValues<SchedulingKind>().Select(
-            kind => Tagged(pauses.Any(pause => pause.Kind == kind) ? 1 : 0, SchedulingName.Of(kind)));
+            kind => MeasurementOfKind(pauses.Any(pause => pause.Kind == kind) ? 1 : 0, SchedulingName.Of(kind)));
     }
 
-    private static Measurement<int> Tagged(int value, string kind) => new(value, new KeyValuePair<string, object?>("kind", kind));
+    private static Measurement<int> MeasurementOfKind(int value, string kind) => new(value, new KeyValuePair<string, object?>("kind", kind));
 }

@@ -30,7 +30,7 @@ internal sealed class ServerMetrics
             });
         meter.CreateObservableGauge("vectron.pd.rpc.in_flight", () => gate.InFlight, "{call}", "Calls being served.");
         meter.CreateObservableGauge(
-            "vectron.pd.build.info", Build, description: "1, with the version of the program and the id of the node.");
+            "vectron.pd.build.info", BuildInfo, description: "1, with the version of the program and the id of the node.");
         meter.CreateObservableGauge("vectron.pd.role", Roles, description: "1 for the role that this node has, by role.");
         Gauge(meter, "vectron.pd.serving", "1 when this node knows a leader and is serving, else 0.", status => status.WaitingFor.Length == 0 ? 1 : 0);
         Gauge(meter, "vectron.pd.raft.term", "Raft term.", status => status.Term);
@@ -48,7 +48,7 @@ internal sealed class ServerMetrics
     private void Gauge(Meter meter, string name, string description, Func<ReplicaStatus, long> value) =>
         meter.CreateObservableGauge(name, () => value(replica.Status), description: description);
 
-    private Measurement<int> Build() => new(
+    private Measurement<int> BuildInfo() => new(
         1,
         new KeyValuePair<string, object?>("version", ProgramVersion.Text),
         new KeyValuePair<string, object?>("node", replica.Status.NodeId.ToString(CultureInfo.InvariantCulture)));

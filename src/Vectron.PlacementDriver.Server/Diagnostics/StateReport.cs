@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Server.Diagnostics;
 internal sealed class StateReport(IReplica replica)
 {
     private readonly Lock sync = new();
-    private PlacementSnapshot? hashed;
+    private PlacementSnapshot? hashedSnapshot;
     private string hash = "";
 
     /// <summary>Describes this node and its current state.</summary>
@@ -41,10 +41,10 @@ internal sealed class StateReport(IReplica replica)
     {
         lock (sync)
         {
-            if (!ReferenceEquals(hashed, snapshot))
+            if (!ReferenceEquals(hashedSnapshot, snapshot))
             {
                 hash = StateHash.Of(snapshot).Hash;
-                hashed = snapshot;
+                hashedSnapshot = snapshot;
             }
 
             return hash;

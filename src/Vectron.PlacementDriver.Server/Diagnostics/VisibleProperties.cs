@@ -16,9 +16,9 @@ internal sealed class VisibleProperties : ILogEventEnricher
         List<LogEventProperty>? changed = null;
         foreach (var (name, value) in logEvent.Properties)
         {
-            if (value is ScalarValue { Value: string text } && VisibleText.Of(text) is var shown && !ReferenceEquals(shown, text))
+            if (value is ScalarValue { Value: string text } && VisibleText.Of(text) is var escaped && !ReferenceEquals(escaped, text))
             {
-                (changed ??= []).Add(new LogEventProperty(name, new ScalarValue(shown)));
+                (changed ??= []).Add(new LogEventProperty(name, new ScalarValue(escaped)));
             }
         }
 

@@ -32,7 +32,7 @@ internal static class HealthProbe
 
         if (address is not { } http)
         {
-            await error.WriteLineAsync("healthcheck needs -http-addr, which is none");
+            await error.WriteLineAsync("healthcheck needs -http-addr, but it is set to none");
             return ServerExitCode.WrongSettings;
         }
 
@@ -41,7 +41,7 @@ internal static class HealthProbe
         {
             using var certificate = authorities is null ? null : FindCertificate(reader);
             using var handler = ClientTls.Handler(authorities, clusterId, certificate);
-            return await AskAsync(new Uri(ClientTls.Url(authorities, $"{host}/readyz")), handler, output, error);
+            return await CallReadyzAsync(new Uri(ClientTls.Url(authorities, $"{host}/readyz")), handler, output, error);
         }
         catch (Exception exception) when (exception is HttpRequestException or TaskCanceledException)
         {
@@ -55,7 +55,7 @@ internal static class HealthProbe
         }
     }
 
-    private static async Task<ServerExitCode> AskAsync(Uri url, SocketsHttpHandler handler, TextWriter output, TextWriter error)
+    private static async Task<ServerExitCode> CallReadyzAsync(Uri url, SocketsHttpHandler handler, TextWriter output, TextWriter error)
     {
         using var client = new HttpClient(handler, disposeHandler: false) { Timeout = Timeout };
         using var answer = await client.GetAsync(url);

@@ -11,7 +11,7 @@ internal sealed class HealthReports(TimeProvider time)
 {
     // Periodic readers reuse a report until its age is this multiple of its build time. That limits their cost to 5 %
     // of a core.
-    private const int RestFactor = 20;
+    private const int LifetimeFactor = 20;
 
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(5);
 
@@ -23,15 +23,15 @@ internal sealed class HealthReports(TimeProvider time)
     {
         lock (sync)
         {
-            if (latest is { State: var known } && ReferenceEquals(known.Snapshot, snapshot))
+            if (latest is { State: var cached } && ReferenceEquals(cached.Snapshot, snapshot))
             {
-                return known;
+                return cached;
             }
 
-            var began = time.GetTimestamp();
+            var startedAt = time.GetTimestamp();
             var evaluated = new EvaluatedState(snapshot, HealthReport.Of(snapshot));
-            var rest = time.GetElapsedTime(began) * RestFactor;
-            latest = new Entry(evaluated, time.GetTimestamp(), rest < MaxAge ? rest : MaxAge);
+            var lifetime = time.GetElapsedTime(startedAt) * LifetimeFactor;
+            latest = new Entry(evaluated, time.GetTimestamp(), lifetime < MaxAge ? lifetime : MaxAge);
             return evaluated;
         }
     }

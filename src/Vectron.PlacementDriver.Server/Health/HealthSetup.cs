@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Server.Health;
 internal static class HealthSetup
 {
     // How often the gRPC health service publishes the status to its watchers.
-    private static readonly TimeSpan PublishEvery = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PublishInterval = TimeSpan.FromSeconds(1);
 
     // Some load balancers send HEAD requests.
     private static readonly string[] Methods = [HttpMethods.Get, HttpMethods.Head];
@@ -25,7 +25,7 @@ internal static class HealthSetup
         return services.Configure<HealthCheckPublisherOptions>(publisher =>
         {
             publisher.Delay = TimeSpan.Zero;
-            publisher.Period = PublishEvery;
+            publisher.Period = PublishInterval;
         });
     }
 
@@ -40,7 +40,7 @@ internal static class HealthSetup
         {
             var obstacle = await readiness.FindObstacleAsync(context.RequestAborted);
             context.Response.StatusCode = obstacle is null ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
-            var text = obstacle is null ? "ready" : Callers.IsStranger(context) ? obstacle.ForStrangers : obstacle.Reason;
+            var text = obstacle is null ? "ready" : Callers.IsUnauthenticated(context) ? obstacle.PublicReason : obstacle.Reason;
             await context.Response.WriteAsync(text + "\n");
         });
         return endpoints;

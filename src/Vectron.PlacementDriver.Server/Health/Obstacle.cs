@@ -2,8 +2,8 @@ namespace Vectron.PlacementDriver.Server.Health;
 
 /// <summary>Why a node is not ready.</summary>
 /// <param name="Reason">The full reason. It may name other nodes and their addresses.</param>
-/// <param name="ForStrangers">The reason that is shown to unauthenticated callers.</param>
-internal sealed record Obstacle(string Reason, string ForStrangers)
+/// <param name="PublicReason">The reason that is shown to unauthenticated callers.</param>
+internal sealed record Obstacle(string Reason, string PublicReason)
 {
     /// <summary>Creates an obstacle whose reason is safe to show to any caller.</summary>
     public Obstacle(string reason)

@@ -30,10 +30,10 @@ internal sealed class Readiness(IReplica replica, CallGate gate, TimeProvider ti
         }
 
         using var timeout = new CancellationTokenSource(ReadTimeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            var snapshot = await replica.ReadAsync(time.GetUtcNow().UtcDateTime + ReadTimeout, either.Token);
+            var snapshot = await replica.ReadAsync(time.GetUtcNow().UtcDateTime + ReadTimeout, linkedSource.Token);
             return snapshot.Identity is null ? new Obstacle("the cluster is not initialized yet") : null;
         }
         catch (ReplicaException exception)

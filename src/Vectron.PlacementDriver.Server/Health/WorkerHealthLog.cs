@@ -23,15 +23,15 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot start, TimeProvi
     private static readonly TimeSpan Window = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan SummaryDelay = TimeSpan.FromSeconds(10);
 
-    private readonly Dictionary<string, int> named = [];
-    private readonly Dictionary<string, int> unnamed = [];
+    private readonly Dictionary<string, int> loggedCounts = [];
+    private readonly Dictionary<string, int> suppressedCounts = [];
 
     // Workers whose recovery is still to be logged. A restarted worker is first joining, and only then up.
-    private readonly HashSet<ulong> troubled = [.. start.Workers.Values.Where(worker => IsTrouble(HealthOf.Worker(worker))).Select(worker => worker.Id)];
+    private readonly HashSet<ulong> unhealthyWorkerIds = [.. start.Workers.Values.Where(worker => IsUnhealthy(HealthOf.Worker(worker))).Select(worker => worker.Id)];
 
-    private PlacementSnapshot last = start;
+    private PlacementSnapshot previousState = start;
     private long windowStart = time.GetTimestamp();
-    private long firstUnnamedAt;
+    private long firstSuppressedAt;
 
     /// <summary>Explains a worker's health status; empty if the status needs no explanation.</summary>
     public static string Explain(Worker worker, long nowUnixMs) => HealthOf.Worker(worker) switch
@@ -48,42 +48,42 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot start, TimeProvi
     {
         if (time.GetElapsedTime(windowStart) >= Window)
         {
-            named.Clear();
+            loggedCounts.Clear();
             windowStart = time.GetTimestamp();
         }
 
-        var (changed, removed) = SnapshotChanges.Between(last.Workers, now.Workers);
+        var (changed, removed) = SnapshotChanges.Between(previousState.Workers, now.Workers);
 
         // A retired worker without replicas leaves the list at once.
-        foreach (var worker in changed.Concat(removed.Select(id => now.AbsentWorkers.GetValueOrDefault(id)?.Worker).OfType<Worker>().Where(gone => gone.IsRetired)))
+        foreach (var worker in changed.Concat(removed.Select(id => now.AbsentWorkers.GetValueOrDefault(id)?.Worker).OfType<Worker>().Where(absentWorker => absentWorker.IsRetired)))
         {
-            Compare(last.Workers.GetValueOrDefault(worker.Id), worker, now);
+            Compare(previousState.Workers.GetValueOrDefault(worker.Id), worker, now);
         }
 
-        troubled.ExceptWith(removed);
-        last = now;
-        if (unnamed.Count > 0 && time.GetElapsedTime(firstUnnamedAt) >= SummaryDelay)
+        unhealthyWorkerIds.ExceptWith(removed);
+        previousState = now;
+        if (suppressedCounts.Count > 0 && time.GetElapsedTime(firstSuppressedAt) >= SummaryDelay)
         {
-            foreach (var (status, count) in unnamed)
+            foreach (var (status, count) in suppressedCounts)
             {
                 Log.MoreWorkers(logger, status == Up ? LogLevel.Information : LogLevel.Warning, count, status);
             }
 
-            unnamed.Clear();
+            suppressedCounts.Clear();
         }
     }
 
-    private static bool IsTrouble(WorkerHealth health) => health is not (WorkerHealth.Up or WorkerHealth.Joining);
+    private static bool IsUnhealthy(WorkerHealth health) => health is not (WorkerHealth.Up or WorkerHealth.Joining);
 
     private void Compare(Worker? before, Worker worker, PlacementSnapshot now)
     {
         var health = HealthOf.Worker(worker);
-        if (IsTrouble(health) && (before is null || HealthOf.Worker(before) != health))
+        if (IsUnhealthy(health) && (before is null || HealthOf.Worker(before) != health))
         {
-            troubled.Add(worker.Id);
+            unhealthyWorkerIds.Add(worker.Id);
             Warn(worker, HealthNames.Of(health), Explain(worker, now.ClockUnixMs));
         }
-        else if (health == WorkerHealth.Up && troubled.Remove(worker.Id) && MayName(Up))
+        else if (health == WorkerHealth.Up && unhealthyWorkerIds.Remove(worker.Id) && TryReserveLogLine(Up))
         {
             Log.WorkerBack(logger, worker.Id, worker.GrpcAddress, worker.RaftAddress);
         }
@@ -96,22 +96,22 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot start, TimeProvi
 
     private void Warn(Worker worker, string status, string reason)
     {
-        if (MayName(status))
+        if (TryReserveLogLine(status))
         {
             Log.WorkerTrouble(logger, worker.Id, worker.GrpcAddress, worker.RaftAddress, status, reason);
         }
     }
 
-    private bool MayName(string status)
+    private bool TryReserveLogLine(string status)
     {
-        if (named.GetValueOrDefault(status) < MaxNamed)
+        if (loggedCounts.GetValueOrDefault(status) < MaxNamed)
         {
-            named[status] = named.GetValueOrDefault(status) + 1;
+            loggedCounts[status] = loggedCounts.GetValueOrDefault(status) + 1;
             return true;
         }
 
-        firstUnnamedAt = unnamed.Count == 0 ? time.GetTimestamp() : firstUnnamedAt;
-        unnamed[status] = unnamed.GetValueOrDefault(status) + 1;
+        firstSuppressedAt = suppressedCounts.Count == 0 ? time.GetTimestamp() : firstSuppressedAt;
+        suppressedCounts[status] = suppressedCounts.GetValueOrDefault(status) + 1;
         return false;
     }
 

@@ -66,5 +66,5 @@ internal sealed class CallGate : IDisposable
     public void Dispose() => closing.Dispose();
 
     /// <summary>The error for calls that arrive while the node stops.</summary>
-    public static RpcException Stopping() => RpcStatus.Unavailable("this node is stopping: call another one");
+    public static RpcException Stopping() => RpcStatus.Unavailable("this node is stopping: call another node");
 }

@@ -41,7 +41,7 @@ internal sealed record CommandTarget(string Address, ulong ClusterId, string? Au
         }
         else if (target.CertificateFile is null != target.KeyFile is null)
         {
-            errors.Add(values[NodeSettings.TlsKey], "must be given with -tls-cert, and only with it");
+            errors.Add(values[NodeSettings.TlsKey], "must be given if and only if -tls-cert is given");
         }
 
         return target;

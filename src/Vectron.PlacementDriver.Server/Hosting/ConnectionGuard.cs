@@ -27,7 +27,7 @@ internal sealed class ConnectionGuard(RefusalLog refusals, TimeProvider time)
     private static readonly TimeSpan WaitPerStrike = TimeSpan.FromMilliseconds(50);
 
     // No well-behaved client exceeds its budget by this much.
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(1);
 
     private static readonly PathString PlacementPath = "/" + PlacementService.Descriptor.FullName;
 
@@ -38,17 +38,17 @@ internal sealed class ConnectionGuard(RefusalLog refusals, TimeProvider time)
     /// <param name="next">The rest of the connection pipeline.</param>
     public async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
     {
-        var from = AddressOf(connection.RemoteEndPoint);
-        if (!await AdmitAfterDelayAsync(connection, from))
+        var clientAddress = AddressOf(connection.RemoteEndPoint);
+        if (!await AdmitAfterDelayAsync(connection, clientAddress))
         {
             return;
         }
 
         var budget = new FrameBudget(time);
-        var began = time.GetTimestamp();
+        var startedAt = time.GetTimestamp();
         connection.Features.Set(budget);
         connection.Transport = new MeteredPipe(
-            new Http2FrameLimiter(connection.Transport.Input, budget, wait => PauseAsync(connection, from, wait)),
+            new Http2FrameLimiter(connection.Transport.Input, budget, wait => PauseAsync(connection, clientAddress, wait)),
             new SentMeter(connection.Transport.Output, budget));
         try
         {
@@ -56,9 +56,9 @@ internal sealed class ConnectionGuard(RefusalLog refusals, TimeProvider time)
         }
         finally
         {
-            if (budget.Answers == 0 && time.GetElapsedTime(began) < MinUsefulLifetime)
+            if (budget.Answers == 0 && time.GetElapsedTime(startedAt) < MinUsefulLifetime)
             {
-                RecordOf(from).Strike(1, time);
+                RecordOf(clientAddress).Strike(1, time);
             }
         }
     }
@@ -76,11 +76,11 @@ internal sealed class ConnectionGuard(RefusalLog refusals, TimeProvider time)
         context.Features.Get<FrameBudget>()?.Earn();
     }
 
-    private async Task PauseAsync(ConnectionContext connection, IPAddress from, TimeSpan wait)
+    private async Task PauseAsync(ConnectionContext connection, IPAddress clientAddress, TimeSpan wait)
     {
-        if (wait > LongestPause)
+        if (wait > MaxPause)
         {
-            RecordOf(from).Strike(FloodStrikes, time);
+            RecordOf(clientAddress).Strike(FloodStrikes, time);
             refusals.Flood(connection.RemoteEndPoint);
             connection.Abort(new ConnectionAbortedException("the connection sends a flood of HTTP/2 frames that belong to no call"));
             return;
@@ -89,9 +89,9 @@ internal sealed class ConnectionGuard(RefusalLog refusals, TimeProvider time)
         await Task.Delay(wait, time, connection.ConnectionClosed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private async ValueTask<bool> AdmitAfterDelayAsync(ConnectionContext connection, IPAddress from)
+    private async ValueTask<bool> AdmitAfterDelayAsync(ConnectionContext connection, IPAddress clientAddress)
     {
-        if (!records.TryGetValue(from, out var record))
+        if (!records.TryGetValue(clientAddress, out var record))
         {
             return true;
         }
@@ -114,14 +114,14 @@ internal sealed class ConnectionGuard(RefusalLog refusals, TimeProvider time)
         return !connection.ConnectionClosed.IsCancellationRequested;
     }
 
-    private AddressRecord RecordOf(IPAddress from)
+    private AddressRecord RecordOf(IPAddress clientAddress)
     {
         if (records.Count >= MaxRecords)
         {
             RemoveExpiredRecords();
         }
 
-        return records.GetOrAdd(from, static _ => new AddressRecord());
+        return records.GetOrAdd(clientAddress, static _ => new AddressRecord());
     }
 
     private void RemoveExpiredRecords()
@@ -167,14 +167,14 @@ internal sealed class ConnectionGuard(RefusalLog refusals, TimeProvider time)
 
         private readonly Lock sync = new();
         private double strikes;
-        private long at;
+        private long lastStrikeAt;
         private int waiting;
 
         public double StrikesAt(TimeProvider time)
         {
             lock (sync)
             {
-                return Math.Max(0, strikes - (time.GetElapsedTime(at).TotalSeconds * StrikeDecayPerSecond));
+                return Math.Max(0, strikes - (time.GetElapsedTime(lastStrikeAt).TotalSeconds * StrikeDecayPerSecond));
             }
         }
 
@@ -183,7 +183,7 @@ internal sealed class ConnectionGuard(RefusalLog refusals, TimeProvider time)
             lock (sync)
             {
                 strikes = Math.Min(MaxStrikes, StrikesAt(time) + count);
-                at = time.GetTimestamp();
+                lastStrikeAt = time.GetTimestamp();
             }
         }
 
@@ -191,9 +191,9 @@ internal sealed class ConnectionGuard(RefusalLog refusals, TimeProvider time)
         {
             lock (sync)
             {
-                var may = waiting < MaxWaiting;
-                waiting += may ? 1 : 0;
-                return may;
+                var hasRoom = waiting < MaxWaiting;
+                waiting += hasRoom ? 1 : 0;
+                return hasRoom;
             }
         }
 

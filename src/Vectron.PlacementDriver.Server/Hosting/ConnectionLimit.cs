@@ -15,14 +15,14 @@ internal sealed class ConnectionLimit(RefusalLog refusals)
     private const int MinConnections = 16;
     private const int MaxReservedConnections = 64;
 
-    private int open;
+    private int openCount;
 
     /// <summary>The maximum number of connections that the process may accept.</summary>
-    /// <param name="wanted">The limit that the operator set.</param>
+    /// <param name="configuredLimit">The limit that the operator set.</param>
     /// <param name="files">How many files the process may have open; null for no limit.</param>
-    public static int MaxOf(int wanted, long? files) => files is { } limit
-        ? (int)Math.Min(wanted, Math.Max(MinConnections, limit - Math.Max(ReservedFiles, limit / 10)))
-        : wanted;
+    public static int MaxOf(int configuredLimit, long? files) => files is { } limit
+        ? (int)Math.Min(configuredLimit, Math.Max(MinConnections, limit - Math.Max(ReservedFiles, limit / 10)))
+        : configuredLimit;
 
     /// <summary>Serves a connection, or closes it.</summary>
     /// <param name="connection">A connection that was just accepted.</param>
@@ -40,7 +40,7 @@ internal sealed class ConnectionLimit(RefusalLog refusals)
         };
         try
         {
-            if (Interlocked.Increment(ref open) <= limit)
+            if (Interlocked.Increment(ref openCount) <= limit)
             {
                 await next(connection);
                 return;
@@ -51,7 +51,7 @@ internal sealed class ConnectionLimit(RefusalLog refusals)
         }
         finally
         {
-            Interlocked.Decrement(ref open);
+            Interlocked.Decrement(ref openCount);
         }
     }
 }

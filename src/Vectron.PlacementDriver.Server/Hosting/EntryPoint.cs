@@ -26,12 +26,12 @@ internal static partial class EntryPoint
             return await OfflineCommands.RunAsync(args, binaryOutput, error, CancellationToken.None);
         }
 
-        var probe = args.Length > 0 && args[0] == HealthCheckCommand;
-        var readmit = args.Length > 0 && args[0] == ReadmitCommand.Name;
-        var commandLine = CommandLine.Parse(probe || readmit ? args[1..] : args, takesOperands: readmit);
-        if (commandLine.Error is { } mistake)
+        var isHealthCheck = args.Length > 0 && args[0] == HealthCheckCommand;
+        var isReadmit = args.Length > 0 && args[0] == ReadmitCommand.Name;
+        var commandLine = CommandLine.Parse(isHealthCheck || isReadmit ? args[1..] : args, takesOperands: isReadmit);
+        if (commandLine.Error is { } parseError)
         {
-            await error.WriteLineAsync($"{Program}: {mistake}; {Program} -help lists every flag");
+            await error.WriteLineAsync($"{Program}: {parseError}; {Program} -help lists every flag");
             return ServerExitCode.WrongSettings;
         }
 
@@ -42,21 +42,21 @@ internal static partial class EntryPoint
             return ServerExitCode.Ok;
         }
 
-        if (readmit)
+        if (isReadmit)
         {
             return await ReadmitCommand.RunAsync(commandLine, TimeProvider.System, output, error);
         }
 
-        if (ReadAppSettings(out var unreadable) is not { } file)
+        if (ReadAppSettings(out var readError) is not { } file)
         {
-            await error.WriteLineAsync($"{Program} cannot start, {unreadable}");
+            await error.WriteLineAsync($"{Program} cannot start, {readError}");
             return ServerExitCode.WrongSettings;
         }
 
         var variables = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
             .ToDictionary(variable => (string)variable.Key, variable => (string?)variable.Value ?? "", StringComparer.Ordinal);
         var values = SettingValues.Merge(commandLine.Values, Environment.GetEnvironmentVariable, file.GetSection(NodeSettings.Section));
-        if (probe)
+        if (isHealthCheck)
         {
             return await HealthProbe.RunAsync(values, output, error);
         }
@@ -73,9 +73,9 @@ internal static partial class EntryPoint
         return await ServeAsync(options, warnings, error);
     }
 
-    private static IConfigurationRoot? ReadAppSettings(out string? unreadable)
+    private static IConfigurationRoot? ReadAppSettings(out string? readError)
     {
-        unreadable = null;
+        readError = null;
         try
         {
             return new ConfigurationBuilder()
@@ -84,7 +84,7 @@ internal static partial class EntryPoint
         }
         catch (Exception exception) when (exception is InvalidDataException or FormatException or IOException or UnauthorizedAccessException)
         {
-            unreadable = $"appsettings.json cannot be read: {Describe(exception)}";
+            readError = $"appsettings.json cannot be read: {Describe(exception)}";
             return null;
         }
     }
@@ -128,20 +128,20 @@ internal static partial class EntryPoint
         catch (Exception exception)
 #pragma warning restore CA1031
         {
-            var code = CodeOf(exception);
+            var code = ExitCodeOf(exception);
             var text = code == ServerExitCode.Unexpected ? exception.ToString() : exception.Message;
             await error.WriteLineAsync($"{Program}: {text}");
             return code;
         }
     }
 
-    private static ServerExitCode CodeOf(Exception exception) => exception switch
+    private static ServerExitCode ExitCodeOf(Exception exception) => exception switch
     {
         AddressUnavailableException => ServerExitCode.AddressUnavailable,
         CredentialException => ServerExitCode.WrongSettings,
         DataDirectoryException => ServerExitCode.DataDirectoryRefused,
         TimeoutException or OperationCanceledException => ServerExitCode.ShutdownTimedOut,
-        AggregateException many when many.InnerExceptions.All(one => CodeOf(one) == ServerExitCode.ShutdownTimedOut) =>
+        AggregateException aggregate when aggregate.InnerExceptions.All(inner => ExitCodeOf(inner) == ServerExitCode.ShutdownTimedOut) =>
             ServerExitCode.ShutdownTimedOut,
         _ => ServerExitCode.Unexpected,
     };

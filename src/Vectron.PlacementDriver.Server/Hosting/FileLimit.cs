@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 internal static class FileLimit
 {
     private const string Path = "/proc/self/limits";
-    private const string Line = "Max open files";
+    private const string LinePrefix = "Max open files";
 
     /// <summary>The current limit; null where the system reports none.</summary>
     public static long? Read() => File.Exists(Path) ? Find(File.ReadLines(Path)) : null;
@@ -15,9 +15,9 @@ internal static class FileLimit
     /// Finds the limit in the lines of <c>/proc/self/limits</c> (proc_pid_limits(5)): name, soft limit, hard limit, unit.
     /// </summary>
     public static long? Find(IEnumerable<string> lines) =>
-        lines.FirstOrDefault(line => line.StartsWith(Line, StringComparison.Ordinal)) is { } found
+        lines.FirstOrDefault(line => line.StartsWith(LinePrefix, StringComparison.Ordinal)) is { } limitLine
         && long.TryParse(
-            found[Line.Length..].Split(' ', StringSplitOptions.RemoveEmptyEntries).FirstOrDefault(),
+            limitLine[LinePrefix.Length..].Split(' ', StringSplitOptions.RemoveEmptyEntries).FirstOrDefault(),
             NumberStyles.None, CultureInfo.InvariantCulture, out var limit)
             ? limit
             : null;

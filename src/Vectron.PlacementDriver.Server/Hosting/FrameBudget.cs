@@ -24,7 +24,7 @@ internal sealed class FrameBudget(TimeProvider time)
     public const int PerReset = 4;
 
     /// <summary>The most free resets that a connection can save up from answered calls.</summary>
-    public const int MaxExcused = 5_000;
+    public const int MaxFreeResets = 5_000;
 
     // Covers two window updates, a ping acknowledgement and one spare frame.
     private const int PerAnswer = 4;
@@ -34,16 +34,16 @@ internal sealed class FrameBudget(TimeProvider time)
 
     private static readonly TimeSpan ShortDeadline = TimeSpan.FromMilliseconds(20);
 
-    private long earned = Burst;
+    private long earnedFrames = Burst;
     private long newFreeResets;
     private long freeResets;
-    private long sent;
+    private long sentBytes;
     private double balance;
     private long answers;
-    private long refilled = time.GetTimestamp();
-    private int marked;
-    private int settled;
-    private long markedAt = time.GetTimestamp();
+    private long lastRefillAt = time.GetTimestamp();
+    private int checkpointStreamId;
+    private int oldStreamId;
+    private long checkpointAt = time.GetTimestamp();
 
     /// <summary>The number of answered calls.</summary>
     public long Answers => Interlocked.Read(ref answers);
@@ -53,7 +53,7 @@ internal sealed class FrameBudget(TimeProvider time)
     {
         Interlocked.Increment(ref answers);
         Interlocked.Increment(ref newFreeResets);
-        Interlocked.Add(ref earned, PerAnswer);
+        Interlocked.Add(ref earnedFrames, PerAnswer);
     }
 
     /// <summary>
@@ -63,16 +63,16 @@ internal sealed class FrameBudget(TimeProvider time)
     /// <param name="stream">The call's stream id. Stream ids only grow (RFC 9113, section 5.1.1).</param>
     public int Settle(int stream)
     {
-        if (time.GetElapsedTime(markedAt) >= ShortDeadline)
+        if (time.GetElapsedTime(checkpointAt) >= ShortDeadline)
         {
-            (settled, marked, markedAt) = (marked, stream, time.GetTimestamp());
+            (oldStreamId, checkpointStreamId, checkpointAt) = (checkpointStreamId, stream, time.GetTimestamp());
         }
 
-        return settled;
+        return oldStreamId;
     }
 
     /// <summary>Counts bytes sent to the client.</summary>
-    public void Sent(int bytes) => Interlocked.Add(ref sent, bytes);
+    public void Sent(int bytes) => Interlocked.Add(ref sentBytes, bytes);
 
     /// <summary>Charges the budget for received frames.</summary>
     /// <param name="frames">The number of control frames, not counting resets.</param>
@@ -85,16 +85,16 @@ internal sealed class FrameBudget(TimeProvider time)
             return TimeSpan.Zero;
         }
 
-        freeResets = Math.Min(MaxExcused, freeResets + Interlocked.Exchange(ref newFreeResets, 0));
+        freeResets = Math.Min(MaxFreeResets, freeResets + Interlocked.Exchange(ref newFreeResets, 0));
         var free = Math.Min(resets, freeResets);
         freeResets -= free;
 
         var now = time.GetTimestamp();
-        var refill = time.GetElapsedTime(refilled, now).TotalSeconds * PerSecond;
-        refilled = now;
-        var forBytes = Interlocked.Read(ref sent) / BytesPerFrame;
-        Interlocked.Add(ref sent, -forBytes * BytesPerFrame);
-        balance = Math.Min(Burst, balance + refill + forBytes + Interlocked.Exchange(ref earned, 0)) - frames - ((resets - free) * PerReset);
+        var refill = time.GetElapsedTime(lastRefillAt, now).TotalSeconds * PerSecond;
+        lastRefillAt = now;
+        var framesForBytes = Interlocked.Read(ref sentBytes) / BytesPerFrame;
+        Interlocked.Add(ref sentBytes, -framesForBytes * BytesPerFrame);
+        balance = Math.Min(Burst, balance + refill + framesForBytes + Interlocked.Exchange(ref earnedFrames, 0)) - frames - ((resets - free) * PerReset);
         return balance >= 0 ? TimeSpan.Zero : TimeSpan.FromSeconds(-balance / PerSecond);
     }
 }

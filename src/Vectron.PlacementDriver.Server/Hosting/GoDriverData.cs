@@ -17,13 +17,13 @@ internal static class GoDriverData
     /// <exception cref="DataDirectoryException">The directory is the Go driver's.</exception>
     public static void Refuse(PlacementDriverOptions options)
     {
-        if (IsOurs(options.NodeDirectory))
+        if (HasOwnData(options.NodeDirectory))
         {
             return;
         }
 
         var nodes = ListNodes(options.DataDirectory);
-        var found = FindIn(options.NodeDirectory) ?? (nodes.Any(IsOurs) ? null : nodes.Select(FindIn).FirstOrDefault(path => path is not null));
+        var found = FindGoData(options.NodeDirectory) ?? (nodes.Any(HasOwnData) ? null : nodes.Select(FindGoData).FirstOrDefault(path => path is not null));
         if (found is not null)
         {
             throw new DataDirectoryException(
@@ -33,10 +33,10 @@ internal static class GoDriverData
         }
     }
 
-    private static bool IsOurs(string node) => File.Exists(Path.Combine(node, "identity.json"));
+    private static bool HasOwnData(string node) => File.Exists(Path.Combine(node, "identity.json"));
 
     // The Go driver keeps the state of node N in node-N/nodehost-N.
-    private static string? FindIn(string node)
+    private static string? FindGoData(string node)
     {
         var path = Path.Combine(node, "nodehost-" + Path.GetFileName(node)[NodePrefix.Length..]);
         return Directory.Exists(path) ? path : null;

@@ -24,11 +24,11 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
     private const int PrefaceBytes = 24;
 
     private readonly byte[] header = new byte[HeaderBytes];
-    private int inHeader;
-    private int newest;
-    private int settled;
-    private long toSkip = PrefaceBytes;
-    private long seen;
+    private int headerBytesRead;
+    private int newestStreamId;
+    private int oldStreamId;
+    private long bytesToSkip = PrefaceBytes;
+    private long countedBytes;
     private ReadOnlySequence<byte> buffer;
 
     /// <inheritdoc/>
@@ -63,7 +63,7 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
     /// <inheritdoc/>
     public override void AdvanceTo(SequencePosition consumed, SequencePosition examined)
     {
-        seen -= buffer.Slice(buffer.Start, consumed).Length;
+        countedBytes -= buffer.Slice(buffer.Start, consumed).Length;
         inner.AdvanceTo(consumed, examined);
     }
 
@@ -76,14 +76,14 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
     private TimeSpan Measure(ReadResult result)
     {
         buffer = result.Buffer;
-        settled = budget.Settle(newest);
+        oldStreamId = budget.Settle(newestStreamId);
         var (frames, resets) = (0, 0);
-        foreach (var segment in buffer.Slice(seen))
+        foreach (var segment in buffer.Slice(countedBytes))
         {
             Count(segment.Span, ref frames, ref resets);
         }
 
-        seen = buffer.Length;
+        countedBytes = buffer.Length;
         return budget.Spend(frames, resets);
     }
 
@@ -91,32 +91,32 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
     {
         while (!bytes.IsEmpty)
         {
-            if (toSkip > 0)
+            if (bytesToSkip > 0)
             {
-                var skipped = (int)Math.Min(toSkip, bytes.Length);
-                toSkip -= skipped;
+                var skipped = (int)Math.Min(bytesToSkip, bytes.Length);
+                bytesToSkip -= skipped;
                 bytes = bytes[skipped..];
                 continue;
             }
 
-            var taken = Math.Min(HeaderBytes - inHeader, bytes.Length);
-            bytes[..taken].CopyTo(header.AsSpan(inHeader));
-            inHeader += taken;
+            var taken = Math.Min(HeaderBytes - headerBytesRead, bytes.Length);
+            bytes[..taken].CopyTo(header.AsSpan(headerBytesRead));
+            headerBytesRead += taken;
             bytes = bytes[taken..];
-            if (inHeader == HeaderBytes)
+            if (headerBytesRead == HeaderBytes)
             {
-                inHeader = 0;
-                toSkip = (header[0] << 16) | (header[1] << 8) | header[2];
+                headerBytesRead = 0;
+                bytesToSkip = (header[0] << 16) | (header[1] << 8) | header[2];
                 var stream = BinaryPrimitives.ReadInt32BigEndian(header.AsSpan(StreamOffset)) & int.MaxValue;
                 switch (header[3])
                 {
                     case Headers:
-                        newest = Math.Max(newest, stream);
+                        newestStreamId = Math.Max(newestStreamId, stream);
                         break;
-                    case Data when toSkip > 0:
+                    case Data when bytesToSkip > 0:
                         break;
                     case ResetStream:
-                        resets += stream > settled ? 1 : 0;
+                        resets += stream > oldStreamId ? 1 : 0;
                         break;
                     default:
                         frames++;

@@ -19,7 +19,7 @@ internal static class Listeners
     private const int MaxHeaderBytes = 16 * 1024;
     private const int HeaderFieldBytes = 16 * 1024;
 
-    private static readonly TimeSpan PingEvery = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan PingInterval = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan PingTimeout = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan HeadersTimeout = TimeSpan.FromSeconds(15);
 
@@ -30,7 +30,7 @@ internal static class Listeners
     /// <param name="secure">Puts TLS on a listener; null for plain text.</param>
     /// <param name="refusals">Logs clients that speak TLS to a plain-text listener.</param>
     /// <param name="limit">The first check for every connection.</param>
-    /// <param name="guard">The second check, for connections of clients only.</param>
+    /// <param name="guard">The second check, for client connections only.</param>
     public static void Configure(
         KestrelServerOptions kestrel,
         PlacementDriverOptions options,
@@ -128,7 +128,7 @@ internal static class Listeners
         limits.RequestHeadersTimeout = HeadersTimeout;
         limits.Http2.MaxStreamsPerConnection = options.MaxStreams;
         limits.Http2.MaxRequestHeaderFieldSize = HeaderFieldBytes;
-        limits.Http2.KeepAlivePingDelay = PingEvery;
+        limits.Http2.KeepAlivePingDelay = PingInterval;
         limits.Http2.KeepAlivePingTimeout = PingTimeout;
     }
 

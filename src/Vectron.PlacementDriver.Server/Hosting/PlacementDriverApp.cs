@@ -69,10 +69,10 @@ internal static class PlacementDriverApp
 
         // Each listener has its own routes: an endpoint that is mapped for one listener cannot be reached through
         // another listener.
-        void MapListener(ListenerKind kind, Action<IEndpointRouteBuilder> map, params Func<HttpContext, RequestDelegate, Task>[] first) =>
+        void MapListener(ListenerKind kind, Action<IEndpointRouteBuilder> map, params Func<HttpContext, RequestDelegate, Task>[] middleware) =>
             app.MapWhen(context => context.Features.Get<ListenerFeature>()?.ListenerKind == kind, branch =>
             {
-                foreach (var step in first)
+                foreach (var step in middleware)
                 {
                     branch.Use(step);
                 }

@@ -9,8 +9,8 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// <summary>The version of the program. Builds of different code always have different versions.</summary>
 internal static class ProgramVersion
 {
-    private const int DigitsOfRevision = 12;
-    private const int BytesOfBuild = 4;
+    private const int RevisionDigits = 12;
+    private const int BuildHashBytes = 4;
 
     /// <summary>
     /// For example <c>0.1.0+b4a2793847c7.1f2e3d4c</c>: the release, the source revision (if known at build time), and a
@@ -23,11 +23,11 @@ internal static class ProgramVersion
         var informational = typeof(ProgramVersion).Assembly
             .GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "0";
         var parts = informational.Split('+', 2);
-        var revision = parts.Length == 1 ? "" : parts[1][..Math.Min(DigitsOfRevision, parts[1].Length)] + ".";
+        var revision = parts.Length == 1 ? "" : parts[1][..Math.Min(RevisionDigits, parts[1].Length)] + ".";
 
         // The compiler derives a module's id from everything that it compiles.
         var modules = new[] { typeof(ProgramVersion), typeof(IReplica), typeof(PlacementSnapshot), typeof(WorkerInfo) }
             .SelectMany(type => type.Module.ModuleVersionId.ToByteArray()).ToArray();
-        return $"{parts[0]}+{revision}{Convert.ToHexStringLower(SHA256.HashData(modules).AsSpan(0, BytesOfBuild))}";
+        return $"{parts[0]}+{revision}{Convert.ToHexStringLower(SHA256.HashData(modules).AsSpan(0, BuildHashBytes))}";
     }
 }

@@ -38,7 +38,7 @@ internal static class ReadmitCommand
 
         try
         {
-            return await AskAsync(target, new ReadmitMemberRequest { NodeId = nodeId, Incarnation = incarnation }, time, output, error);
+            return await SendRequestAsync(target, new ReadmitMemberRequest { NodeId = nodeId, Incarnation = incarnation }, time, output, error);
         }
         catch (CredentialException exception)
         {
@@ -47,14 +47,14 @@ internal static class ReadmitCommand
         }
     }
 
-    private static async Task<ServerExitCode> AskAsync(
+    private static async Task<ServerExitCode> SendRequestAsync(
         CommandTarget target, ReadmitMemberRequest request, TimeProvider time, TextWriter output, TextWriter error)
     {
-        var failure = await AskAsync(target, target.Address, request, time);
+        var failure = await SendRequestAsync(target, target.Address, request, time);
         if (failure?.Trailers.GetValue(RpcMetadata.Leader) is { } leader)
         {
             await output.WriteLineAsync($"{target.Address} is not the leader, asking {leader}");
-            failure = await AskAsync(target, leader, request, time);
+            failure = await SendRequestAsync(target, leader, request, time);
         }
 
         if (failure is null)
@@ -63,13 +63,13 @@ internal static class ReadmitCommand
             return ServerExitCode.Ok;
         }
 
-        await error.WriteLineAsync(failure.Status.DebugException is { } unsent
-            ? $"{Name}: no answer from {target.Address}: {unsent.GetBaseException().Message}"
+        await error.WriteLineAsync(failure.Status.DebugException is { } transportError
+            ? $"{Name}: no answer from {target.Address}: {transportError.GetBaseException().Message}"
             : $"{Name}: {failure.Status.Detail} ({failure.StatusCode})");
         return failure.StatusCode == StatusCode.InvalidArgument ? ServerExitCode.WrongSettings : ServerExitCode.Unexpected;
     }
 
-    private static async Task<RpcException?> AskAsync(
+    private static async Task<RpcException?> SendRequestAsync(
         CommandTarget target, string address, ReadmitMemberRequest request, TimeProvider time)
     {
         using var channel = target.Connect(address);

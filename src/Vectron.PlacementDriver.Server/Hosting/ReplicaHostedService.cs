@@ -21,7 +21,7 @@ internal sealed partial class ReplicaHostedService(ReplicationHost replica, ILog
     public async Task StartedAsync(CancellationToken cancellationToken)
     {
         await replica.StartAsync(cancellationToken);
-        _ = EndWhenBrokenAsync();
+        _ = ExitOnFailureAsync();
     }
 
     /// <inheritdoc/>
@@ -34,7 +34,7 @@ internal sealed partial class ReplicaHostedService(ReplicationHost replica, ILog
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     // Exits at once, not gracefully: a node that cannot write must not answer another call.
-    private async Task EndWhenBrokenAsync()
+    private async Task ExitOnFailureAsync()
     {
         Log.Broken(logger, await replica.Broken);
         await global::Serilog.Log.CloseAndFlushAsync();

@@ -16,12 +16,12 @@ internal static class ReplicaWiring
     /// </remarks>
     public static void AddReplica(WebApplicationBuilder builder, PlacementDriverOptions options) =>
         builder.Services
-            .AddReplication(ToReplication(options), (services, known) =>
+            .AddReplication(ToReplication(options), (services, replicationOptions) =>
             {
-                known = known with { Notices = services.GetRequiredService<OperatorNotices>().Recent };
+                replicationOptions = replicationOptions with { Notices = services.GetRequiredService<OperatorNotices>().Recent };
                 return services.GetService<PeerTls>() is { } tls
-                    ? known with { SecureConnection = tls.Secure, CertificateEnd = () => tls.CertificateEnd }
-                    : known;
+                    ? replicationOptions with { SecureConnection = tls.Secure, CertificateEnd = () => tls.CertificateEnd }
+                    : replicationOptions;
             })
             .AddSingleton(provider => new NodeIncarnation(provider.GetRequiredService<ReplicationHost>().Incarnation))
             .AddHostedService<ReplicaHostedService>();

@@ -15,8 +15,8 @@ internal sealed partial class SignalLifetime(IHostApplicationLifetime lifetime, 
     /// <inheritdoc/>
     public Task WaitForStartAsync(CancellationToken cancellationToken)
     {
-        PosixSignal[] ending = [PosixSignal.SIGTERM, PosixSignal.SIGINT, PosixSignal.SIGQUIT];
-        registrations.AddRange(ending.Select(signal => PosixSignalRegistration.Create(signal, OnSignal)));
+        PosixSignal[] stopSignals = [PosixSignal.SIGTERM, PosixSignal.SIGINT, PosixSignal.SIGQUIT];
+        registrations.AddRange(stopSignals.Select(signal => PosixSignalRegistration.Create(signal, OnSignal)));
         return Task.CompletedTask;
     }
 

@@ -47,13 +47,13 @@ internal static class OfflineCommands
                     await InspectAsync(path, null, output, cancellationToken);
                     return ServerExitCode.Ok;
                 case [Inspect, var path, var index]:
-                    await InspectAsync(path, IndexOf(index), output, cancellationToken);
+                    await InspectAsync(path, ParseIndex(index), output, cancellationToken);
                     return ServerExitCode.Ok;
                 case [Dump, var path]:
                     SnapshotCodec.Write((await ReadAsync(path, null, cancellationToken)).State, output);
                     return ServerExitCode.Ok;
                 case [Dump, var path, var index]:
-                    SnapshotCodec.Write((await ReadAsync(path, IndexOf(index), cancellationToken)).State, output);
+                    SnapshotCodec.Write((await ReadAsync(path, ParseIndex(index), cancellationToken)).State, output);
                     return ServerExitCode.Ok;
                 case [Diff, var path, var from]:
                     await CompareAsync(path, from, path, null, output, cancellationToken);
@@ -62,9 +62,9 @@ internal static class OfflineCommands
                     await CompareAsync(path, from, path, to, output, cancellationToken);
                     return ServerExitCode.Ok;
                 case [Salvage, var path, var file]:
-                    return await SalvageAsync(path, file, isAccepted: false, error, cancellationToken);
+                    return await SalvageAsync(path, file, acceptsLoss: false, error, cancellationToken);
                 case [Salvage, var path, var file, AcceptLoss]:
-                    return await SalvageAsync(path, file, isAccepted: true, error, cancellationToken);
+                    return await SalvageAsync(path, file, acceptsLoss: true, error, cancellationToken);
                 default:
                     await error.WriteLineAsync($"{args[0]}: usage:\n{Usage}");
                     return ServerExitCode.WrongSettings;
@@ -84,19 +84,19 @@ internal static class OfflineCommands
 
     private static async Task InspectAsync(string path, long? index, Stream output, CancellationToken cancellationToken)
     {
-        var read = await ReadAsync(path, index, cancellationToken);
-        var state = read.State;
+        var loaded = await ReadAsync(path, index, cancellationToken);
+        var state = loaded.State;
         var description = new OfflineDescription(
-            read.NodeId == 0 ? "backup" : "directory",
-            read.NodeId,
-            read.OldestIndex,
-            read.CommitIndex,
-            read.LastIndex,
+            loaded.NodeId == 0 ? "backup" : "directory",
+            loaded.NodeId,
+            loaded.OldestIndex,
+            loaded.CommitIndex,
+            loaded.LastIndex,
             state.AppliedIndex,
             state.Revision,
             state.ClockUnixMs,
-            state.Identity?.Number ?? read.ClusterNumber,
-            state.Identity?.Uid ?? read.ClusterUid,
+            state.Identity?.Number ?? loaded.ClusterNumber,
+            state.Identity?.Uid ?? loaded.ClusterUid,
             state.AssignmentsEpoch,
             state.Workers.Count,
             state.Collections.Count,
@@ -111,8 +111,8 @@ internal static class OfflineCommands
     {
         // Two backups, or two indexes of one directory.
         var isFile = File.Exists(fromPath);
-        var before = await ReadAsync(fromPath, isFile ? null : IndexOf(from), cancellationToken);
-        var after = await ReadAsync(isFile ? from : toPath, isFile || to is null ? null : IndexOf(to), cancellationToken);
+        var before = await ReadAsync(fromPath, isFile ? null : ParseIndex(from), cancellationToken);
+        var after = await ReadAsync(isFile ? from : toPath, isFile || to is null ? null : ParseIndex(to), cancellationToken);
         var writer = new StreamWriter(output, leaveOpen: true) { NewLine = "\n" };
         await using var writerScope = writer;
         foreach (var line in StateDifference.Between(before.State, after.State))
@@ -122,34 +122,34 @@ internal static class OfflineCommands
     }
 
     private static async Task<ServerExitCode> SalvageAsync(
-        string path, string file, bool isAccepted, TextWriter error, CancellationToken cancellationToken)
+        string path, string file, bool acceptsLoss, TextWriter error, CancellationToken cancellationToken)
     {
         if (File.Exists(file))
         {
             throw new IOException($"{file} already exists and was not overwritten");
         }
 
-        var read = await OfflineDirectory.ReadAsync(path, index: null, withUncommitted: true, cancellationToken);
-        if (isAccepted)
+        var loaded = await OfflineDirectory.ReadAsync(path, index: null, withUncommitted: true, cancellationToken);
+        if (acceptsLoss)
         {
             var target = new FileStream(file, FileMode.CreateNew, FileAccess.Write, FileShare.None, 1 << 16, FileOptions.WriteThrough);
             await using var targetScope = target;
-            SnapshotCodec.Write(read.State, target);
+            SnapshotCodec.Write(loaded.State, target);
         }
 
-        var state = read.State;
+        var state = loaded.State;
         await error.WriteLineAsync(string.Create(
             CultureInfo.InvariantCulture,
             $"""
-             Node {read.NodeId} has the log up to index {read.LastIndex}: {state.Workers.Count} workers, {state.Collections.Count} collections, {state.Shards.Count} shards.
-             {read.LastIndex - read.CommitIndex} of its entries may not have been committed; they are included.
-             Anything that the lost nodes acknowledged after index {read.LastIndex} is lost for good: workers that
+             Node {loaded.NodeId} has the log up to index {loaded.LastIndex}: {state.Workers.Count} workers, {state.Collections.Count} collections, {state.Shards.Count} shards.
+             {loaded.LastIndex - loaded.CommitIndex} of its entries may not have been committed; they are included.
+             Anything that the lost nodes acknowledged after index {loaded.LastIndex} is lost for good: workers that
              registered, collections that were created or deleted, replicas that moved.
              Salvage every surviving node, and restore the one with the highest index into a new cluster with empty data
              directories. It may keep the -cluster-id. Never start the nodes of the old cluster again.
-             {(isAccepted ? $"Wrote {file}. Next: vectron-pd restore {file}" : $"Nothing was written. If the other nodes are gone for good, repeat the command with {AcceptLoss}")}
+             {(acceptsLoss ? $"Wrote {file}. Next: vectron-pd restore {file}" : $"Nothing was written. If the other nodes are gone for good, repeat the command with {AcceptLoss}")}
              """));
-        return isAccepted ? ServerExitCode.Ok : ServerExitCode.WrongSettings;
+        return acceptsLoss ? ServerExitCode.Ok : ServerExitCode.WrongSettings;
     }
 
     private static async Task<OfflineState> ReadAsync(string path, long? index, CancellationToken cancellationToken)
@@ -167,7 +167,7 @@ internal static class OfflineCommands
             : throw new DataDirectoryException($"{path} is a backup and has only the state at index {state.AppliedIndex}");
     }
 
-    private static long IndexOf(string text) =>
+    private static long ParseIndex(string text) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var index)
             ? index
             : throw new FormatException($"\"{text}\" is not an index: use 0 or a positive number");

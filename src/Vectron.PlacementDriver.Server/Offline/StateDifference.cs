@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Server.Offline;
 internal static class StateDifference
 {
     // The last line of a serialized state is its checksum, which is of no use in a diff.
-    private const string LastLine = "{\"end\"";
+    private const string ChecksumLinePrefix = "{\"end\"";
 
     /// <summary>
     /// Serializes both states and returns the lines that differ: first the old lines, prefixed with "- ", then the new
@@ -15,16 +15,16 @@ internal static class StateDifference
     /// </summary>
     public static IEnumerable<string> Between(PlacementSnapshot before, PlacementSnapshot after)
     {
-        var old = Lines(before);
-        var now = Lines(after);
-        var known = now.ToHashSet(StringComparer.Ordinal);
-        foreach (var line in old.Where(line => !known.Contains(line)))
+        var oldLines = Lines(before);
+        var newLines = Lines(after);
+        var otherLines = newLines.ToHashSet(StringComparer.Ordinal);
+        foreach (var line in oldLines.Where(line => !otherLines.Contains(line)))
         {
             yield return $"- {line}";
         }
 
-        known = old.ToHashSet(StringComparer.Ordinal);
-        foreach (var line in now.Where(line => !known.Contains(line)))
+        otherLines = oldLines.ToHashSet(StringComparer.Ordinal);
+        foreach (var line in newLines.Where(line => !otherLines.Contains(line)))
         {
             yield return $"+ {line}";
         }
@@ -39,7 +39,7 @@ internal static class StateDifference
         var lines = new List<string>();
         while (reader.ReadLine() is { } line)
         {
-            if (!line.StartsWith(LastLine, StringComparison.Ordinal))
+            if (!line.StartsWith(ChecksumLinePrefix, StringComparison.Ordinal))
             {
                 lines.Add(line);
             }

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <summary>Samples the state once a second and keeps the last three minutes, so that the charts are filled when the page opens.</summary>
 internal sealed class ChartHistory(IReplica replica, TimeProvider time) : IHostedService, IDisposable
 {
-    private const int Kept = 180;
+    private const int MaxSamples = 180;
     private const double Thousandths = 1000;
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
@@ -14,7 +14,7 @@ internal sealed class ChartHistory(IReplica replica, TimeProvider time) : IHoste
     private readonly Lock sync = new();
     private readonly Queue<ChartSample> samples = new();
     private ITimer? timer;
-    private PlacementSnapshot sampled = PlacementSnapshot.Empty;
+    private PlacementSnapshot lastSampledState = PlacementSnapshot.Empty;
     private long sampledAt;
     private double queries;
     private long sequence;
@@ -54,21 +54,21 @@ internal sealed class ChartHistory(IReplica replica, TimeProvider time) : IHoste
             }
 
             var state = replica.Current;
-            if (!ReferenceEquals(state.Workers, sampled.Workers))
+            if (!ReferenceEquals(state.Workers, lastSampledState.Workers))
             {
                 queries = state.Workers.Values.Sum(worker => worker.Load.MilliQueriesPerSecond / Thousandths);
             }
 
             // The first state that a node loads contains the cluster's whole history, so its changes do not count
             // towards the rate.
-            var changes = sampled.Revision == 0 ? 0 : Math.Max(0, state.Revision - sampled.Revision);
+            var changes = lastSampledState.Revision == 0 ? 0 : Math.Max(0, state.Revision - lastSampledState.Revision);
             samples.Enqueue(new ChartSample(++sequence, time.GetUtcNow().ToUnixTimeMilliseconds(), changes / elapsed.TotalSeconds, queries));
-            if (samples.Count > Kept)
+            if (samples.Count > MaxSamples)
             {
                 samples.Dequeue();
             }
 
-            (sampled, sampledAt) = (state, time.GetTimestamp());
+            (lastSampledState, sampledAt) = (state, time.GetTimestamp());
         }
     }
 }

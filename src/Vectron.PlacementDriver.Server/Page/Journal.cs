@@ -20,7 +20,7 @@ internal sealed class Journal
     public const int Kept = 500;
 
     // If more than this many shards of a collection change leaders at once, a single entry summarizes them.
-    private const int MaxShardsOneByOne = 20;
+    private const int MaxIndividualShardEntries = 20;
 
     private readonly Lock sync = new();
     private readonly Queue<JournalEntry> entries = new();
@@ -31,10 +31,10 @@ internal sealed class Journal
     {
         lock (sync)
         {
-            NoteCollections(before, after);
-            NoteWorkers(before, after);
-            NoteLeaders(before, after);
-            NoteDecisions(after.History.Entries.Where(entry => entry.Revision > before.Revision));
+            RecordCollectionChanges(before, after);
+            RecordWorkerChanges(before, after);
+            RecordLeaderChanges(before, after);
+            RecordDecisions(after.History.Entries.Where(entry => entry.Revision > before.Revision));
         }
     }
 
@@ -43,7 +43,7 @@ internal sealed class Journal
     {
         lock (sync)
         {
-            NoteDecisions(state.History.Entries.TakeLast(Kept / 2));
+            RecordDecisions(state.History.Entries.TakeLast(Kept / 2));
         }
     }
 
@@ -71,7 +71,7 @@ internal sealed class Journal
         }
     }
 
-    private void NoteCollections(PlacementSnapshot before, PlacementSnapshot after)
+    private void RecordCollectionChanges(PlacementSnapshot before, PlacementSnapshot after)
     {
         var (changed, removed) = SnapshotChanges.Between(before.Collections, after.Collections);
         foreach (var collection in changed.Where(collection => !before.Collections.ContainsKey(collection.Name)))
@@ -86,15 +86,15 @@ internal sealed class Journal
         }
     }
 
-    private void NoteWorkers(PlacementSnapshot before, PlacementSnapshot after)
+    private void RecordWorkerChanges(PlacementSnapshot before, PlacementSnapshot after)
     {
         var (changed, removed) = SnapshotChanges.Between(before.Workers, after.Workers);
         foreach (var worker in changed)
         {
             var old = before.Workers.GetValueOrDefault(worker.Id);
-            if (Describe(old, worker, after) is { Text: { } text } what)
+            if (Describe(old, worker, after) is { Text: { } text } change)
             {
-                Add(after.ClockUnixMs, "worker", Text(worker.Id), text, what.Reason);
+                Add(after.ClockUnixMs, "worker", Text(worker.Id), text, change.Reason);
             }
         }
 
@@ -113,16 +113,16 @@ internal sealed class Journal
         _ => (null, ""),
     };
 
-    private void NoteLeaders(PlacementSnapshot before, PlacementSnapshot after)
+    private void RecordLeaderChanges(PlacementSnapshot before, PlacementSnapshot after)
     {
         var (changed, _) = SnapshotChanges.Between(before.Shards, after.Shards);
-        var led = changed
+        var leaderChanges = changed
             .Select(shard => (Old: before.Shards.GetValueOrDefault(shard.Id), Now: shard))
             .Where(pair => pair.Old is not null && pair.Old.LeaderId != pair.Now.LeaderId)
             .ToLookup(pair => pair.Now.Collection);
-        foreach (var group in led)
+        foreach (var group in leaderChanges)
         {
-            if (group.Count() > MaxShardsOneByOne)
+            if (group.Count() > MaxIndividualShardEntries)
             {
                 Add(after.ClockUnixMs, "collection", group.Key, $"{group.Count()} shards have new leaders", "");
                 continue;
@@ -137,7 +137,7 @@ internal sealed class Journal
 
     // Adds decisions from the cluster's own history, which includes the reasons. Skips decisions about workers and
     // collections, which the comparison of states above covers.
-    private void NoteDecisions(IEnumerable<HistoryEntry> decisions)
+    private void RecordDecisions(IEnumerable<HistoryEntry> decisions)
     {
         foreach (var entry in decisions.Where(entry => entry.Subject is not (HistorySubject.Worker or HistorySubject.Collection)))
         {

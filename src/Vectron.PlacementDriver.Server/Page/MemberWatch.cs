@@ -12,8 +12,8 @@ internal sealed class MemberWatch(IReplica replica, TimeProvider time)
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
 
     private readonly Lock sync = new();
-    private Task<ImmutableArray<MemberReport>> newest = Task.FromResult(ImmutableArray<MemberReport>.Empty);
-    private ImmutableArray<MemberReport> known = [];
+    private Task<ImmutableArray<MemberReport>> latestSurvey = Task.FromResult(ImmutableArray<MemberReport>.Empty);
+    private ImmutableArray<MemberReport> lastReports = [];
     private long lastSurveyAt;
 
     /// <summary>
@@ -25,16 +25,16 @@ internal sealed class MemberWatch(IReplica replica, TimeProvider time)
         Task<ImmutableArray<MemberReport>> survey;
         lock (sync)
         {
-            if (newest.IsCompleted && (lastSurveyAt == 0 || time.GetElapsedTime(lastSurveyAt) >= Period))
+            if (latestSurvey.IsCompleted && (lastSurveyAt == 0 || time.GetElapsedTime(lastSurveyAt) >= Period))
             {
-                known = newest.IsCompletedSuccessfully ? newest.GetAwaiter().GetResult() : known;
+                lastReports = latestSurvey.IsCompletedSuccessfully ? latestSurvey.GetAwaiter().GetResult() : lastReports;
                 lastSurveyAt = time.GetTimestamp();
-                newest = replica.DescribeMembersAsync(CancellationToken.None);
+                latestSurvey = replica.DescribeMembersAsync(CancellationToken.None);
             }
 
-            survey = newest;
+            survey = latestSurvey;
         }
 
-        return survey.IsCompleted || known.IsEmpty ? await survey.WaitAsync(cancellationToken) : known;
+        return survey.IsCompleted || lastReports.IsEmpty ? await survey.WaitAsync(cancellationToken) : lastReports;
     }
 }

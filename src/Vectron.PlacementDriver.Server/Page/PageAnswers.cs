@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Server.Page;
 internal sealed class PageAnswers(IReplica replica, TimeProvider time)
 {
     // Browsers share an answer for this long: finding all moves that a large state needs takes a while.
-    private static readonly TimeSpan ProgressAge = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan MaxProgressAge = TimeSpan.FromSeconds(3);
 
     private readonly Lock sync = new();
     private PageProgress? progress;
@@ -23,7 +23,7 @@ internal sealed class PageAnswers(IReplica replica, TimeProvider time)
     public Task ExplainAsync(HttpContext context)
     {
         var state = replica.Current;
-        if (!TryId(context.GetRouteValue("id") as string, out var id))
+        if (!TryParseId(context.GetRouteValue("id") as string, out var id))
         {
             return RefuseAsync(context, StatusCodes.Status400BadRequest, $"shard id '{context.GetRouteValue("id")}' must be a whole number");
         }
@@ -33,14 +33,14 @@ internal sealed class PageAnswers(IReplica replica, TimeProvider time)
             return RefuseAsync(context, StatusCodes.Status404NotFound, $"shard {id} not found");
         }
 
-        var asked = context.Request.Query["worker"].ToString();
-        if (asked.Length == 0)
+        var workerParameter = context.Request.Query["worker"].ToString();
+        if (workerParameter.Length == 0)
         {
             return AnswerAsync(context, PageExplanation.Of(state, shard, null), PageJson.Default.PageExplanation);
         }
 
-        return !TryId(asked, out var workerId)
-            ? RefuseAsync(context, StatusCodes.Status400BadRequest, $"worker id '{asked}' must be a whole number")
+        return !TryParseId(workerParameter, out var workerId)
+            ? RefuseAsync(context, StatusCodes.Status400BadRequest, $"worker id '{workerParameter}' must be a whole number")
             : state.FindWorker(workerId) is not { } worker
                 ? RefuseAsync(context, StatusCodes.Status404NotFound, $"worker {workerId} not found")
                 : AnswerAsync(context, PageExplanation.Of(state, shard, worker), PageJson.Default.PageExplanation);
@@ -54,7 +54,7 @@ internal sealed class PageAnswers(IReplica replica, TimeProvider time)
     {
         lock (sync)
         {
-            if (progress is null || (progress.Revision != state.Revision && time.GetElapsedTime(progressAt) >= ProgressAge))
+            if (progress is null || (progress.Revision != state.Revision && time.GetElapsedTime(progressAt) >= MaxProgressAge))
             {
                 progress = PageProgress.Of(state);
                 progressAt = time.GetTimestamp();
@@ -64,14 +64,14 @@ internal sealed class PageAnswers(IReplica replica, TimeProvider time)
         }
     }
 
-    private static bool TryId(string? text, out ulong id) =>
+    private static bool TryParseId(string? text, out ulong id) =>
         ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out id);
 
-    private static Task RefuseAsync(HttpContext context, int status, string why)
+    private static Task RefuseAsync(HttpContext context, int status, string reason)
     {
         context.Response.Headers.CacheControl = "no-store";
         context.Response.StatusCode = status;
-        return context.Response.WriteAsync(why + "\n", context.RequestAborted);
+        return context.Response.WriteAsync(reason + "\n", context.RequestAborted);
     }
 
     private static Task AnswerAsync<T>(HttpContext context, T answer, JsonTypeInfo<T> type)

@@ -24,10 +24,10 @@ internal sealed record PageExplanation(
     /// <summary>Explains a shard of a state.</summary>
     /// <param name="state">The state.</param>
     /// <param name="shard">A shard of that state.</param>
-    /// <param name="there">A worker, to explain why the shard is or is not on that worker; null for none.</param>
-    public static PageExplanation Of(PlacementSnapshot state, Shard shard, Worker? there)
+    /// <param name="candidate">A worker, to explain why the shard is or is not on that worker; null for none.</param>
+    public static PageExplanation Of(PlacementSnapshot state, Shard shard, Worker? candidate)
     {
-        var answer = Explainer.Explain(state, shard, there);
+        var answer = Explainer.Explain(state, shard, candidate);
         return new PageExplanation(
             shard.Id,
             state.Revision,

@@ -30,10 +30,10 @@ internal sealed class PageFeed(
 
     // Comparing large states takes time. The pause until the next event is at least this multiple of the time that the
     // comparison took.
-    private const int RestFactor = 20;
+    private const int PauseFactor = 20;
 
     private readonly Lock sync = new();
-    private PageState? shared;
+    private PageState? sharedState;
     private int readers;
 
     /// <summary>Serves one browser until it leaves or the node stops.</summary>
@@ -49,8 +49,8 @@ internal sealed class PageFeed(
 
         try
         {
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, lifetime.ApplicationStopping);
-            await StreamAsync(context, either.Token);
+            using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, lifetime.ApplicationStopping);
+            await StreamAsync(context, linkedSource.Token);
         }
         catch (OperationCanceledException)
         {
@@ -68,24 +68,24 @@ internal sealed class PageFeed(
         context.Response.Headers.CacheControl = "no-store";
         context.Features.Get<IHttpResponseBodyFeature>()?.DisableBuffering();
         await using var output = Compress(context);
-        PageState? sent = null;
-        var seen = 0L;
-        var charted = 0L;
+        PageState? lastSentState = null;
+        var journalSequence = 0L;
+        var chartSequence = 0L;
         while (true)
         {
             // Exclude this from the measured time, because waiting for other nodes uses no processor time here.
             var nodes = await MembersAsync(replica.Current, cancellationToken);
-            var began = time.GetTimestamp();
+            var startedAt = time.GetTimestamp();
             var state = CurrentState();
-            var news = journal.After(seen);
-            seen = news.Count > 0 ? news[^1].Sequence : seen;
-            var samples = charts.After(charted);
-            charted = samples.Count > 0 ? samples[^1].Sequence : charted;
-            var change = PageChange.Between(sent, state, Node(), nodes, news) with { Samples = samples };
+            var newEntries = journal.After(journalSequence);
+            journalSequence = newEntries.Count > 0 ? newEntries[^1].Sequence : journalSequence;
+            var samples = charts.After(chartSequence);
+            chartSequence = samples.Count > 0 ? samples[^1].Sequence : chartSequence;
+            var change = PageChange.Between(lastSentState, state, Node(), nodes, newEntries) with { Samples = samples };
             await WriteAsync(output, change, cancellationToken);
-            sent = state;
-            var spent = time.GetElapsedTime(began);
-            await Task.Delay(Period > spent * RestFactor ? Period : spent * RestFactor, time, cancellationToken);
+            lastSentState = state;
+            var spent = time.GetElapsedTime(startedAt);
+            await Task.Delay(Period > spent * PauseFactor ? Period : spent * PauseFactor, time, cancellationToken);
         }
     }
 
@@ -94,7 +94,7 @@ internal sealed class PageFeed(
         lock (sync)
         {
             var evaluated = health.Recent(replica.Current);
-            return shared = shared is not null && shared.Source == evaluated ? shared : new PageState(evaluated);
+            return sharedState = sharedState is not null && sharedState.Source == evaluated ? sharedState : new PageState(evaluated);
         }
     }
 

@@ -36,7 +36,7 @@ internal sealed record PageMove(
 
     private static ulong LagOf(ShardMove move)
     {
-        var has = move.Phase == MovePhase.CatchingUp ? move.EvidenceOf(move.TargetId).AppliedIndex : 0;
-        return has > 0 && has < move.CatchUpGoal ? move.CatchUpGoal - has : 0;
+        var appliedIndex = move.Phase == MovePhase.CatchingUp ? move.EvidenceOf(move.TargetId).AppliedIndex : 0;
+        return appliedIndex > 0 && appliedIndex < move.CatchUpGoal ? move.CatchUpGoal - appliedIndex : 0;
     }
 }

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <summary>A state with the health of each shard, shared by all browsers.</summary>
 internal sealed class PageState
 {
-    private static readonly (string Status, bool HasLeader) Sound = (HealthNames.Of(ShardHealth.Full), true);
+    private static readonly (string Status, bool HasLeader) FullHealth = (HealthNames.Of(ShardHealth.Full), true);
 
     // Holds only the unhealthy shards, because most shards are healthy.
     private readonly Dictionary<ulong, (string Status, bool HasLeader)> unsound = [];
@@ -22,7 +22,7 @@ internal sealed class PageState
         {
             var tally = ShardTally.Of(Snapshot, shard);
             var health = (HealthDescription.StatusOf(tally), tally.HasLeader);
-            if (health != Sound)
+            if (health != FullHealth)
             {
                 unsound[shard.Id] = health;
             }
@@ -39,7 +39,7 @@ internal sealed class PageState
     public PageHealth Health { get; }
 
     /// <summary>The health of a shard.</summary>
-    public (string Status, bool HasLeader) HealthOf(ulong shardId) => unsound.GetValueOrDefault(shardId, Sound);
+    public (string Status, bool HasLeader) HealthOf(ulong shardId) => unsound.GetValueOrDefault(shardId, FullHealth);
 
     /// <summary>
     /// Finds the shards whose health differs from an earlier state. A shard's health can change even if only its

@@ -24,23 +24,23 @@ internal static class SnapshotChanges
         where TValue : class
     {
         var (changed, removed) = (new List<TValue>(), new List<TKey>());
-        using var old = before.GetEnumerator();
-        using var now = after.GetEnumerator();
-        var (hasOld, hasNow) = (old.MoveNext(), now.MoveNext());
-        while (hasOld || hasNow)
+        using var oldEntries = before.GetEnumerator();
+        using var newEntries = after.GetEnumerator();
+        var (hasOld, hasNew) = (oldEntries.MoveNext(), newEntries.MoveNext());
+        while (hasOld || hasNew)
         {
-            var order = !hasOld ? 1 : !hasNow ? -1 : keys.Compare(old.Current.Key, now.Current.Key);
+            var order = !hasOld ? 1 : !hasNew ? -1 : keys.Compare(oldEntries.Current.Key, newEntries.Current.Key);
             if (order < 0)
             {
-                removed.Add(old.Current.Key);
+                removed.Add(oldEntries.Current.Key);
             }
-            else if (order > 0 || !ReferenceEquals(old.Current.Value, now.Current.Value))
+            else if (order > 0 || !ReferenceEquals(oldEntries.Current.Value, newEntries.Current.Value))
             {
-                changed.Add(now.Current.Value);
+                changed.Add(newEntries.Current.Value);
             }
 
-            hasOld = order <= 0 ? old.MoveNext() : hasOld;
-            hasNow = order >= 0 ? now.MoveNext() : hasNow;
+            hasOld = order <= 0 ? oldEntries.MoveNext() : hasOld;
+            hasNew = order >= 0 ? newEntries.MoveNext() : hasNew;
         }
 
         return (changed, removed);

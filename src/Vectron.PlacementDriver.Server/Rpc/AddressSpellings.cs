@@ -25,7 +25,7 @@ internal sealed class AddressSpellings
 
         lock (sync)
         {
-            return spellings.TryGetValue(address, out var known) && state.WorkerIdsByRaftAddress.ContainsKey(known) ? known : null;
+            return spellings.TryGetValue(address, out var storedAddress) && state.WorkerIdsByRaftAddress.ContainsKey(storedAddress) ? storedAddress : null;
         }
     }
 

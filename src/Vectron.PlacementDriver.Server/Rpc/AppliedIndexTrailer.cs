@@ -41,13 +41,13 @@ internal static class AppliedIndexTrailer
 
     private static Metadata.Entry TrailerOf(long index)
     {
-        var known = Volatile.Read(ref newest);
-        if (known.Index != index)
+        var cached = Volatile.Read(ref newest);
+        if (cached.Index != index)
         {
-            Volatile.Write(ref newest, known = new IndexTrailer(index));
+            Volatile.Write(ref newest, cached = new IndexTrailer(index));
         }
 
-        return known.Entry;
+        return cached.Entry;
     }
 
     private sealed class IndexTrailer(long index)

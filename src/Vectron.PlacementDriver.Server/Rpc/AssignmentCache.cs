@@ -16,32 +16,32 @@ internal sealed class AssignmentCache
     private const long MaxCharacters = 64 * 1024 * 1024;
 
     private readonly ConcurrentDictionary<ulong, Entry> entries = new();
-    private long characters;
+    private long cachedCharacters;
 
     /// <summary>The JSON list of a worker.</summary>
     /// <param name="snapshot">The state that the answer shows.</param>
     /// <param name="worker">The worker as it is in <paramref name="snapshot"/>.</param>
     public string ListOf(PlacementSnapshot snapshot, Worker worker)
     {
-        if (entries.TryGetValue(worker.Id, out var known) && known.Revision == worker.AssignmentsRevision)
+        if (entries.TryGetValue(worker.Id, out var cached) && cached.Revision == worker.AssignmentsRevision)
         {
-            return known.List;
+            return cached.List;
         }
 
         var json = new ArrayBufferWriter<byte>();
         AssignmentList.Write(snapshot, worker, json);
         var list = Encoding.UTF8.GetString(json.WrittenSpan);
-        Keep(worker.Id, new Entry(worker.AssignmentsRevision, list));
+        Store(worker.Id, new Entry(worker.AssignmentsRevision, list));
         return list;
     }
 
-    private void Keep(ulong workerId, Entry entry)
+    private void Store(ulong workerId, Entry entry)
     {
         var growth = entry.List.Length - (entries.TryGetValue(workerId, out var old) ? old.List.Length : 0);
-        if (Interlocked.Add(ref characters, growth) > MaxCharacters)
+        if (Interlocked.Add(ref cachedCharacters, growth) > MaxCharacters)
         {
             entries.Clear();
-            Interlocked.Exchange(ref characters, entry.List.Length);
+            Interlocked.Exchange(ref cachedCharacters, entry.List.Length);
         }
 
         entries[workerId] = entry;

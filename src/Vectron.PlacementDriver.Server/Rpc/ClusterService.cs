@@ -43,13 +43,13 @@ internal sealed class ClusterService(IReplica replica, ReplicaCalls calls, Healt
         var command = new RequestCheck().Pass(new UpdateSettings([.. values], Callers.Of(context)?.ToString() ?? request.By));
         var snapshot = await calls.ReadAsync(context);
         var changes = command.ChangesTo(snapshot.Settings);
-        RequireOrder(snapshot.Settings, changes);
+        ValidateTimeoutOrder(snapshot.Settings, changes);
         if (request.DryRun)
         {
             return SettingDescription.Of(snapshot.Revision, changes);
         }
 
-        var committed = await calls.CarryOutAsync(command, request, context);
+        var committed = await calls.ExecuteCommandAsync(command, request, context);
         return committed.Outcome.Id == 0
             ? new UpdateSettingsResponse { Revision = committed.Snapshot.Revision }
             : SettingDescription.Of((long)committed.Outcome.Id, committed.Snapshot.SettingsHistory);
@@ -58,14 +58,14 @@ internal sealed class ClusterService(IReplica replica, ReplicaCalls calls, Healt
     // A silent worker first becomes unhealthy, then down, then forgotten, so the timeouts must be in that order. Only a
     // timeout that is being changed is compared with the preceding timeout, so an operator can still raise the first
     // timeout alone.
-    private static void RequireOrder(ClusterSettings settings, ImmutableArray<Domain.Settings.SettingChange> changes)
+    private static void ValidateTimeoutOrder(ClusterSettings settings, ImmutableArray<Domain.Settings.SettingChange> changes)
     {
         string[] order = ["unhealthy_after_ms", "down_after_ms", "forgotten_after_ms"];
         foreach (var (before, after) in order.Zip(order.Skip(1)))
         {
             if (changes.Any(change => change.Name == after) && ValueOf(after) < ValueOf(before))
             {
-                throw RpcStatus.InvalidArgument($"{after} {ValueOf(after)} must be at least {before}, {ValueOf(before)}");
+                throw RpcStatus.InvalidArgument($"{after} {ValueOf(after)} must be at least {before}, which is {ValueOf(before)}");
             }
         }
 

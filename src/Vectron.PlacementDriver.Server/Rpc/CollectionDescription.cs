@@ -28,7 +28,7 @@ internal static class CollectionDescription
     private static Protocol.V1.ShardStatus Describe(ShardStatus status)
     {
         var shard = status.Shard;
-        var described = new Protocol.V1.ShardStatus
+        var message = new Protocol.V1.ShardStatus
         {
             ShardId = checked((uint)shard.Id),
             LeaderId = shard.LeaderId,
@@ -38,8 +38,8 @@ internal static class CollectionDescription
             ShardEpoch = shard.RouteEpoch,
             LeaderGrpcAddress = status.Leader?.GrpcAddress ?? "",
         };
-        described.Replicas.AddRange(shard.RouteReplicas);
-        described.ReplicaGrpcAddresses.AddRange(status.Targets.Select(worker => worker.GrpcAddress));
-        return described;
+        message.Replicas.AddRange(shard.RouteReplicas);
+        message.ReplicaGrpcAddresses.AddRange(status.Targets.Select(worker => worker.GrpcAddress));
+        return message;
     }
 }

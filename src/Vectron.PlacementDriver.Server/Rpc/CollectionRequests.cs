@@ -38,7 +38,7 @@ internal static class CollectionRequests
             throw RpcStatus.InvalidArgument($"collection name {VisibleText.Of(QuotedText.Of(command.Name))} holds a line separator or a direction mark");
         }
 
-        await calls.CarryOutAsync(command, request, context);
+        await calls.ExecuteCommandAsync(command, request, context);
     }
 
     /// <summary>Creates the error for a collection that does not exist.</summary>

@@ -36,7 +36,7 @@ internal sealed class CollectionService(ReplicaCalls calls) : Protocol.Admin.V1.
                 StatusCode.FailedPrecondition, $"{shortage.TrimEnd('.')}. Nothing was changed: correct the rules, or add --force"));
         }
 
-        var committed = await calls.CarryOutAsync(command, request, context);
+        var committed = await calls.ExecuteCommandAsync(command, request, context);
         return new SetPlacementResponse { Revision = committed.Snapshot.Revision, Warnings = { CallWarnings.Of(context) } };
     }
 
@@ -56,7 +56,7 @@ internal sealed class CollectionService(ReplicaCalls calls) : Protocol.Admin.V1.
     public override async Task<SetDeleteProtectionResponse> SetDeleteProtection(SetDeleteProtectionRequest request, ServerCallContext context)
     {
         var command = new RequestCheck().Pass(new SetDeleteProtection(request.Collection, request.DeleteProtected));
-        await calls.CarryOutAsync(command, request, context);
+        await calls.ExecuteCommandAsync(command, request, context);
         return new SetDeleteProtectionResponse();
     }
 

@@ -20,18 +20,18 @@ internal sealed class DryRunService(
     {
         var dryRun = DryRunContext.Begin(context, withPlan: !request.SkipPlan);
         dryRun.Answer.Revision = (await calls.ReadAsync(context)).Revision;
-        await TryAsync(request, context);
+        await SimulateAsync(request, context);
         dryRun.Answer.Warnings.AddRange(CallWarnings.Of(context));
         return dryRun.Answer;
     }
 
-    private Task TryAsync(DryRunRequest request, ServerCallContext context) => request.ChangeCase switch
+    private Task SimulateAsync(DryRunRequest request, ServerCallContext context) => request.ChangeCase switch
     {
         DryRunRequest.ChangeOneofCase.CreateCollection => placement.CreateCollection(request.CreateCollection, context),
         DryRunRequest.ChangeOneofCase.DeleteCollection => placement.DeleteCollection(request.DeleteCollection, context),
         DryRunRequest.ChangeOneofCase.DrainWorker => placement.DrainWorker(request.DrainWorker, context),
         DryRunRequest.ChangeOneofCase.RemoveWorker => placement.RemoveWorker(request.RemoveWorker, context),
-        DryRunRequest.ChangeOneofCase.Rebalance => NoteAsync(placement.Rebalance(request.Rebalance, context), answer => answer.Message, context),
+        DryRunRequest.ChangeOneofCase.Rebalance => AddNoteAsync(placement.Rebalance(request.Rebalance, context), answer => answer.Message, context),
         DryRunRequest.ChangeOneofCase.UndrainWorker => workers.UndrainWorker(request.UndrainWorker, context),
         DryRunRequest.ChangeOneofCase.SetMaintenance => workers.SetMaintenance(request.SetMaintenance, context),
         DryRunRequest.ChangeOneofCase.DeclareDiskLost => workers.DeclareDiskLost(request.DeclareDiskLost, context),
@@ -39,8 +39,8 @@ internal sealed class DryRunService(
         DryRunRequest.ChangeOneofCase.SetPlacement => collections.SetPlacement(request.SetPlacement, context),
         DryRunRequest.ChangeOneofCase.CreateCustomCollection => collections.CreateCustomCollection(request.CreateCustomCollection, context),
         DryRunRequest.ChangeOneofCase.SetDeleteProtection => collections.SetDeleteProtection(request.SetDeleteProtection, context),
-        DryRunRequest.ChangeOneofCase.MoveReplica => NoteAsync(operations.MoveReplica(request.MoveReplica, context), answer => answer.Warning, context),
-        DryRunRequest.ChangeOneofCase.CancelMove => NoteAsync(operations.CancelMove(request.CancelMove, context), answer => answer.Warning, context),
+        DryRunRequest.ChangeOneofCase.MoveReplica => AddNoteAsync(operations.MoveReplica(request.MoveReplica, context), answer => answer.Warning, context),
+        DryRunRequest.ChangeOneofCase.CancelMove => AddNoteAsync(operations.CancelMove(request.CancelMove, context), answer => answer.Warning, context),
         DryRunRequest.ChangeOneofCase.ApplyPlan => operations.ApplyPlan(request.ApplyPlan, context),
         DryRunRequest.ChangeOneofCase.PauseScheduling => operations.PauseScheduling(request.PauseScheduling, context),
         DryRunRequest.ChangeOneofCase.ResumeScheduling => operations.ResumeScheduling(request.ResumeScheduling, context),
@@ -54,7 +54,7 @@ internal sealed class DryRunService(
         _ => throw RpcStatus.InvalidArgument("change is required"),
     };
 
-    private static async Task NoteAsync<T>(Task<T> call, Func<T, string> noteOf, ServerCallContext context)
+    private static async Task AddNoteAsync<T>(Task<T> call, Func<T, string> noteOf, ServerCallContext context)
     {
         if (noteOf(await call) is { Length: > 0 } note)
         {

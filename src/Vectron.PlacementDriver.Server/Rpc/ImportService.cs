@@ -16,7 +16,7 @@ internal sealed class ImportService(ReplicaCalls calls) : Protocol.Admin.V1.Impo
         var command = ToCommand(request);
         if (!request.DryRun)
         {
-            var committed = await calls.CarryOutAsync(command, request, context);
+            var committed = await calls.ExecuteCommandAsync(command, request, context);
             return new ImportClusterResponse { Revision = committed.Snapshot.Revision };
         }
 

@@ -14,7 +14,7 @@ internal sealed class MemberService(ReplicationHost replica, ReplicaCalls calls)
     {
         if (request.NodeId == 0 || !Guid.TryParseExact(request.Incarnation, "N", out var incarnation))
         {
-            throw RpcStatus.InvalidArgument("node_id must be at least 1 and incarnation 32 hexadecimal digits");
+            throw RpcStatus.InvalidArgument("node_id must be at least 1, and incarnation must be 32 hexadecimal digits");
         }
 
         await ChangeAsync(context, (dryRun, cancellationToken) => replica.Members.ReadmitAsync(request.NodeId, incarnation, dryRun, cancellationToken));
@@ -26,7 +26,7 @@ internal sealed class MemberService(ReplicationHost replica, ReplicaCalls calls)
     {
         if (request.NodeId == 0 || !HostPort.TryParse(request.RaftAddress, out var address) || address.IsWildcard)
         {
-            throw RpcStatus.InvalidArgument($"node_id must be at least 1 and raft_address {HostPort.Form}, not a wildcard");
+            throw RpcStatus.InvalidArgument($"node_id must be at least 1, and raft_address must be {HostPort.Form}, not a wildcard");
         }
 
         var message = await ChangeAsync(

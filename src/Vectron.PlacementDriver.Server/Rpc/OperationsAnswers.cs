@@ -33,7 +33,7 @@ internal static class OperationsAnswers
         return response;
     }
 
-    public static PlanMovesResponse Of(MovePlan plan, PlacementSnapshot snapshot, PlacementSnapshot? supposed, bool canApply)
+    public static PlanMovesResponse Of(MovePlan plan, PlacementSnapshot snapshot, PlacementSnapshot? hypotheticalState, bool canApply)
     {
         var response = new PlanMovesResponse
         {
@@ -50,7 +50,7 @@ internal static class OperationsAnswers
             ShardEpoch = move.Epoch,
             Reason = move.Reason,
         }));
-        response.Sentences.AddRange(plan.Describe(snapshot, supposed));
+        response.Sentences.AddRange(plan.Describe(snapshot, hypotheticalState));
         return response;
     }
 

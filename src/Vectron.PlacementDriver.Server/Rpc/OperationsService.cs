@@ -45,11 +45,11 @@ internal sealed class OperationsService(ReplicaCalls calls, StateArchive archive
         var down = request.DownWorkerIds.Select(check.WorkerId).ToImmutableSortedSet();
         check.Pass();
         var snapshot = await calls.ReadAsync(context);
-        RequireKnown(snapshot, draining.Union(down));
-        var supposed = draining.IsEmpty && down.IsEmpty ? null : MovePlan.Suppose(snapshot, draining, down);
-        var whole = request.Whole || supposed is not null;
-        var plan = whole ? MovePlan.Whole(supposed ?? snapshot) : MovePlan.Next(snapshot);
-        return OperationsAnswers.Of(plan, snapshot, supposed, canApply: !whole);
+        EnsureWorkersExist(snapshot, draining.Union(down));
+        var hypotheticalState = draining.IsEmpty && down.IsEmpty ? null : MovePlan.Suppose(snapshot, draining, down);
+        var whole = request.Whole || hypotheticalState is not null;
+        var plan = whole ? MovePlan.Whole(hypotheticalState ?? snapshot) : MovePlan.Next(snapshot);
+        return OperationsAnswers.Of(plan, snapshot, hypotheticalState, canApply: !whole);
     }
 
     /// <inheritdoc/>
@@ -76,7 +76,7 @@ internal sealed class OperationsService(ReplicaCalls calls, StateArchive archive
 
         // Every move includes the shard epoch that it was planned for, so a move is also rejected if its shard has
         // changed in the meantime.
-        var committed = await calls.CarryOutAsync(new StartMoves(plan.Moves), request, context);
+        var committed = await calls.ExecuteCommandAsync(new StartMoves(plan.Moves), request, context);
         return new ApplyPlanResponse { Begun = (int)committed.Outcome.Id };
     }
 
@@ -85,7 +85,7 @@ internal sealed class OperationsService(ReplicaCalls calls, StateArchive archive
     {
         var check = new RequestCheck();
         var command = check.Pass(new MoveReplica(request.ShardId, check.WorkerId(request.SourceWorkerId), check.WorkerId(request.TargetWorkerId)));
-        var state = (await calls.CarryOutAsync(command, request, context)).Snapshot;
+        var state = (await calls.ExecuteCommandAsync(command, request, context)).Snapshot;
         var warning = state.FindShard(request.ShardId) is { } shard ? SpareSentences.Of(state, shard) : null;
         return new MoveReplicaResponse { Warning = warning is null ? "" : char.ToUpperInvariant(warning[0]) + warning[1..] };
     }
@@ -93,10 +93,10 @@ internal sealed class OperationsService(ReplicaCalls calls, StateArchive archive
     /// <inheritdoc/>
     public override async Task<CancelMoveResponse> CancelMove(CancelMoveRequest request, ServerCallContext context)
     {
-        var joined = (await calls.CarryOutAsync(new CancelMove(request.ShardId), request, context)).Outcome.Id;
+        var joinedWorkerId = (await calls.ExecuteCommandAsync(new CancelMove(request.ShardId), request, context)).Outcome.Id;
         return new CancelMoveResponse
         {
-            Warning = joined == 0 ? "" : $"Worker {joined} has already joined shard {request.ShardId}. Once removed, it can never hold that shard again",
+            Warning = joinedWorkerId == 0 ? "" : $"Worker {joinedWorkerId} has already joined shard {request.ShardId}. Once removed, it can never hold that shard again",
         };
     }
 
@@ -104,10 +104,10 @@ internal sealed class OperationsService(ReplicaCalls calls, StateArchive archive
     public override async Task<CanStopResponse> CanStop(CanStopRequest request, ServerCallContext context)
     {
         var check = new RequestCheck();
-        var named = request.WorkerIds.Select(check.WorkerId).ToImmutableSortedSet();
+        var requestedIds = request.WorkerIds.Select(check.WorkerId).ToImmutableSortedSet();
         check.Pass();
         var snapshot = await calls.ReadAsync(context);
-        RequireKnown(snapshot, named);
+        EnsureWorkersExist(snapshot, requestedIds);
         var inZone = request.Zone.Length == 0
             ? []
             : snapshot.Workers.Values.Where(worker => worker.Location.Zone == request.Zone).Select(worker => worker.Id).ToImmutableSortedSet();
@@ -116,7 +116,7 @@ internal sealed class OperationsService(ReplicaCalls calls, StateArchive archive
             throw RpcStatus.NotFound($"no worker is in zone '{request.Zone}'");
         }
 
-        var workers = named.Union(inZone);
+        var workers = requestedIds.Union(inZone);
         return workers.IsEmpty
             ? throw RpcStatus.InvalidArgument("worker_ids or zone is required")
             : OperationsAnswers.Of(StopCheck.Of(snapshot, workers), snapshot.Revision);
@@ -142,7 +142,7 @@ internal sealed class OperationsService(ReplicaCalls calls, StateArchive archive
         PauseSchedulingRequest request, ServerCallContext context)
     {
         var command = new RequestCheck().Pass(new PauseScheduling(KindOf(request.Kind), request.Reason));
-        await calls.CarryOutAsync(command, request, context);
+        await calls.ExecuteCommandAsync(command, request, context);
         return new PauseSchedulingResponse();
     }
 
@@ -151,7 +151,7 @@ internal sealed class OperationsService(ReplicaCalls calls, StateArchive archive
         ResumeSchedulingRequest request, ServerCallContext context)
     {
         var command = new RequestCheck().Pass(new ResumeScheduling(KindOf(request.Kind)));
-        await calls.CarryOutAsync(command, request, context);
+        await calls.ExecuteCommandAsync(command, request, context);
         return new ResumeSchedulingResponse();
     }
 
@@ -166,28 +166,28 @@ internal sealed class OperationsService(ReplicaCalls calls, StateArchive archive
     public override async Task<DeclareRestoreResponse> DeclareRestore(DeclareRestoreRequest request, ServerCallContext context)
     {
         var command = new RequestCheck().Pass(new DeclareRestore(request.Reason));
-        await calls.CarryOutAsync(command, request, context);
+        await calls.ExecuteCommandAsync(command, request, context);
         return new DeclareRestoreResponse();
     }
 
     /// <inheritdoc/>
     public override async Task<LeaveFreezeResponse> LeaveFreeze(LeaveFreezeRequest request, ServerCallContext context)
     {
-        await calls.CarryOutAsync(new LeaveFreeze(request.Force), request, context);
+        await calls.ExecuteCommandAsync(new LeaveFreeze(request.Force), request, context);
         return new LeaveFreezeResponse();
     }
 
     private static string DescribeChangedPlan(int moves) => moves switch
     {
         0 => "has no moves",
-        1 => "has another move; plan again and review it",
+        1 => "has a different move; plan again and review it",
         _ => $"has {moves} other moves; plan again and review them",
     };
 
     private static SchedulingKind KindOf(string name) => SchedulingName.Find(name)
         ?? throw RpcStatus.InvalidArgument($"kind '{name}' must be one of {string.Join(", ", SchedulingName.All)}");
 
-    private static void RequireKnown(PlacementSnapshot snapshot, IEnumerable<ulong> workerIds)
+    private static void EnsureWorkersExist(PlacementSnapshot snapshot, IEnumerable<ulong> workerIds)
     {
         foreach (var id in workerIds)
         {

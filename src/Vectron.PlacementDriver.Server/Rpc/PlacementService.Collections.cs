@@ -28,7 +28,7 @@ internal sealed partial class PlacementService
         DeleteCollectionRequest request, ServerCallContext context)
     {
         var command = CollectionRequests.ToCommand(request);
-        await calls.CarryOutAsync(command, request, context);
+        await calls.ExecuteCommandAsync(command, request, context);
         return new DeleteCollectionResponse { Success = true };
     }
 

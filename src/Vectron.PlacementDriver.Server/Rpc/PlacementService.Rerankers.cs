@@ -11,7 +11,7 @@ internal sealed partial class PlacementService
         RegisterRerankerRequest request, ServerCallContext context)
     {
         var command = RerankerRequests.ToCommand(request);
-        var committed = await calls.CarryOutAsync(command, request, context);
+        var committed = await calls.ExecuteCommandAsync(command, request, context);
         return new RegisterRerankerResponse
         {
             RerankerId = committed.Outcome.Id.ToString(CultureInfo.InvariantCulture),
@@ -24,7 +24,7 @@ internal sealed partial class PlacementService
         RerankerHeartbeatRequest request, ServerCallContext context)
     {
         var command = RerankerRequests.ToCommand(request);
-        await calls.CarryOutAsync(command, request, context);
+        await calls.ExecuteCommandAsync(command, request, context);
         return new RerankerHeartbeatResponse { Ok = true };
     }
 

@@ -13,7 +13,7 @@ internal sealed partial class PlacementService
         RegisterWorkerRequest request, ServerCallContext context)
     {
         var command = addresses.Take(replica.Current, WorkerRequests.ToCommand(request));
-        var committed = await calls.CarryOutAsync(command, request, context);
+        var committed = await calls.ExecuteCommandAsync(command, request, context);
         return new RegisterWorkerResponse
         {
             WorkerId = committed.Outcome.Id.ToString(CultureInfo.InvariantCulture),
@@ -79,7 +79,7 @@ internal sealed partial class PlacementService
     {
         var check = new RequestCheck();
         var command = check.Pass(new DrainWorker(check.WorkerId(request.WorkerId)));
-        await calls.CarryOutAsync(command, request, context);
+        await calls.ExecuteCommandAsync(command, request, context);
         return new DrainWorkerResponse { Success = true };
     }
 
@@ -88,7 +88,7 @@ internal sealed partial class PlacementService
     {
         var check = new RequestCheck();
         var command = check.Pass(new RemoveWorker(check.WorkerId(request.WorkerId)));
-        await calls.CarryOutAsync(command, request, context);
+        await calls.ExecuteCommandAsync(command, request, context);
         return new RemoveWorkerResponse { Success = true };
     }
 

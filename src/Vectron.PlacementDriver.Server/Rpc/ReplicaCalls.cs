@@ -54,7 +54,7 @@ internal sealed class ReplicaCalls(IReplica replica, TimeProvider time, ILogger<
     /// <summary>
     /// Proposes a command and records its <see cref="CallWarnings"/>. Throws if the command is rejected.
     /// </summary>
-    public async ValueTask<CommittedCommand> CarryOutAsync(Command command, IMessage request, ServerCallContext call)
+    public async ValueTask<CommittedCommand> ExecuteCommandAsync(Command command, IMessage request, ServerCallContext call)
     {
         var before = warnings.ShouldCheck(command, call) ? replica.Current : null;
         var committed = await ProposeAsync(command, request, call);

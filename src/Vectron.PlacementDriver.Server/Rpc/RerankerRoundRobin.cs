@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Server.Rpc;
 internal sealed class RerankerRoundRobin
 {
     private readonly Lock sync = new();
-    private ulong last;
+    private ulong lastPickedId;
 
     /// <summary>Returns the healthy reranker with the next higher id, wrapping around after the highest.</summary>
     /// <returns>Null if no reranker is healthy.</returns>
@@ -15,19 +15,19 @@ internal sealed class RerankerRoundRobin
     {
         lock (sync)
         {
-            Reranker? first = null;
-            foreach (var reranker in snapshot.Rerankers.Values.Where(one => one.Healthy))
+            Reranker? picked = null;
+            foreach (var reranker in snapshot.Rerankers.Values.Where(candidate => candidate.Healthy))
             {
-                first ??= reranker;
-                if (reranker.Id > last)
+                picked ??= reranker;
+                if (reranker.Id > lastPickedId)
                 {
-                    first = reranker;
+                    picked = reranker;
                     break;
                 }
             }
 
-            last = first?.Id ?? 0;
-            return first;
+            lastPickedId = picked?.Id ?? 0;
+            return picked;
         }
     }
 }

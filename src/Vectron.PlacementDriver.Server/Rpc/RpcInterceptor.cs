@@ -17,7 +17,7 @@ internal sealed partial class RpcInterceptor(
     // The category name of the first release, because operators filter by it.
     private readonly ILogger logger = loggers.CreateLogger("Vectron.PlacementDriver.Server.Rpc.CallEdge");
 
-    private static readonly TimeSpan Slow = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SlowCallThreshold = TimeSpan.FromSeconds(1);
 
     private static readonly Metadata.Entry[] RoleTrailers =
         [.. Enum.GetValues<ReplicaRole>().Select(role => new Metadata.Entry(RpcMetadata.Role, RoleName.Of(role)))];
@@ -26,7 +26,7 @@ internal sealed partial class RpcInterceptor(
     public override async Task<TResponse> UnaryServerHandler<TRequest, TResponse>(
         TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> continuation)
     {
-        var began = time.GetTimestamp();
+        var startedAt = time.GetTimestamp();
         var limiter = limiters.Find(context.Method)?.Limiter;
         limiter?.Enter();
         var isAdmitted = gate.TryEnter();
@@ -54,9 +54,9 @@ internal sealed partial class RpcInterceptor(
                 gate.Leave();
             }
 
-            var ended = time.GetTimestamp();
-            limiter?.Leave(ended);
-            Record(context, status, time.GetElapsedTime(began, ended));
+            var endedAt = time.GetTimestamp();
+            limiter?.Leave(endedAt);
+            Record(context, status, time.GetElapsedTime(startedAt, endedAt));
         }
     }
 
@@ -101,7 +101,7 @@ internal sealed partial class RpcInterceptor(
             context.GetHttpContext().Features.Get<FrameBudget>()?.Earn();
         }
 
-        if (status == StatusCode.OK && elapsed > Slow)
+        if (status == StatusCode.OK && elapsed > SlowCallThreshold)
         {
             Log.SlowCall(logger, method, context.Peer, (long)elapsed.TotalMilliseconds);
         }

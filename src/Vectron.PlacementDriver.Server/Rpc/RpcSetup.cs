@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Server.Rpc;
 /// <summary>Sets up the gRPC services for clients.</summary>
 internal static class RpcSetup
 {
-    private static readonly Google.Protobuf.Reflection.ServiceDescriptor[] Described =
+    private static readonly Google.Protobuf.Reflection.ServiceDescriptor[] ServiceDescriptors =
     [
         Contract.PlacementService.Descriptor,
         Admin.MemberService.Descriptor,
@@ -64,8 +64,8 @@ internal static class RpcSetup
             .AddSingleton<AddressSpellings>()
             .AddSingleton<WorkerAddresses>()
             // AddGrpcReflection would also list the services of other listeners.
-            .AddSingleton(new ReflectionServiceImpl(Described))
-            .AddSingleton(new ReflectionV1ServiceImpl(Described));
+            .AddSingleton(new ReflectionServiceImpl(ServiceDescriptors))
+            .AddSingleton(new ReflectionV1ServiceImpl(ServiceDescriptors));
     }
 
     /// <summary>Maps the placement service, health and reflection.</summary>

@@ -41,7 +41,7 @@ internal static class RpcStatus
     /// <param name="deadlinePassed">Whether the caller's deadline has passed.</param>
     public static RpcException From(Exception exception, ServerCallContext call, bool deadlinePassed) => exception switch
     {
-        RpcException known => known,
+        RpcException rpcException => rpcException,
         ReplicaException { Kind: ReplicaFailure.Overloaded } => new(new Status(StatusCode.ResourceExhausted, exception.Message)),
         ReplicaException { Kind: ReplicaFailure.OutcomeUnknown } => new(
             new Status(StatusCode.Unavailable, exception.Message),

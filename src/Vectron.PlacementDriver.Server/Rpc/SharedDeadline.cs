@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Server.Rpc;
 /// <param name="time">The clock.</param>
 internal sealed class SharedDeadline(TimeSpan after, TimeProvider time)
 {
-    private static readonly TimeSpan Slice = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SharingWindow = TimeSpan.FromSeconds(1);
 
     private Shared? newest;
 
@@ -17,13 +17,13 @@ internal sealed class SharedDeadline(TimeSpan after, TimeProvider time)
     {
         get
         {
-            var known = Volatile.Read(ref newest);
-            if (known is null || time.GetElapsedTime(known.Began) >= Slice)
+            var current = Volatile.Read(ref newest);
+            if (current is null || time.GetElapsedTime(current.Began) >= SharingWindow)
             {
-                Volatile.Write(ref newest, known = new Shared(time.GetTimestamp(), new CancellationTokenSource(after, time).Token));
+                Volatile.Write(ref newest, current = new Shared(time.GetTimestamp(), new CancellationTokenSource(after, time).Token));
             }
 
-            return known.Token;
+            return current.Token;
         }
     }
 

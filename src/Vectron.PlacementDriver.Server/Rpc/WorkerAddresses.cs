@@ -12,53 +12,53 @@ namespace Vectron.PlacementDriver.Server.Rpc;
 /// </summary>
 internal sealed partial class WorkerAddresses(AddressSpellings spellings, OperatorNotices notices, TimeProvider time, ILogger<WorkerAddresses> logger)
 {
-    private const int MaxRemembered = 10_000;
+    private const int MaxTrackedChanges = 10_000;
 
     // A worker that really moved does not return to its old address this soon.
     private static readonly TimeSpan FlappingWindow = TimeSpan.FromMinutes(30);
 
     private readonly Lock sync = new();
-    private readonly Dictionary<string, (string Left, long At)> moves = new(StringComparer.OrdinalIgnoreCase);
+    private readonly Dictionary<string, (string Left, long At)> addressChanges = new(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Checks a registration and returns it with the raft address spelled as the cluster knows it.</summary>
     /// <param name="state">The newest state on this node.</param>
     /// <param name="registration">The worker's registration.</param>
     public RegisterWorker Take(PlacementSnapshot state, RegisterWorker registration)
     {
-        var known = spellings.Find(state, registration.RaftAddress);
-        if (known is not null && state.FindWorker(state.WorkerIdsByRaftAddress[known]) is { } worker
+        var storedAddress = spellings.Find(state, registration.RaftAddress);
+        if (storedAddress is not null && state.FindWorker(state.WorkerIdsByRaftAddress[storedAddress]) is { } worker
             && !worker.GrpcAddress.Equals(registration.GrpcAddress, StringComparison.OrdinalIgnoreCase))
         {
             RecordAddressChange(worker, registration.GrpcAddress);
         }
 
-        return known is null ? registration : registration with { RaftAddress = known };
+        return storedAddress is null ? registration : registration with { RaftAddress = storedAddress };
     }
 
     private void RecordAddressChange(Worker worker, string to)
     {
         lock (sync)
         {
-            var cameBack = moves.TryGetValue(worker.RaftAddress, out var before)
+            var isFlapping = addressChanges.TryGetValue(worker.RaftAddress, out var before)
                 && before.Left.Equals(to, StringComparison.OrdinalIgnoreCase)
                 && time.GetElapsedTime(before.At) < FlappingWindow;
-            if (moves.Count >= MaxRemembered)
+            if (addressChanges.Count >= MaxTrackedChanges)
             {
-                moves.Clear();
+                addressChanges.Clear();
             }
 
-            moves[worker.RaftAddress] = (worker.GrpcAddress, time.GetTimestamp());
-            if (!cameBack)
+            addressChanges[worker.RaftAddress] = (worker.GrpcAddress, time.GetTimestamp());
+            if (!isFlapping)
             {
                 return;
             }
         }
 
         string[] addresses = [worker.GrpcAddress, to];
-        var both = string.Join(" and ", addresses.Order(StringComparer.OrdinalIgnoreCase));
-        if (notices.Add($"two workers, {both}, register with the same raft address {worker.RaftAddress} and are both treated as worker {worker.Id}: give each its own address"))
+        var bothAddresses = string.Join(" and ", addresses.Order(StringComparer.OrdinalIgnoreCase));
+        if (notices.Add($"two workers, {bothAddresses}, register with the same raft address {worker.RaftAddress} and are both treated as worker {worker.Id}: give each its own address"))
         {
-            Log.SameAddress(logger, worker.RaftAddress, both, worker.Id);
+            Log.SameAddress(logger, worker.RaftAddress, bothAddresses, worker.Id);
         }
     }
 

@@ -24,7 +24,7 @@ internal static class WorkerDescriptions
         var size = limit == 0 ? MaxPerPage : limit;
         var response = new DescribeWorkersResponse();
         var described = absent
-            ? snapshot.AbsentWorkers.Values.Where(gone => gone.Worker.Id > after).Select(gone => Describe(snapshot, gone))
+            ? snapshot.AbsentWorkers.Values.Where(absentWorker => absentWorker.Worker.Id > after).Select(absentWorker => Describe(snapshot, absentWorker))
             : snapshot.Workers.Values.Where(worker => worker.Id > after).Select(worker => Describe(snapshot, worker));
         foreach (var worker in described.Take(size + 1))
         {

@@ -40,12 +40,12 @@ internal static class WorkerRequests
                 check.MilliPercent("disk_usage_percent", request.DiskUsagePercent),
                 check.MilliRate("queries_per_second", request.QueriesPerSecond),
                 check.NotNegative("active_shards", request.ActiveShards)),
-            [.. request.RunningShards.Distinct()], // They are counted, so a repeated one would hide one that has stopped.
+            [.. request.RunningShards.Distinct()], // Running shards are counted, so a duplicate would hide a stopped shard.
             Map(request.ShardLeaderInfo, info => new ShardLeaderReport(info.ShardId, info.LeaderId)),
             Map(request.ShardMembership, info => new ShardMembershipReport(info.ShardId, info.ConfigChangeId, [.. info.NodeIds])),
             Map(request.ShardProgress, info => new ShardProgressReport(info.ShardId, info.AppliedIndex, info.ShardEpoch)))
         {
-            ShardLoads = request.ShardMetrics.Count == 0 ? [] : [.. request.ShardMetrics.Where(IsSane).Select(ToLoad)],
+            ShardLoads = request.ShardMetrics.Count == 0 ? [] : [.. request.ShardMetrics.Where(IsValid).Select(ToLoad)],
             Origins = Map(request.ShardOrigins, info => new OriginReport(info.ShardId, info.OriginId, info.Following, info.SealedEpoch)),
         });
     }
@@ -67,7 +67,7 @@ internal static class WorkerRequests
         return mapped.MoveToImmutable();
     }
 
-    private static bool IsSane(ShardMetrics metrics) =>
+    private static bool IsValid(ShardMetrics metrics) =>
         metrics.VectorCount >= 0 && metrics.QueriesPerSecond >= 0 && float.IsFinite(metrics.QueriesPerSecond);
 
     private static ShardLoad ToLoad(ShardMetrics metrics) => new(

@@ -12,7 +12,7 @@ internal sealed class WorkerService(ReplicaCalls calls) : Protocol.Admin.V1.Work
     {
         var check = new RequestCheck();
         var command = check.Pass(new UndrainWorker(check.WorkerId(request.WorkerId)));
-        await calls.CarryOutAsync(command, request, context);
+        await calls.ExecuteCommandAsync(command, request, context);
         return new UndrainWorkerResponse { Warnings = { CallWarnings.Of(context) } };
     }
 
@@ -21,7 +21,7 @@ internal sealed class WorkerService(ReplicaCalls calls) : Protocol.Admin.V1.Work
     {
         var check = new RequestCheck();
         var command = check.Pass(new SetWorkerMaintenance(check.WorkerId(request.WorkerId), request.UntilUnixMs));
-        await calls.CarryOutAsync(command, request, context);
+        await calls.ExecuteCommandAsync(command, request, context);
         return new SetMaintenanceResponse();
     }
 
@@ -31,7 +31,7 @@ internal sealed class WorkerService(ReplicaCalls calls) : Protocol.Admin.V1.Work
     {
         var check = new RequestCheck();
         var command = check.Pass(new DeclareDiskLost(check.WorkerId(request.WorkerId)));
-        await calls.CarryOutAsync(command, request, context);
+        await calls.ExecuteCommandAsync(command, request, context);
         return new DeclareDiskLostResponse();
     }
 
@@ -64,7 +64,7 @@ internal sealed class WorkerService(ReplicaCalls calls) : Protocol.Admin.V1.Work
         var check = new RequestCheck();
         var command = check.Pass(new Domain.Copies.MarkCopies(
             check.WorkerId(request.WorkerId), [.. request.ShardIds], request.VectorIds.Count == 0 ? null : [.. request.VectorIds]));
-        var committed = await calls.CarryOutAsync(command, request, context);
+        var committed = await calls.ExecuteCommandAsync(command, request, context);
         return new MarkCopiesResponse { Marked = (int)committed.Outcome.Id };
     }
 
@@ -76,7 +76,7 @@ internal sealed class WorkerService(ReplicaCalls calls) : Protocol.Admin.V1.Work
             check.WorkerId(request.WorkerId),
             request.Revision,
             [.. request.Shards.Select(shard => new Domain.Copies.CheckedShard(shard.ShardId, shard.Epoch))]));
-        var committed = await calls.CarryOutAsync(command, request, context);
+        var committed = await calls.ExecuteCommandAsync(command, request, context);
         return new ConfirmCopiesResponse { Confirmed = (int)committed.Outcome.Id };
     }
 }

@@ -33,14 +33,14 @@ internal sealed class FeatureLevelDuty(IReplica replica, PlacementDriverOptions 
             survey = replica.DescribeMembersAsync(CancellationToken.None);
         }
 
-        if (survey is not { IsCompleted: true } answered)
+        if (survey is not { IsCompleted: true } completedSurvey)
         {
             return null;
         }
 
         // Use each survey only once: a member may be downgraded at any moment.
         survey = null;
-        return answered.IsCompletedSuccessfully && FindLevel(answered.GetAwaiter().GetResult()) is var level && level > state.FeatureLevel
+        return completedSurvey.IsCompletedSuccessfully && FindLevel(completedSurvey.GetAwaiter().GetResult()) is var level && level > state.FeatureLevel
             ? new RaiseFeatureLevel(level)
             : null;
     }

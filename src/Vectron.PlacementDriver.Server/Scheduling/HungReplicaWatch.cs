@@ -102,40 +102,40 @@ internal sealed class HungReplicaWatch : IScheduledDuty
             return false;
         }
 
-        var isKnown = worker.HungShards?.Contains(shardId) == true;
+        var isAlreadyHung = worker.HungShards?.Contains(shardId) == true;
         var stallMs = StallMs;
-        long? mark;
+        long? progressMark;
         if (shard.LeaderId != worker.Id)
         {
-            mark = (long?)ReplicaLag.Find(state, shard, worker);
+            progressMark = (long?)ReplicaLag.Find(state, shard, worker);
             stallMs = IndexStallMs;
         }
         else
         {
             // Some worker programs never report members, so check only workers that have sent such a report.
             var last = Math.Max(reports.Find(shardId), worker.RegisteredUnixMs);
-            mark = observed.NowUnixMs - last >= OverdueMs && (isKnown || reports.IsReporter(worker.Id)) ? last : null;
+            progressMark = observed.NowUnixMs - last >= OverdueMs && (isAlreadyHung || reports.IsReporter(worker.Id)) ? last : null;
         }
 
         // A replica that an earlier leader marked as hung stays marked until it makes progress.
-        return IsStalled((worker.Id, shardId), mark, stallMs) || (isKnown && mark is not null);
+        return IsStalled((worker.Id, shardId), progressMark, stallMs) || (isAlreadyHung && progressMark is not null);
     }
 
-    private bool IsStalled((ulong Worker, ulong Shard) key, long? mark, long stallMs)
+    private bool IsStalled((ulong Worker, ulong Shard) key, long? progressMark, long stallMs)
     {
-        if (mark is not { } last)
+        if (progressMark is not { } last)
         {
             suspects.Remove(key);
             return false;
         }
 
-        if (!suspects.TryGetValue(key, out var known) || known.Mark != last)
+        if (!suspects.TryGetValue(key, out var suspect) || suspect.Mark != last)
         {
             suspects[key] = (last, observed.NowUnixMs);
             return false;
         }
 
-        return observed.NowUnixMs - known.SinceUnixMs >= stallMs;
+        return observed.NowUnixMs - suspect.SinceUnixMs >= stallMs;
     }
 
     private void ForgetReplicasThatLeft(PlacementSnapshot state)

@@ -9,8 +9,8 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 /// </summary>
 internal sealed class ObservationPeriod(IReplica replica, TimeProvider time)
 {
-    private static readonly TimeSpan LongestGap = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan LargestDrift = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxGap = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MaxDrift = TimeSpan.FromSeconds(1);
 
     private long term;
     private long lastCheck;
@@ -39,7 +39,7 @@ internal sealed class ObservationPeriod(IReplica replica, TimeProvider time)
         }
 
         var now = replica.NowUnixMs;
-        if (term != status.Term || elapsed > LongestGap || (TimeSpan.FromMilliseconds(now - NowUnixMs) - elapsed).Duration() > LargestDrift)
+        if (term != status.Term || elapsed > MaxGap || (TimeSpan.FromMilliseconds(now - NowUnixMs) - elapsed).Duration() > MaxDrift)
         {
             SinceUnixMs = now;
         }

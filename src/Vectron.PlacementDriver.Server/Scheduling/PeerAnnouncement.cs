@@ -23,8 +23,8 @@ internal sealed class PeerAnnouncement(IReplica replica, PlacementDriverOptions 
     /// <inheritdoc/>
     public Command? Next()
     {
-        var known = replica.Current;
-        return known.Identity is null || replica.Status.LeaderNodeId == 0 || known.Peers.GetValueOrDefault(self.NodeId) == self
+        var state = replica.Current;
+        return state.Identity is null || replica.Status.LeaderNodeId == 0 || state.Peers.GetValueOrDefault(self.NodeId) == self
             ? null
             : new RegisterPeer(self.NodeId, self.GrpcAddress, self.RaftAddress, self.Incarnation, self.Version);
     }

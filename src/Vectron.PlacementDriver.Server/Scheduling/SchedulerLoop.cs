@@ -67,7 +67,7 @@ internal sealed partial class SchedulerLoop(
         {
             Log.NotPossibleNow(logger, task.Duty.GetType().Name, exception.Message);
         }
-#pragma warning disable CA1031 // A duty that fails may succeed later, and must not stop the node's other work.
+#pragma warning disable CA1031 // A task that fails may succeed later, and must not stop the node's other work.
         catch (Exception exception) when (!stoppingToken.IsCancellationRequested)
 #pragma warning restore CA1031
         {
@@ -81,8 +81,8 @@ internal sealed partial class SchedulerLoop(
     private async Task ProposeAsync(Command command, CancellationToken stoppingToken)
     {
         using var timeout = new CancellationTokenSource(ProposalTimeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stoppingToken);
-        var (outcome, _) = await replica.ProposeAsync(command, key: null, DateTime.MaxValue, either.Token);
+        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stoppingToken);
+        var (outcome, _) = await replica.ProposeAsync(command, key: null, DateTime.MaxValue, linkedSource.Token);
         if (!outcome.IsAccepted)
         {
             Log.Refused(logger, command.GetType().Name, outcome.Message);

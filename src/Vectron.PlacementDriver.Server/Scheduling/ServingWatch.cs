@@ -12,7 +12,7 @@ internal sealed partial class ServingWatch(IReplica replica, TimeProvider time, 
     private static readonly TimeSpan ReportAfter = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(10);
 
-    private long? since;
+    private long? outageStartedAt;
     private long? lastLoggedAt;
 
     /// <inheritdoc/>
@@ -23,18 +23,18 @@ internal sealed partial class ServingWatch(IReplica replica, TimeProvider time, 
         {
             if (lastLoggedAt is not null)
             {
-                Log.Serves(logger, (long)time.GetElapsedTime(since!.Value).TotalSeconds);
+                Log.Serves(logger, (long)time.GetElapsedTime(outageStartedAt!.Value).TotalSeconds);
             }
 
-            (since, lastLoggedAt) = (null, null);
+            (outageStartedAt, lastLoggedAt) = (null, null);
             return null;
         }
 
-        since ??= time.GetTimestamp();
-        if (time.GetElapsedTime(since.Value) >= ReportAfter && (lastLoggedAt is not { } loggedAt || time.GetElapsedTime(loggedAt) >= Period))
+        outageStartedAt ??= time.GetTimestamp();
+        if (time.GetElapsedTime(outageStartedAt.Value) >= ReportAfter && (lastLoggedAt is not { } loggedAt || time.GetElapsedTime(loggedAt) >= Period))
         {
             lastLoggedAt = time.GetTimestamp();
-            Log.CannotServe(logger, (long)time.GetElapsedTime(since.Value).TotalSeconds, reason);
+            Log.CannotServe(logger, (long)time.GetElapsedTime(outageStartedAt.Value).TotalSeconds, reason);
         }
 
         return null;

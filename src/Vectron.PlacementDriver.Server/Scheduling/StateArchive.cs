@@ -17,19 +17,19 @@ internal sealed class StateArchive(IReplica replica, TimeProvider time) : ISched
 
     private readonly Lock sync = new();
     private readonly Queue<PlacementSnapshot> states = [];
-    private PlacementSnapshot? last;
+    private PlacementSnapshot? lastArchived;
     private long lastCheck;
 
     /// <summary>Archives the current state if placement has changed since the last archived state.</summary>
     public Command? Next()
     {
-        if (last is not null && time.GetElapsedTime(lastCheck) < Period)
+        if (lastArchived is not null && time.GetElapsedTime(lastCheck) < Period)
         {
             return null;
         }
 
         lastCheck = time.GetTimestamp();
-        Keep(replica.Current);
+        ArchiveIfChanged(replica.Current);
         return null;
     }
 
@@ -59,9 +59,9 @@ internal sealed class StateArchive(IReplica replica, TimeProvider time) : ISched
         }
     }
 
-    private void Keep(PlacementSnapshot state)
+    private void ArchiveIfChanged(PlacementSnapshot state)
     {
-        if (last is { } before
+        if (lastArchived is { } before
             && before.AssignmentsEpoch == state.AssignmentsEpoch
             && ReferenceEquals(before.History, state.History)
             && ReferenceEquals(before.MovingShards, state.MovingShards))
@@ -69,7 +69,7 @@ internal sealed class StateArchive(IReplica replica, TimeProvider time) : ISched
             return;
         }
 
-        last = state;
+        lastArchived = state;
         lock (sync)
         {
             states.Enqueue(state);

@@ -47,16 +47,16 @@ internal sealed class AccessControl(
     }
 
     // Only authenticated callers go to the audit log, so that anonymous callers cannot flood that log.
-    private void Tell(HttpContext context, string called, AccessRule? rule, Identity? caller, Status refusal)
+    private void Tell(HttpContext context, string methodName, AccessRule? rule, Identity? caller, Status refusal)
     {
         var address = context.Connection.RemoteIpAddress ?? IPAddress.None;
         if (rule is { Audited: true } && caller is not null)
         {
-            audit.Refused(caller, address, called, refusal);
+            audit.Refused(caller, address, methodName, refusal);
         }
         else
         {
-            refusals.Call(new IPEndPoint(address, context.Connection.RemotePort), called, refusal.Detail);
+            refusals.Call(new IPEndPoint(address, context.Connection.RemotePort), methodName, refusal.Detail);
         }
     }
 

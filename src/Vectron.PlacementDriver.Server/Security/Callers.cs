@@ -19,7 +19,7 @@ internal sealed class Callers(Credentials credentials, TimeProvider time)
     public static Identity? Of(ServerCallContext call) => call.GetHttpContext().Features.Get<Identity>();
 
     /// <summary>Whether TLS is on and the caller is not authenticated.</summary>
-    public static bool IsStranger(HttpContext context) =>
+    public static bool IsUnauthenticated(HttpContext context) =>
         context.Features.Get<CallerFeature>() is not null && context.Features.Get<Identity>() is null;
 
     /// <summary>Identifies the caller.</summary>

@@ -55,7 +55,7 @@ internal static class CertificateValidator
         if (names.Count != 1)
         {
             return AuthenticationResult.Refused(
-                $"{Describe(certificate)} has {names.Count} subject alternative names of the form {Identity.Form}, must have one");
+                $"{Describe(certificate)} has {names.Count} subject alternative names of the form {Identity.Form}, but must have exactly one");
         }
 
         if (!Identity.TryParse(names[0], out var cluster, out var identity))
@@ -65,7 +65,7 @@ internal static class CertificateValidator
 
         return cluster == clusterId
             ? AuthenticationResult.Proven(identity)
-            : AuthenticationResult.Refused($"{Describe(certificate)} is for {names[0]}, of cluster {cluster}; this is cluster {clusterId}");
+            : AuthenticationResult.Refused($"{Describe(certificate)} is for {names[0]} in cluster {cluster}, but this is cluster {clusterId}");
     }
 
     private static string ExplainFailure(X509Chain chain, X509Certificate2 certificate)

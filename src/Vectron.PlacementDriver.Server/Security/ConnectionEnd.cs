@@ -13,7 +13,7 @@ internal sealed class ConnectionEnd(TimeProvider time)
     private static readonly TimeSpan Margin = TimeSpan.FromMinutes(1);
 
     // A timer cannot wait longer than 49 days.
-    private static readonly TimeSpan LongestWait = TimeSpan.FromDays(30);
+    private static readonly TimeSpan MaxTimerDelay = TimeSpan.FromDays(30);
 
     /// <summary>Watches a connection until it ends.</summary>
     /// <param name="connection">The connection, after its handshake.</param>
@@ -28,8 +28,8 @@ internal sealed class ConnectionEnd(TimeProvider time)
         {
             // A client that connects shortly before the expiry has no new certificate yet, so do not ask it to
             // reconnect early.
-            var isEarly = notAfter - time.GetUtcNow() > 2 * Margin;
-            await WaitUntilAsync(isEarly ? notAfter - Margin : notAfter, connection.ConnectionClosed);
+            var hasTimeToRenew = notAfter - time.GetUtcNow() > 2 * Margin;
+            await WaitUntilAsync(hasTimeToRenew ? notAfter - Margin : notAfter, connection.ConnectionClosed);
             connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
             if (abortsStreams)
             {
@@ -45,10 +45,10 @@ internal sealed class ConnectionEnd(TimeProvider time)
 
     private async Task WaitUntilAsync(DateTimeOffset moment, CancellationToken cancellationToken)
     {
-        for (TimeSpan left; (left = moment - time.GetUtcNow()) > TimeSpan.Zero;)
+        for (TimeSpan remaining; (remaining = moment - time.GetUtcNow()) > TimeSpan.Zero;)
         {
             // Rounded up, because timers count whole milliseconds and would not wait for less than a millisecond.
-            var wait = left < LongestWait ? TimeSpan.FromMilliseconds(Math.Ceiling(left.TotalMilliseconds)) : LongestWait;
+            var wait = remaining < MaxTimerDelay ? TimeSpan.FromMilliseconds(Math.Ceiling(remaining.TotalMilliseconds)) : MaxTimerDelay;
             await Task.Delay(wait, time, cancellationToken);
         }
     }

@@ -5,37 +5,37 @@ internal sealed partial class CredentialReload(Credentials credentials, TimeProv
     : BackgroundService
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan WarnBefore = TimeSpan.FromDays(7);
-    private static readonly TimeSpan WarnEvery = TimeSpan.FromHours(1);
+    private static readonly TimeSpan WarningPeriod = TimeSpan.FromDays(7);
+    private static readonly TimeSpan WarningInterval = TimeSpan.FromHours(1);
 
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         using var timer = new PeriodicTimer(Interval, time);
-        long? warned = null;
+        long? lastWarnedAt = null;
         var hasExpired = false;
         do
         {
             TryRefresh();
-            var left = credentials.Current.Tls.CertificateEnd - time.GetUtcNow();
-            if (left < WarnBefore && (hasExpired != left < TimeSpan.Zero || warned is not { } last || time.GetElapsedTime(last) >= WarnEvery))
+            var timeLeft = credentials.Current.Tls.CertificateEnd - time.GetUtcNow();
+            if (timeLeft < WarningPeriod && (hasExpired != timeLeft < TimeSpan.Zero || lastWarnedAt is not { } last || time.GetElapsedTime(last) >= WarningInterval))
             {
-                (warned, hasExpired) = (time.GetTimestamp(), left < TimeSpan.Zero);
-                Warn(left);
+                (lastWarnedAt, hasExpired) = (time.GetTimestamp(), timeLeft < TimeSpan.Zero);
+                Warn(timeLeft);
             }
         }
         while (await timer.WaitForNextTickAsync(stoppingToken));
     }
 
-    private void Warn(TimeSpan left)
+    private void Warn(TimeSpan timeLeft)
     {
-        if (left < TimeSpan.Zero)
+        if (timeLeft < TimeSpan.Zero)
         {
             Log.HasExpired(logger, credentials.Current.Tls.CertificateEnd);
         }
         else
         {
-            Log.Expires(logger, left.TotalHours);
+            Log.Expires(logger, timeLeft.TotalHours);
         }
     }
 
@@ -45,8 +45,8 @@ internal sealed partial class CredentialReload(Credentials credentials, TimeProv
         {
             if (credentials.Refresh())
             {
-                var now = credentials.Current;
-                Log.Reloaded(logger, now.Tls.Certificate.SerialNumber, now.Tls.Certificate.NotAfter.ToUniversalTime(), now.Tokens.Count);
+                var current = credentials.Current;
+                Log.Reloaded(logger, current.Tls.Certificate.SerialNumber, current.Tls.Certificate.NotAfter.ToUniversalTime(), current.Tokens.Count);
             }
         }
         catch (CredentialException exception)

@@ -28,7 +28,7 @@ internal sealed class Credentials
         advertisedHost = options.GrpcAdvertised.Host;
         hasPeers = options.InitialMembers.Length > 1;
         lastFingerprint = Fingerprint();
-        current = Load(former: null);
+        current = Load(previous: null);
     }
 
     /// <summary>The credentials in use.</summary>
@@ -50,20 +50,20 @@ internal sealed class Credentials
     /// </exception>
     public bool Refresh()
     {
-        var found = Fingerprint();
-        if (found == lastFingerprint)
+        var fingerprint = Fingerprint();
+        if (fingerprint == lastFingerprint)
         {
             return false;
         }
 
-        lastFingerprint = found;
-        var former = current;
-        current = Load(former.Tls);
-        former.Supersede();
+        lastFingerprint = fingerprint;
+        var previous = current;
+        current = Load(previous.Tls);
+        previous.Supersede();
         return true;
     }
 
-    private CredentialSet Load(TlsMaterial? former)
+    private CredentialSet Load(TlsMaterial? previous)
     {
         var tls = TlsMaterial.Load(files);
         var result = CertificateValidator.Validate(tls.Certificate, presented: null, tls.Authorities, clusterId, CertificateValidator.Server);
@@ -75,7 +75,7 @@ internal sealed class Credentials
                 : $"{files.Certificate} is for {result.Identity}, must be for {Identity.Scheme}{clusterId}/{expected}");
         }
 
-        if (FindUsageFault(tls, former) is { } fault)
+        if (FindUsageFault(tls, previous) is { } fault)
         {
             throw new CredentialException($"{files.Certificate} cannot be used: {fault}");
         }
@@ -85,16 +85,16 @@ internal sealed class Credentials
 
     // A single node calls no other nodes, so a server-only certificate is enough. But a renewed certificate must
     // support every usage of the previous certificate, because nodes may have been added since the start.
-    private string? FindUsageFault(TlsMaterial tls, TlsMaterial? former)
+    private string? FindUsageFault(TlsMaterial tls, TlsMaterial? previous)
     {
-        if (FindClientFault(tls) is { } fault && (hasPeers || (former is not null && FindClientFault(former) is null)))
+        if (FindClientFault(tls) is { } fault && (hasPeers || (previous is not null && FindClientFault(previous) is null)))
         {
             return $"{fault}; a node also calls other nodes, so its certificate needs both serverAuth and clientAuth";
         }
 
-        if (former is not null && CoversAdvertisedHost(former) && !CoversAdvertisedHost(tls))
+        if (previous is not null && CoversAdvertisedHost(previous) && !CoversAdvertisedHost(tls))
         {
-            return $"it does not name the host {advertisedHost}, which is advertised to clients and which the current certificate names";
+            return $"it does not name the host {advertisedHost}, although that host is advertised to clients and the current certificate names it";
         }
 
         return TrialHandshake.FindFault(tls) is { } failure ? $"a TLS handshake with it fails: {failure}" : null;

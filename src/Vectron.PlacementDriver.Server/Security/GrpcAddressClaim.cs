@@ -17,13 +17,13 @@ internal static class GrpcAddressClaim
     /// <param name="address">The gRPC address that the worker registers.</param>
     public static Worker? FindOwner(PlacementSnapshot state, Identity caller, string address)
     {
-        var isProven = HasSameHost(caller.Name, address);
+        var callerHasSameHost = HasSameHost(caller.Name, address);
         foreach (var worker in state.Workers.Values)
         {
             if (worker.GrpcAddress.Equals(address, StringComparison.OrdinalIgnoreCase)
                 && worker.RaftAddress != caller.Name
                 && !worker.IsRetired
-                && (HasSameHost(worker.RaftAddress, address), isProven) switch
+                && (HasSameHost(worker.RaftAddress, address), callerHasSameHost) switch
                 {
                     (true, false) => true,
                     (false, true) => false,

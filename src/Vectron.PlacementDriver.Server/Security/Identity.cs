@@ -18,7 +18,7 @@ internal sealed record Identity(Role Role, string Name)
     public const string Scheme = "vectron://";
 
     // The length of the longest host:port.
-    private const int LongestName = 260;
+    private const int MaxNameLength = 260;
 
     private static readonly Role[] Roles = [Role.Worker, Role.Gateway, Role.Operator, Role.Peer];
 
@@ -44,10 +44,10 @@ internal sealed record Identity(Role Role, string Name)
     /// <summary>Parses a role and a name.</summary>
     public static bool TryParse(string role, string name, [NotNullWhen(true)] out Identity? identity)
     {
-        var found = Array.Find(Roles, known => NameOf(known) == role);
-        var isName = name.Length is > 0 and <= LongestName
+        var parsedRole = Array.Find(Roles, known => NameOf(known) == role);
+        var isValidName = name.Length is > 0 and <= MaxNameLength
             && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.' or '_' or ':' or '[' or ']' or '@');
-        identity = found != Role.None && isName ? new Identity(found, name) : null;
+        identity = parsedRole != Role.None && isValidName ? new Identity(parsedRole, name) : null;
         return identity is not null;
     }
 

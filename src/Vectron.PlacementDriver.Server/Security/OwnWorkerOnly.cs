@@ -24,17 +24,17 @@ internal sealed class OwnWorkerOnly(IReplica replica) : Interceptor
             switch (request)
             {
                 case RegisterWorkerRequest register:
-                    Require(caller, register.RaftAddress, "raft_address");
+                    EnsureOwnAddress(caller, register.RaftAddress, "raft_address");
                     await RequireUnclaimedAddressAsync(caller, register.GrpcAddress, context);
                     break;
                 case RegisterRerankerRequest register:
-                    Require(caller, register.GrpcAddress, "grpc_address");
+                    EnsureOwnAddress(caller, register.GrpcAddress, "grpc_address");
                     break;
-                case HeartbeatRequest beat when TryRead(beat.WorkerId, out var id):
-                    Require(caller, await AddressOfAsync(WorkerAddress, id, context), $"worker '{id}' at");
+                case HeartbeatRequest heartbeat when TryParseId(heartbeat.WorkerId, out var id):
+                    EnsureOwnAddress(caller, await AddressOfAsync(WorkerAddress, id, context), $"worker '{id}' at");
                     break;
-                case RerankerHeartbeatRequest beat when TryRead(beat.RerankerId, out var id):
-                    Require(caller, await AddressOfAsync(RerankerAddress, id, context), $"reranker '{id}' at");
+                case RerankerHeartbeatRequest heartbeat when TryParseId(heartbeat.RerankerId, out var id):
+                    EnsureOwnAddress(caller, await AddressOfAsync(RerankerAddress, id, context), $"reranker '{id}' at");
                     break;
             }
         }
@@ -42,16 +42,16 @@ internal sealed class OwnWorkerOnly(IReplica replica) : Interceptor
         return await continuation(request, context);
     }
 
-    private static bool TryRead(string id, out ulong value) =>
+    private static bool TryParseId(string id, out ulong value) =>
         ulong.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out value);
 
     // Let empty values and unknown ids through: the service rejects them with a better message.
-    private static void Require(Identity caller, string address, string what)
+    private static void EnsureOwnAddress(Identity caller, string address, string subject)
     {
         if (address.Length > 0 && address != caller.Name)
         {
             throw new RpcException(new Status(
-                StatusCode.PermissionDenied, $"{caller} may not act for {what} {QuotedText.Of(address)}: only for itself"));
+                StatusCode.PermissionDenied, $"{caller} may not act for {subject} {QuotedText.Of(address)}: only for itself"));
         }
     }
 

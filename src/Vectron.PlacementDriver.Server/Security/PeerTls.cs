@@ -32,12 +32,12 @@ internal sealed class PeerTls(Credentials credentials, RefusalLog refusals)
         };
         handler.PlaintextStreamFilter = (context, _) =>
         {
-            Require(context.PlaintextStream as SslStream, nodeId);
+            VerifyNodeIdentity(context.PlaintextStream as SslStream, nodeId);
             return ValueTask.FromResult(context.PlaintextStream);
         };
     }
 
-    private void Require(SslStream? stream, ulong nodeId)
+    private void VerifyNodeIdentity(SslStream? stream, ulong nodeId)
     {
         var result = stream?.RemoteCertificate is X509Certificate2 certificate
             ? CertificateValidator.Validate(certificate, presented: null, credentials.Current.Tls.Authorities, credentials.ClusterId, CertificateValidator.Server)

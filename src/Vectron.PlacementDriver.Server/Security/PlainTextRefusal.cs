@@ -21,7 +21,7 @@ internal static class PlainTextRefusal
     // The first bytes of every HTTP/2 connection.
     private static readonly byte[] Http2Preface = "PRI"u8.ToArray();
 
-    private static readonly byte[] OverHttp1 =
+    private static readonly byte[] Http1Response =
         "HTTP/1.1 400 Bad Request\r\nConnection: close\r\nContent-Type: text/plain\r\n\r\nthis address speaks TLS: use https\n"u8.ToArray();
 
     // An empty SETTINGS frame. A server must send this frame first (RFC 9113, section 3.4).
@@ -31,9 +31,9 @@ internal static class PlainTextRefusal
     /// <summary>Passes a connection to the next handler, unless the client starts with plain text.</summary>
     /// <param name="connection">A connection whose TLS handshake has not begun.</param>
     /// <param name="limit">How long the client may take to send something, and to read the answer.</param>
-    /// <param name="refused">Called when the client speaks plain text.</param>
+    /// <param name="onRefused">Called when the client speaks plain text.</param>
     /// <param name="next">The next handler, which starts the TLS handshake.</param>
-    public static async Task ServeAsync(ConnectionContext connection, TimeSpan limit, Action refused, ConnectionDelegate next)
+    public static async Task ServeAsync(ConnectionContext connection, TimeSpan limit, Action onRefused, ConnectionDelegate next)
     {
         bool isPlain;
         using (var timeout = CancellationTokenSource.CreateLinkedTokenSource(connection.ConnectionClosed))
@@ -44,7 +44,7 @@ internal static class PlainTextRefusal
                 isPlain = await BeginsWithPlainTextAsync(connection.Transport.Input, timeout.Token);
                 if (isPlain)
                 {
-                    refused();
+                    onRefused();
                     await AnswerAsync(connection, timeout.Token);
                 }
             }
@@ -83,7 +83,7 @@ internal static class PlainTextRefusal
         else
         {
             input.AdvanceTo(read.Buffer.End);
-            _ = await output.WriteAsync(OverHttp1, cancellationToken);
+            _ = await output.WriteAsync(Http1Response, cancellationToken);
         }
 
         await output.CompleteAsync();
@@ -98,24 +98,24 @@ internal static class PlainTextRefusal
     // Wait for the first request. If GOAWAY arrives earlier, the client does not report the reason to its caller.
     private static async Task SkipToRequestAsync(PipeReader input, CancellationToken cancellationToken)
     {
-        var skipped = Http2PrefaceLength;
+        var bytesToSkip = Http2PrefaceLength;
         while (true)
         {
-            var buffer = (await input.ReadAtLeastAsync(skipped + FrameHeaderLength, cancellationToken)).Buffer;
-            if (buffer.Length < skipped + FrameHeaderLength)
+            var buffer = (await input.ReadAtLeastAsync(bytesToSkip + FrameHeaderLength, cancellationToken)).Buffer;
+            if (buffer.Length < bytesToSkip + FrameHeaderLength)
             {
                 throw new IOException("the client has left");
             }
 
-            var header = buffer.Slice(skipped, FrameHeaderLength).ToArray();
-            input.AdvanceTo(buffer.GetPosition(skipped + FrameHeaderLength));
+            var header = buffer.Slice(bytesToSkip, FrameHeaderLength).ToArray();
+            input.AdvanceTo(buffer.GetPosition(bytesToSkip + FrameHeaderLength));
             if (header[3] == HeadersFrame)
             {
                 return;
             }
 
             // The first three bytes are the length of what follows the header.
-            skipped = BinaryPrimitives.ReadInt32BigEndian(header) >>> 8;
+            bytesToSkip = BinaryPrimitives.ReadInt32BigEndian(header) >>> 8;
         }
     }
 

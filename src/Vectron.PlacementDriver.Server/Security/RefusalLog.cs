@@ -13,7 +13,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     private const int MaxLinesPerSource = 20;
     private const int MaxSources = 200;
     private const int MaxMethodLength = 256;
-    private const string Others = "other addresses";
+    private const string OtherAddresses = "other addresses";
 
     private static readonly TimeSpan Window = TimeSpan.FromMinutes(1);
 
@@ -116,13 +116,13 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
         lock (sync)
         {
             windowEnd ??= time.CreateTimer(_ => EndWindow(), state: null, Window, Timeout.InfiniteTimeSpan);
-            var key = sources.ContainsKey(from) || !countsAsSource || sources.Count < MaxSources ? from : Others;
+            var key = sources.ContainsKey(from) || !countsAsSource || sources.Count < MaxSources ? from : OtherAddresses;
             if (!sources.TryGetValue(key, out var source))
             {
                 sources[key] = source = new Source();
             }
 
-            return source.ShouldLog(key == Others ? $"{from} {what}" : what);
+            return source.ShouldLog(key == OtherAddresses ? $"{from} {what}" : what);
         }
     }
 

@@ -35,7 +35,7 @@ internal static class RefusalResponse
         };
         if (status.StatusCode == StatusCode.Unauthenticated)
         {
-            response.Headers.WWWAuthenticate = "Basic realm=\"Vectron placement driver: any name, a token as the password\"";
+            response.Headers.WWWAuthenticate = "Basic realm=\"Vectron placement driver: use any name, and a token as the password\"";
         }
 
         response.ContentType = "text/plain; charset=utf-8";

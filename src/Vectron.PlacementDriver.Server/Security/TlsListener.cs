@@ -20,7 +20,7 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
     public const SslProtocols Protocols = SslProtocols.Tls12 | SslProtocols.Tls13;
 
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan Grace = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan GracePeriod = TimeSpan.FromMinutes(1);
 
     /// <summary>Enables TLS on a listener.</summary>
     public void Secure(ListenOptions listener)
@@ -51,7 +51,7 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
         {
             var acceptedBy = connection.Features.Get<CallerFeature>()!.Credentials;
             await acceptedBy.Superseded.WaitAsync(connection.ConnectionClosed);
-            await Task.Delay(Grace, time, connection.ConnectionClosed);
+            await Task.Delay(GracePeriod, time, connection.ConnectionClosed);
             connection.Abort(new ConnectionAbortedException("the credentials that it was accepted with were replaced"));
         }
         catch (OperationCanceledException)
@@ -62,10 +62,10 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
 
     private SslServerAuthenticationOptions ForConnection(ConnectionContext connection)
     {
-        var set = credentials.Current;
+        var credentialSet = credentials.Current;
         return new SslServerAuthenticationOptions
         {
-            ServerCertificateContext = set.Tls.ServerContext,
+            ServerCertificateContext = credentialSet.Tls.ServerContext,
             EnabledSslProtocols = Protocols,
             // Requests a certificate. The callback decides whether the certificate is mandatory.
             ClientCertificateRequired = true,
@@ -74,17 +74,17 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
             AllowTlsResume = false,
             AllowRenegotiation = false,
             RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
-                Admit(connection, certificate as X509Certificate2, chain, set),
+                Admit(connection, certificate as X509Certificate2, chain, credentialSet),
         };
     }
 
-    private bool Admit(ConnectionContext connection, X509Certificate2? certificate, X509Chain? chain, CredentialSet set)
+    private bool Admit(ConnectionContext connection, X509Certificate2? certificate, X509Chain? chain, CredentialSet credentialSet)
     {
         var result = certificate is null
             ? AuthenticationResult.Anonymous
-            : CertificateValidator.Validate(certificate, chain, set.Tls.Authorities, credentials.ClusterId, CertificateValidator.Client);
+            : CertificateValidator.Validate(certificate, chain, credentialSet.Tls.Authorities, credentials.ClusterId, CertificateValidator.Client);
         var notAfter = certificate is null ? DateTimeOffset.MaxValue : new DateTimeOffset(certificate.NotAfter);
-        connection.Features.Set(new CallerFeature(result, set, notAfter));
+        connection.Features.Set(new CallerFeature(result, credentialSet, notAfter));
         if (kind != ListenerKind.Peers)
         {
             return true;

@@ -13,7 +13,7 @@ internal sealed class TlsMaterial
         // Build the chain offline, so that a URL in a certificate cannot trigger a download.
         ServerContext = SslStreamCertificateContext.Create(certificate, chain, offline: true);
         Authorities = authorities;
-        CertificateEnd = EndOf(certificate, [.. chain, .. authorities.Intermediates, .. authorities.Roots]);
+        CertificateEnd = FindChainExpiry(certificate, [.. chain, .. authorities.Intermediates, .. authorities.Roots]);
     }
 
     /// <summary>The node's certificate, with its private key.</summary>
@@ -41,21 +41,21 @@ internal sealed class TlsMaterial
     }
 
     // A renewed authority is listed next to its old certificate, so use the later expiry.
-    private static DateTimeOffset EndOf(X509Certificate2 certificate, X509Certificate2Collection issuers)
+    private static DateTimeOffset FindChainExpiry(X509Certificate2 certificate, X509Certificate2Collection issuers)
     {
-        var (end, below) = (certificate.NotAfter, certificate);
+        var (expiry, current) = (certificate.NotAfter, certificate);
         for (var step = 0; step < issuers.Count; step++)
         {
-            if (issuers.Where(issuer => issuer.SubjectName.RawData.AsSpan().SequenceEqual(below.IssuerName.RawData))
-                .MaxBy(issuer => issuer.NotAfter) is not { } above)
+            if (issuers.Where(issuer => issuer.SubjectName.RawData.AsSpan().SequenceEqual(current.IssuerName.RawData))
+                .MaxBy(issuer => issuer.NotAfter) is not { } parent)
             {
                 break;
             }
 
-            (end, below) = (above.NotAfter < end ? above.NotAfter : end, above);
+            (expiry, current) = (parent.NotAfter < expiry ? parent.NotAfter : expiry, parent);
         }
 
-        return new DateTimeOffset(end);
+        return new DateTimeOffset(expiry);
     }
 
     /// <summary>Reads a certificate and its key.</summary>

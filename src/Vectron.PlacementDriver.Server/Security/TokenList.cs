@@ -19,7 +19,7 @@ internal sealed class TokenList
     public static readonly TokenList Empty = new(FrozenDictionary<string, Identity>.Empty);
 
     // Longer tokens are not hashed.
-    private const int LongestToken = 4_096;
+    private const int MaxTokenLength = 4_096;
 
     // If the command that creates a token fails, the file ends up with the hash of an empty string or an empty line.
     private static readonly FrozenSet<string> BlankHashes =
@@ -81,7 +81,7 @@ internal sealed class TokenList
     /// <summary>Finds the identity that a token belongs to.</summary>
     public AuthenticationResult Authenticate(string token) =>
         string.IsNullOrWhiteSpace(token) ? Blank
-        : token.Length <= LongestToken && byHash.TryGetValue(HashOf(token), out var known) ? known
+        : token.Length <= MaxTokenLength && byHash.TryGetValue(HashOf(token), out var known) ? known
         : Unknown;
 
     private static string HashOf(string token) => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(token)));

@@ -19,31 +19,31 @@ internal static class TrialHandshake
     private static async Task<string?> TryAsync(TlsMaterial tls)
     {
         var inline = new PipeOptions(readerScheduler: PipeScheduler.Inline, pauseWriterThreshold: 0, useSynchronizationContext: false);
-        var (up, down) = (new Pipe(inline), new Pipe(inline));
-        using var server = new SslStream(new PipeEnd(up.Reader, down.Writer));
-        using var client = new SslStream(new PipeEnd(down.Reader, up.Writer));
+        var (toServer, toClient) = (new Pipe(inline), new Pipe(inline));
+        using var server = new SslStream(new PipeEnd(toServer.Reader, toClient.Writer));
+        using var client = new SslStream(new PipeEnd(toClient.Reader, toServer.Writer));
         var faults = await Task.WhenAll(
-            RunAsync(down, () => server.AuthenticateAsServerAsync(new SslServerAuthenticationOptions
+            RunAsync(toClient, () => server.AuthenticateAsServerAsync(new SslServerAuthenticationOptions
             {
                 ServerCertificateContext = tls.ServerContext,
                 EnabledSslProtocols = TlsListener.Protocols,
                 ClientCertificateRequired = true,
                 AllowTlsResume = false,
-                CertificateChainPolicy = Offline(),
+                CertificateChainPolicy = OfflinePolicy(),
                 RemoteCertificateValidationCallback = (_, certificate, _, _) => tls.Certificate.Equals(certificate),
             })),
-            RunAsync(up, () => client.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
+            RunAsync(toServer, () => client.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
             {
                 EnabledSslProtocols = TlsListener.Protocols,
                 ClientCertificateContext = tls.ServerContext,
                 AllowTlsResume = false,
-                CertificateChainPolicy = Offline(),
+                CertificateChainPolicy = OfflinePolicy(),
                 RemoteCertificateValidationCallback = (_, certificate, _, _) => tls.Certificate.Equals(certificate),
             }))).ConfigureAwait(false);
         return faults[0] ?? faults[1];
     }
 
-    private static X509ChainPolicy Offline() => new()
+    private static X509ChainPolicy OfflinePolicy() => new()
     {
         TrustMode = X509ChainTrustMode.CustomRootTrust,
         RevocationMode = X509RevocationMode.NoCheck,

@@ -71,7 +71,7 @@ internal sealed record CommandLine
 
             if (NodeSettings.Find(flag) is not { } setting)
             {
-                return new CommandLine { Error = $"unknown flag -{flag}{(Spelling.FindSetting(flag) is { } meant ? $" (did you mean -{meant.Flag}?)" : "")}" };
+                return new CommandLine { Error = $"unknown flag -{flag}{(Spelling.FindSetting(flag) is { } suggestion ? $" (did you mean -{suggestion.Flag}?)" : "")}" };
             }
 
             if (value is null && setting.IsSwitch)

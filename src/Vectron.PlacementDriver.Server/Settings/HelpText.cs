@@ -23,7 +23,7 @@ internal static class HelpText
             {OfflineCommands.Usage}
 
             Each setting can also be given as an environment variable or in the section "{NodeSettings.Section}" of
-            appsettings.json beside the program. A flag wins over the environment, the environment over appsettings.
+            appsettings.json beside the program. A flag wins over the environment, and the environment wins over appsettings.
 
 
             """);
@@ -48,10 +48,10 @@ internal static class HelpText
         (ServerExitCode.Ok, "stopped as asked"),
         (ServerExitCode.Unexpected, "a bug; or healthcheck: not ready; or readmit: not done"),
         (ServerExitCode.WrongSettings, "a setting is wrong"),
-        (ServerExitCode.DataDirectoryRefused, "the data directory is another node's or the Go driver's, in use, damaged or not writable"),
-        (ServerExitCode.AddressUnavailable, "an address to listen on is taken or not this machine's"),
+        (ServerExitCode.DataDirectoryRefused, "the data directory is in use, damaged or not writable, or belongs to another node or the Go driver"),
+        (ServerExitCode.AddressUnavailable, "an address to listen on is in use or does not belong to this machine"),
         (ServerExitCode.ShutdownTimedOut, "work in flight did not end within -shutdown-timeout"),
         (ServerExitCode.Broken, "the log or the state machine broke"),
-        (ServerExitCode.Interrupted, "a second signal asked to stop at once"),
+        (ServerExitCode.Interrupted, "a second signal forced an immediate stop"),
     ];
 }

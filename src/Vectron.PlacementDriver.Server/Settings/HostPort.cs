@@ -16,7 +16,7 @@ internal sealed record HostPort(string Host, int Port)
     public const string Form = "host:port with a port from 1 to 65535, IPv6 addresses in brackets";
 
     // RFC 1035 section 2.3.4.
-    private const int LongestName = 253;
+    private const int MaxNameLength = 253;
 
     /// <summary>Whether this is a wildcard address, which cannot be dialled.</summary>
     public bool IsWildcard => Host.Length == 0
@@ -65,7 +65,7 @@ internal sealed record HostPort(string Host, int Port)
 
     private static bool IsAddress(string host) => IPAddress.TryParse(host, out _);
 
-    private static bool IsName(string host) => host.Length <= LongestName
+    private static bool IsName(string host) => host.Length <= MaxNameLength
         && host.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.' or '_')
         && (host.Length == 0 || Uri.CheckHostName(host) is not UriHostNameType.Unknown);
 }

@@ -26,9 +26,9 @@ internal static partial class IgnoredSettings
             }
 
             // The value is left out, because it may be a secret.
-            if (FindIntendedSetting(name) is { } meant)
+            if (FindIntendedSetting(name) is { } suggestion)
             {
-                yield return $"variable {SettingErrors.Show(name)} is not a setting and is ignored; did you mean {meant.Variable}?";
+                yield return $"variable {SettingErrors.Show(name)} is not a setting and is ignored; did you mean {suggestion.Variable}?";
             }
             else if (name.StartsWith(NodeSettings.VariablePrefix, StringComparison.OrdinalIgnoreCase))
             {
@@ -46,7 +46,7 @@ internal static partial class IgnoredSettings
             if (!part.Key.Equals(NodeSettings.Section, StringComparison.OrdinalIgnoreCase))
             {
                 yield return Spelling.IsClose(part.Key, NodeSettings.Section) ? $"{ignored}; did you mean {NodeSettings.Section}?"
-                    : Spelling.FindSetting(part.Key) is { } meant ? $"{ignored}; did you mean {meant.Key} in the section {NodeSettings.Section}?"
+                    : Spelling.FindSetting(part.Key) is { } suggestion ? $"{ignored}; did you mean {suggestion.Key} in the section {NodeSettings.Section}?"
                     : $"{ignored}: only the section {NodeSettings.Section} is read";
             }
             else if (!string.IsNullOrEmpty(part.Value))

@@ -50,7 +50,7 @@ internal static class NodeSettings
         "tls-ca", "", "CA certificates for nodes, workers, gateways and operators, PEM.");
 
     public static readonly Setting AuthTokens = new(
-        "auth-tokens", "", "File of accepted bearer tokens, a line each: role, name, SHA-256. Needs TLS.");
+        "auth-tokens", "", "File of accepted bearer tokens, one per line: role, name, SHA-256. Needs TLS.");
 
     public static readonly Setting TokenFile = new(
         "token-file", "", "File with the bearer token that the readmit command presents in place of a certificate.");
@@ -58,7 +58,7 @@ internal static class NodeSettings
     public static readonly Setting MaxFeatureLevel = new(
         "max-feature-level",
         FeatureLevels.Newest.ToString(CultureInfo.InvariantCulture),
-        "Highest feature level that this node supports; a lower one holds the cluster's level back, so that a downgrade stays possible.");
+        "Highest feature level that this node supports; a lower value holds the cluster's level back, so that a downgrade stays possible.");
 
     public static readonly Setting LogLevel = new("log-level", "info", "Least severe level to log: debug, info, warn or error.");
 
@@ -72,13 +72,13 @@ internal static class NodeSettings
         "trace-percent", "1", "Percentage of calls to trace, unless the caller has decided.");
 
     public static readonly Setting ElectionTimeoutMin = new(
-        "election-timeout-min", "500ms", "Shortest time without a heartbeat of the leader before a node starts an election.");
+        "election-timeout-min", "500ms", "Shortest time without a leader heartbeat before a node starts an election.");
 
     public static readonly Setting ElectionTimeoutMax = new(
         "election-timeout-max", "1s", "Longest election timeout; each node picks a random timeout between the minimum and this value.");
 
     public static readonly Setting HeartbeatInterval = new(
-        "heartbeat-interval", "100ms", "Time between two heartbeats of the leader.");
+        "heartbeat-interval", "100ms", "Time between two leader heartbeats.");
 
     public static readonly Setting SnapshotInterval = new(
         "snapshot-interval", "20000", "Log entries between two snapshots.");
@@ -90,7 +90,7 @@ internal static class NodeSettings
         "max-connections", "20000", "Maximum number of connections to all listeners together; more are closed at once.");
 
     public static readonly Setting MaxStreams = new(
-        "max-streams", "250", "Maximum number of concurrent calls on one connection; clients hold back further ones.");
+        "max-streams", "250", "Maximum number of concurrent calls on one connection; clients queue further calls.");
 
     public static readonly Setting WorkerRateLimit = new(
         "worker-rate-limit", "100", "Calls per second allowed to each worker, and to each address without an identity. With TLS only.");
@@ -109,33 +109,33 @@ internal static class NodeSettings
     public static readonly Setting BackupKeep = new("backup-keep", "24", "Number of scheduled backups that this node keeps.");
 
     public static readonly Setting ShardsPerCollection = new(
-        "shards-per-collection", "16", "Shards of a new collection. Seeds a new cluster only.")
+        "shards-per-collection", "16", "Shards of a new collection. Applies only to a new cluster.")
     {
         GoVariable = "VECTRON_DEFAULT_SHARDS",
     };
 
     public static readonly Setting ReplicationFactor = new(
-        "replication-factor", "3", "Replicas of each new shard, odd. Seeds a new cluster only.")
+        "replication-factor", "3", "Replicas of each new shard, odd. Applies only to a new cluster.")
     {
         GoVariable = "VECTRON_REPLICATION_FACTOR",
     };
 
     public static readonly Setting UnhealthyAfter = new(
-        "unhealthy-after", "30s", "Time without a heartbeat after which a worker is unhealthy. Seeds a new cluster only.");
+        "unhealthy-after", "30s", "Time without a heartbeat after which a worker is unhealthy. Applies only to a new cluster.");
 
     public static readonly Setting DownAfter = new(
-        "down-after", "10m", "Time without a heartbeat after which a worker's replicas are replaced. Seeds a new cluster only.");
+        "down-after", "10m", "Time without a heartbeat after which a worker's replicas are replaced. Applies only to a new cluster.");
 
     public static readonly Setting ForgottenAfter = new(
-        "forgotten-after", "24h", "Time without a heartbeat after which a worker without replicas is no longer listed. Seeds a new cluster only.");
+        "forgotten-after", "24h", "Time without a heartbeat after which a worker without replicas is no longer listed. Applies only to a new cluster.");
 
-    public static readonly Setting MaxWorkers = new("max-workers", "30000", "Maximum number of workers. Seeds a new cluster only.");
+    public static readonly Setting MaxWorkers = new("max-workers", "30000", "Maximum number of workers. Applies only to a new cluster.");
 
     public static readonly Setting MaxCollections = new(
-        "max-collections", "20000", "Maximum number of collections. Seeds a new cluster only.");
+        "max-collections", "20000", "Maximum number of collections. Applies only to a new cluster.");
 
     public static readonly Setting MaxShards = new(
-        "max-shards", "1000000", "Maximum number of shards in all collections together. Seeds a new cluster only.");
+        "max-shards", "1000000", "Maximum number of shards in all collections together. Applies only to a new cluster.");
 
     public static readonly ImmutableArray<Setting> All =
     [

@@ -71,7 +71,7 @@ internal sealed record PlacementDriverOptions
     /// <summary>The longest election timeout.</summary>
     public TimeSpan ElectionTimeoutMax { get; init; } = TimeSpan.FromMilliseconds(1_000);
 
-    /// <summary>Time between two heartbeats of the leader; at most half of <see cref="ElectionTimeoutMin"/>.</summary>
+    /// <summary>Time between two leader heartbeats; at most half of <see cref="ElectionTimeoutMin"/>.</summary>
     public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Log entries between two snapshots.</summary>

@@ -24,7 +24,7 @@ internal sealed class SettingErrors
 
     /// <summary>Adds a key that is not a setting.</summary>
     public void AddUnknownKey(string key) => lines.Add(
-        $"{NodeSettings.Section}:{key} in appsettings.json: there is no such setting{(Spelling.FindSetting(key) is { } meant ? $"; did you mean {meant.Key}?" : "")}");
+        $"{NodeSettings.Section}:{key} in appsettings.json: there is no such setting{(Spelling.FindSetting(key) is { } suggestion ? $"; did you mean {suggestion.Key}?" : "")}");
 
     /// <summary>
     /// Quotes a value and escapes its invisible characters. An editor or a shell may have left a line break, a quote or

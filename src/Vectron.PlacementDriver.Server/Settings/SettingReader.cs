@@ -149,7 +149,7 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
         }
         else if (path.Any(char.IsControl) && !System.IO.Path.Exists(path))
         {
-            errors.Add(values[setting], "must be a path without control characters; a file saved on Windows may end its lines with one");
+            errors.Add(values[setting], "must be a path without control characters; a file saved on Windows may end its lines with a carriage return");
         }
 
         return path;
@@ -170,7 +170,7 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
 
         foreach (var setting in missing)
         {
-            errors.Add(values[setting], $"must be given too: TLS takes {string.Join(", ", all.Select(one => "-" + one.Flag))}");
+            errors.Add(values[setting], $"must be given too: TLS needs {string.Join(", ", all.Select(one => "-" + one.Flag))}");
         }
 
         return null;

@@ -106,11 +106,11 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
         {
             Add(NodeSettings.AdvertiseRaftAddr, "is a wildcard, which other nodes cannot dial");
         }
-        else if (Entry(options) is { } entry && entry.RaftAddress != options.RaftAdvertised && options.RaftAdvertised.Port != 0)
+        else if (FindOwnMember(options) is { } entry && entry.RaftAddress != options.RaftAdvertised && options.RaftAdvertised.Port != 0)
         {
             Add(
                 NodeSettings.AdvertiseRaftAddr,
-                $"must equal this node's entry in -initial-members, {entry.RaftAddress}, which the other nodes dial");
+                $"must equal this node's entry in -initial-members ({entry.RaftAddress}), which the other nodes dial");
         }
     }
 
@@ -121,17 +121,17 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
         {
             Add(
                 NodeSettings.InitialMembers,
-                $"has {members.Length} members; 1, 3 and 5 are supported: an even number survives no more failures than one less");
+                $"has {members.Length} members; 1, 3 and 5 are supported: an even number survives no more failures than one member fewer");
         }
 
-        foreach (var same in members.GroupBy(member => member.NodeId).Where(group => group.Count() > 1))
+        foreach (var duplicates in members.GroupBy(member => member.NodeId).Where(group => group.Count() > 1))
         {
-            Add(NodeSettings.InitialMembers, $"names id {same.Key} {same.Count()} times");
+            Add(NodeSettings.InitialMembers, $"names id {duplicates.Key} {duplicates.Count()} times");
         }
 
-        foreach (var same in members.GroupBy(member => member.RaftAddress).Where(group => group.Count() > 1))
+        foreach (var duplicates in members.GroupBy(member => member.RaftAddress).Where(group => group.Count() > 1))
         {
-            Add(NodeSettings.InitialMembers, $"names address {same.Key} {same.Count()} times");
+            Add(NodeSettings.InitialMembers, $"names address {duplicates.Key} {duplicates.Count()} times");
         }
 
         foreach (var wildcard in members.Where(member => member.RaftAddress.IsWildcard))
@@ -139,7 +139,7 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
             Add(NodeSettings.InitialMembers, $"\"{wildcard}\" is a wildcard, which other nodes cannot dial");
         }
 
-        if (members.Length > 0 && Entry(options) is null)
+        if (members.Length > 0 && FindOwnMember(options) is null)
         {
             Add(NodeSettings.NodeId, $"is not in -initial-members, which has {Ids(members)}");
         }
@@ -147,7 +147,7 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
 
     private void CheckReachability(PlacementDriverOptions options)
     {
-        if (Entry(options) is not { } entry || options.RaftListen.Port == 0)
+        if (FindOwnMember(options) is not { } entry || options.RaftListen.Port == 0)
         {
             return;
         }
@@ -156,7 +156,7 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
         {
             Add(
                 NodeSettings.RaftAddr,
-                $"listens on another port than this node's entry in -initial-members, {entry.RaftAddress}; if a proxy or a port mapping is in between, set -advertise-raft-addr {entry.RaftAddress}");
+                $"listens on a different port than this node's entry in -initial-members ({entry.RaftAddress}); if a proxy or a port mapping is in between, set -advertise-raft-addr {entry.RaftAddress}");
         }
 
         if (options.InitialMembers.Length == 1)
@@ -192,7 +192,7 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
         }
     }
 
-    private static Member? Entry(PlacementDriverOptions options) =>
+    private static Member? FindOwnMember(PlacementDriverOptions options) =>
         options.InitialMembers.FirstOrDefault(member => member.NodeId == options.NodeId);
 
     private static string Ids(ImmutableArray<Member> members) => string.Join(", ", members.Select(member => member.NodeId));

@@ -19,35 +19,35 @@ internal static class Spelling
     /// <summary>Whether two names differ by no more than a typing mistake or two.</summary>
     public static bool IsClose(string given, string known)
     {
-        var (one, other) = (Letters(given), Letters(known));
-        var allowed = other.Length < 7 ? 1 : 2;
-        return Math.Abs(one.Length - other.Length) <= allowed && Distance(one, other) <= allowed;
+        var (first, second) = (Letters(given), Letters(known));
+        var allowed = second.Length < 7 ? 1 : 2;
+        return Math.Abs(first.Length - second.Length) <= allowed && Distance(first, second) <= allowed;
     }
 
     /// <summary>The letters and digits of a name, in upper case.</summary>
     public static string Letters(string name) => string.Concat(name.Where(char.IsLetterOrDigit)).ToUpperInvariant();
 
-    private static bool SharePrefix(string one, string other) => Math.Min(one.Length, other.Length) >= MinPrefixLength
-        && (one.StartsWith(other, StringComparison.Ordinal) || other.StartsWith(one, StringComparison.Ordinal));
+    private static bool SharePrefix(string first, string second) => Math.Min(first.Length, second.Length) >= MinPrefixLength
+        && (first.StartsWith(second, StringComparison.Ordinal) || second.StartsWith(first, StringComparison.Ordinal));
 
     // The edit distance, in which swapping two neighbouring letters counts as one edit.
-    private static int Distance(string one, string other)
+    private static int Distance(string first, string second)
     {
-        var edits = new int[one.Length + 1, other.Length + 1];
-        for (var i = 0; i <= one.Length; i++)
+        var edits = new int[first.Length + 1, second.Length + 1];
+        for (var i = 0; i <= first.Length; i++)
         {
-            for (var j = 0; j <= other.Length; j++)
+            for (var j = 0; j <= second.Length; j++)
             {
                 edits[i, j] = i == 0 || j == 0
                     ? i + j
-                    : Math.Min(Math.Min(edits[i - 1, j], edits[i, j - 1]) + 1, edits[i - 1, j - 1] + (one[i - 1] == other[j - 1] ? 0 : 1));
-                if (i > 1 && j > 1 && one[i - 1] == other[j - 2] && one[i - 2] == other[j - 1])
+                    : Math.Min(Math.Min(edits[i - 1, j], edits[i, j - 1]) + 1, edits[i - 1, j - 1] + (first[i - 1] == second[j - 1] ? 0 : 1));
+                if (i > 1 && j > 1 && first[i - 1] == second[j - 2] && first[i - 2] == second[j - 1])
                 {
                     edits[i, j] = Math.Min(edits[i, j], edits[i - 2, j - 2] + 1);
                 }
             }
         }
 
-        return edits[one.Length, other.Length];
+        return edits[first.Length, second.Length];
     }
 }

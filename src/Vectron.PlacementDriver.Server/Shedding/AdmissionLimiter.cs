@@ -40,10 +40,10 @@ internal sealed class AdmissionLimiter(string what, TimeProvider time)
     private long refusedBefore;
     private volatile int limit = int.MaxValue;
     private volatile EncodedStatus refusal = EncodedStatus.Of(Status.DefaultSuccess);
-    private long windowBegan = time.GetTimestamp();
+    private long windowStartedAt = time.GetTimestamp();
     private TimeSpan overloadedFor;
-    private TimeSpan calmFor;
-    private double perSecond;
+    private TimeSpan timeWithoutRefusals;
+    private double completionsPerSecond;
 
     /// <summary>The kind of calls.</summary>
     public string What => what;
@@ -77,7 +77,7 @@ internal sealed class AdmissionLimiter(string what, TimeProvider time)
     {
         Interlocked.Decrement(ref inFlight);
         Interlocked.Increment(ref finished);
-        if (time.GetElapsedTime(Volatile.Read(ref windowBegan), now) >= Window && sync.TryEnter())
+        if (time.GetElapsedTime(Volatile.Read(ref windowStartedAt), now) >= Window && sync.TryEnter())
         {
             try
             {
@@ -92,32 +92,32 @@ internal sealed class AdmissionLimiter(string what, TimeProvider time)
 
     private void EndWindow(long now)
     {
-        var length = time.GetElapsedTime(windowBegan, now);
+        var length = time.GetElapsedTime(windowStartedAt, now);
         if (length < Window)
         {
             return;
         }
 
-        Volatile.Write(ref windowBegan, now);
+        Volatile.Write(ref windowStartedAt, now);
         var measured = Interlocked.Exchange(ref finished, 0) / length.TotalSeconds;
         var refusedInWindow = Refused - refusedBefore;
         refusedBefore += refusedInWindow;
         if (length > Window * IdleWindows)
         {
             // The node was paused or idle, so the earlier measurements are stale.
-            Admit();
+            StopShedding();
         }
         else if (IsShedding)
         {
-            perSecond += Smoothing * (measured - perSecond);
-            calmFor = refusedInWindow > 0 ? TimeSpan.Zero : calmFor + length;
-            if (calmFor >= ReactionTime)
+            completionsPerSecond += Smoothing * (measured - completionsPerSecond);
+            timeWithoutRefusals = refusedInWindow > 0 ? TimeSpan.Zero : timeWithoutRefusals + length;
+            if (timeWithoutRefusals >= ReactionTime)
             {
-                Admit();
+                StopShedding();
             }
             else
             {
-                Limit();
+                UpdateLimit();
             }
         }
         else
@@ -126,24 +126,24 @@ internal sealed class AdmissionLimiter(string what, TimeProvider time)
             overloadedFor = waiting > Math.Max(MinLimit, measured * LongestWait.TotalSeconds) ? overloadedFor + length : TimeSpan.Zero;
             if (overloadedFor >= ReactionTime)
             {
-                perSecond = measured;
-                Limit();
+                completionsPerSecond = measured;
+                UpdateLimit();
             }
         }
     }
 
-    private void Admit()
+    private void StopShedding()
     {
         limit = int.MaxValue;
-        overloadedFor = calmFor = TimeSpan.Zero;
+        overloadedFor = timeWithoutRefusals = TimeSpan.Zero;
     }
 
-    private void Limit()
+    private void UpdateLimit()
     {
-        limit = Math.Max(MinLimit, (int)(perSecond * LongestWait.TotalSeconds));
+        limit = Math.Max(MinLimit, (int)(completionsPerSecond * LongestWait.TotalSeconds));
         refusal = EncodedStatus.Of(new Status(
             StatusCode.ResourceExhausted,
             FormattableString.Invariant(
-                $"{limit} {what} are in progress and this node completes {perSecond:F0} per second, so another one would wait for more than {LongestWait.TotalMilliseconds:F0} ms; try again later, or less often")));
+                $"{limit} {what} are in progress and this node completes {completionsPerSecond:F0} per second, so a new call would wait for more than {LongestWait.TotalMilliseconds:F0} ms; try again later, or less often")));
     }
 }

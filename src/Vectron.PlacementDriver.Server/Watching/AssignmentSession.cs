@@ -25,43 +25,43 @@ internal sealed class AssignmentSession(
     /// <exception cref="OperationCanceledException">The watch was cancelled.</exception>
     public async Task RunAsync(long? afterRevision, CancellationToken cancellationToken)
     {
-        var sent = afterRevision ?? -1;
+        var sentRevision = afterRevision ?? -1;
         var isFirst = afterRevision is null;
         var confirmation = clock.ConfirmAsync(cancellationToken);
         while (true)
         {
             var isConfirmed = confirmation.IsCompleted;
-            var found = feed.Find(feed.Position.Revision);
-            var worker = found.Position.Workers.GetValueOrDefault(workerId)
+            var lookup = feed.Find(feed.Position.Revision);
+            var worker = lookup.Position.Workers.GetValueOrDefault(workerId)
                 ?? throw RpcStatus.NotFound(WorkerRule.NotFound(workerId));
-            if (isFirst || worker.AssignmentsRevision > sent)
+            if (isFirst || worker.AssignmentsRevision > sentRevision)
             {
-                await output.WriteAsync(List(found.Position, worker, sent, isFirst), cancellationToken);
-                (sent, isFirst) = (found.Position.Revision, false);
+                await output.WriteAsync(List(lookup.Position, worker, sentRevision, isFirst), cancellationToken);
+                (sentRevision, isFirst) = (lookup.Position.Revision, false);
             }
             else if (isConfirmed)
             {
-                if (await confirmation is { } took)
+                if (await confirmation is { } elapsed)
                 {
-                    await output.WriteAsync(Progress(found.Position, took), cancellationToken);
-                    sent = found.Position.Revision;
+                    await output.WriteAsync(Progress(lookup.Position, elapsed), cancellationToken);
+                    sentRevision = lookup.Position.Revision;
                 }
 
                 confirmation = clock.ConfirmAsync(cancellationToken);
             }
             else
             {
-                await Task.WhenAny(found.Moved, confirmation).WaitAsync(cancellationToken);
+                await Task.WhenAny(lookup.Moved, confirmation).WaitAsync(cancellationToken);
             }
         }
     }
 
-    private WatchResponse List(PlacementSnapshot snapshot, Worker worker, long sent, bool isFirst)
+    private WatchResponse List(PlacementSnapshot snapshot, Worker worker, long sentRevision, bool isFirst)
     {
         var response = Progress(snapshot, TimeSpan.Zero);
         response.Step = isFirst ? WatchStep.Picture : WatchStep.Changes;
         (response.First, response.Last) = (isFirst, isFirst);
-        response.FromRevision = isFirst ? 0 : sent;
+        response.FromRevision = isFirst ? 0 : sentRevision;
         response.State = new StateView
         {
             Assignments = new AssignmentsView
@@ -74,13 +74,13 @@ internal sealed class AssignmentSession(
         return response;
     }
 
-    private WatchResponse Progress(PlacementSnapshot snapshot, TimeSpan took) => new()
+    private WatchResponse Progress(PlacementSnapshot snapshot, TimeSpan elapsed) => new()
     {
         Step = WatchStep.Progress,
         Revision = snapshot.Revision,
         ClusterUid = snapshot.Identity?.Uid ?? "",
         NodeId = nodeId,
         ClockUnixMs = snapshot.ClockUnixMs,
-        ConfirmationUs = (long)took.TotalMicroseconds,
+        ConfirmationUs = (long)elapsed.TotalMicroseconds,
     };
 }

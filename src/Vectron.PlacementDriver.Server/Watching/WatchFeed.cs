@@ -15,15 +15,15 @@ internal sealed class WatchFeed
     /// <summary>Maximum number of changes kept.</summary>
     public const int MaxChanges = 50_000;
 
-    private const int StepsAtOnce = 256;
+    private const int MaxStepsPerLookup = 256;
 
-    private readonly int mostChanges;
+    private readonly int maxChanges;
     private readonly Lock sync = new();
     private readonly LinkedList<WatchedStep> steps = [];
     private PlacementSnapshot position = PlacementSnapshot.Empty;
-    private TaskCompletionSource moved = NewSignal();
-    private long keptFrom;
-    private int changes;
+    private TaskCompletionSource changeSignal = NewSignal();
+    private long oldestRevision;
+    private int changeCount;
 
     /// <summary>Follows a replica, keeping <see cref="MaxChanges"/>.</summary>
     public WatchFeed(IReplica replica)
@@ -33,10 +33,10 @@ internal sealed class WatchFeed
 
     /// <summary>Follows a replica.</summary>
     /// <param name="replica">The replica to follow.</param>
-    /// <param name="mostChanges">Maximum number of changes kept; the newest step is always kept.</param>
-    public WatchFeed(IReplica replica, int mostChanges)
+    /// <param name="maxChanges">Maximum number of changes kept; the newest step is always kept.</param>
+    public WatchFeed(IReplica replica, int maxChanges)
     {
-        this.mostChanges = mostChanges;
+        this.maxChanges = maxChanges;
         replica.Observe(Record);
     }
 
@@ -68,15 +68,15 @@ internal sealed class WatchFeed
             var next = node is null ? steps.First : node.Next;
 
             // A revision in the middle of a log entry was never published as a state.
-            var isGone = revision < keptFrom || revision > position.Revision || next?.Value.Changes.FromRevision < revision;
-            return new WatchLookup(isGone, isGone ? [] : StepsFrom(next), position, moved.Task);
+            var isGone = revision < oldestRevision || revision > position.Revision || next?.Value.Changes.FromRevision < revision;
+            return new WatchLookup(isGone, isGone ? [] : StepsFrom(next), position, changeSignal.Task);
         }
     }
 
     private static ImmutableArray<WatchedStep> StepsFrom(LinkedListNode<WatchedStep>? node)
     {
         var found = ImmutableArray.CreateBuilder<WatchedStep>();
-        for (; node is not null && found.Count < StepsAtOnce; node = node.Next)
+        for (; node is not null && found.Count < MaxStepsPerLookup; node = node.Next)
         {
             found.Add(node.Value);
         }
@@ -86,10 +86,10 @@ internal sealed class WatchFeed
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private void Record(PlacementSnapshot snapshot, StateChanges? what)
+    private void Record(PlacementSnapshot snapshot, StateChanges? stateChanges)
     {
         // Only this method changes the position, and one thread at a time calls it.
-        var step = what is null ? null : new WatchedStep(what, RouteChanges.Find(position, snapshot, what));
+        var step = stateChanges is null ? null : new WatchedStep(stateChanges, RouteChanges.Find(position, snapshot, stateChanges));
         TaskCompletionSource? signal = null;
         lock (sync)
         {
@@ -97,13 +97,13 @@ internal sealed class WatchFeed
             {
                 // The whole state was replaced: the changes in between are not known.
                 steps.Clear();
-                (changes, keptFrom) = (0, snapshot.Revision);
-                (signal, moved) = (moved, NewSignal());
+                (changeCount, oldestRevision) = (0, snapshot.Revision);
+                (signal, changeSignal) = (changeSignal, NewSignal());
             }
             else if (step.Count > 0)
             {
-                Keep(step);
-                (signal, moved) = (moved, NewSignal());
+                AppendStep(step);
+                (signal, changeSignal) = (changeSignal, NewSignal());
             }
 
             position = snapshot;
@@ -112,15 +112,15 @@ internal sealed class WatchFeed
         signal?.SetResult();
     }
 
-    private void Keep(WatchedStep step)
+    private void AppendStep(WatchedStep step)
     {
         steps.AddLast(step);
-        changes += step.Count;
-        while (changes > mostChanges && steps.Count > 1)
+        changeCount += step.Count;
+        while (changeCount > maxChanges && steps.Count > 1)
         {
             var oldest = steps.First!.Value;
-            changes -= oldest.Count;
-            keptFrom = oldest.Changes.Revision;
+            changeCount -= oldest.Count;
+            oldestRevision = oldest.Changes.Revision;
             steps.RemoveFirst();
         }
     }

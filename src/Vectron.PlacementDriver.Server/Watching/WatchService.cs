@@ -16,20 +16,20 @@ internal sealed class WatchService(
     : Protocol.Admin.V1.WatchService.WatchServiceBase
 {
     private const int DefaultIntervalMs = 1_000;
-    private const int ShortestIntervalMs = 100;
-    private const int LongestIntervalMs = 60_000;
+    private const int MinIntervalMs = 100;
+    private const int MaxIntervalMs = 60_000;
 
     /// <inheritdoc/>
     public override async Task Watch(
         WatchRequest request, IServerStreamWriter<WatchResponse> responseStream, ServerCallContext context)
     {
-        Require(request);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, gate.Closing);
+        ValidateRequest(request);
+        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, gate.Closing);
         try
         {
             // Read first: a node that was partitioned must not start the stream with an outdated state.
             var snapshot = await calls.ReadAsync(context);
-            await RunAsync(request, PlaceOf(request, snapshot), responseStream, either.Token);
+            await RunAsync(request, FindResumeRevision(request, snapshot), responseStream, linkedSource.Token);
         }
         catch (OperationCanceledException) when (gate.Closing.IsCancellationRequested)
         {
@@ -38,23 +38,23 @@ internal sealed class WatchService(
     }
 
     private Task RunAsync(
-        WatchRequest request, long? place, IServerStreamWriter<WatchResponse> output, CancellationToken cancellationToken)
+        WatchRequest request, long? resumeRevision, IServerStreamWriter<WatchResponse> output, CancellationToken cancellationToken)
     {
         var interval = request.ProgressIntervalMs == 0 ? DefaultIntervalMs : request.ProgressIntervalMs;
         var clock = new ProgressClock(replica, time, TimeSpan.FromMilliseconds(interval));
         var nodeId = replica.Status.NodeId;
         var view = new WatchView(request.Kind, request.Collection, request.WorkerId) { Health = request.ShardHealth ? health : null };
         return request.Kind == WatchKind.Assignments
-            ? new AssignmentSession(feed, assignments, request.WorkerId, clock, nodeId, output).RunAsync(place, cancellationToken)
-            : new WatchSession(feed, view, clock, nodeId, output).RunAsync(place, cancellationToken);
+            ? new AssignmentSession(feed, assignments, request.WorkerId, clock, nodeId, output).RunAsync(resumeRevision, cancellationToken)
+            : new WatchSession(feed, view, clock, nodeId, output).RunAsync(resumeRevision, cancellationToken);
     }
 
-    private static long? PlaceOf(WatchRequest request, PlacementSnapshot snapshot) =>
+    private static long? FindResumeRevision(WatchRequest request, PlacementSnapshot snapshot) =>
         request.AfterRevision > 0 && request.ClusterUid == snapshot.Identity?.Uid && request.AfterRevision <= snapshot.Revision
             ? request.AfterRevision
             : null;
 
-    private static void Require(WatchRequest request)
+    private static void ValidateRequest(WatchRequest request)
     {
         var faults = new List<string>();
         switch (request.Kind)
@@ -67,7 +67,7 @@ internal sealed class WatchService(
             case WatchKind.Routes:
                 break;
             case WatchKind.Assignments when request.WorkerId == 0 || request.Collection.Length > 0:
-                faults.Add("assignments are watched for one worker: worker_id must be at least 1 and collection empty");
+                faults.Add("assignments are watched for one worker: worker_id must be at least 1, and collection must be empty");
                 break;
             case WatchKind.Assignments:
                 break;
@@ -82,11 +82,11 @@ internal sealed class WatchService(
             Add(string.Create(CultureInfo.InvariantCulture, $"after_revision {request.AfterRevision} must not be negative"));
         }
 
-        if (request.ProgressIntervalMs is not 0 and (< ShortestIntervalMs or > LongestIntervalMs))
+        if (request.ProgressIntervalMs is not 0 and (< MinIntervalMs or > MaxIntervalMs))
         {
             Add(string.Create(
                 CultureInfo.InvariantCulture,
-                $"progress_interval_ms {request.ProgressIntervalMs} must be 0 or from {ShortestIntervalMs} to {LongestIntervalMs}"));
+                $"progress_interval_ms {request.ProgressIntervalMs} must be 0 or from {MinIntervalMs} to {MaxIntervalMs}"));
         }
 
         if (faults.Count > 0)

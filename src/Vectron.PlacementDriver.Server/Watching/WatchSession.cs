@@ -13,7 +13,7 @@ internal sealed class WatchSession(
     WatchFeed feed, WatchView view, ProgressClock clock, ulong nodeId, IServerStreamWriter<WatchResponse> output)
 {
     // The last revision that was sent. The position may be further ahead when there was nothing to send.
-    private long sent;
+    private long sentRevision;
 
     /// <summary>Sends until cancelled.</summary>
     /// <param name="afterRevision">The revision that the watcher already has; null for none.</param>
@@ -21,34 +21,34 @@ internal sealed class WatchSession(
     /// <exception cref="OperationCanceledException">The watch was cancelled.</exception>
     public async Task RunAsync(long? afterRevision, CancellationToken cancellationToken)
     {
-        const long nowhere = -1;
-        var place = sent = afterRevision ?? nowhere;
+        const long noRevision = -1;
+        var revision = sentRevision = afterRevision ?? noRevision;
         var confirmation = clock.ConfirmAsync(cancellationToken);
         while (true)
         {
             // Check this before reading the feed, so that the feed already contains everything that was confirmed.
             var isConfirmed = confirmation.IsCompleted;
-            var found = feed.Find(place);
-            if (found.IsGone)
+            var lookup = feed.Find(revision);
+            if (lookup.IsGone)
             {
-                place = await SendPictureAsync(found.Position, cancellationToken);
+                revision = await SendPictureAsync(lookup.Position, cancellationToken);
             }
-            else if (!found.Steps.IsEmpty)
+            else if (!lookup.Steps.IsEmpty)
             {
-                place = await SendChangesAsync(found.Steps, cancellationToken);
+                revision = await SendChangesAsync(lookup.Steps, cancellationToken);
             }
             else if (isConfirmed)
             {
-                if (await confirmation is { } took)
+                if (await confirmation is { } elapsed)
                 {
-                    place = await SendProgressAsync(found.Position, took, cancellationToken);
+                    revision = await SendProgressAsync(lookup.Position, elapsed, cancellationToken);
                 }
 
                 confirmation = clock.ConfirmAsync(cancellationToken);
             }
             else
             {
-                await Task.WhenAny(found.Moved, confirmation).WaitAsync(cancellationToken);
+                await Task.WhenAny(lookup.Moved, confirmation).WaitAsync(cancellationToken);
             }
         }
     }
@@ -77,7 +77,7 @@ internal sealed class WatchSession(
 
         part!.Last = true;
         await output.WriteAsync(part, cancellationToken);
-        return sent = snapshot.Revision;
+        return sentRevision = snapshot.Revision;
     }
 
     private async Task<long> SendChangesAsync(ImmutableArray<WatchedStep> steps, CancellationToken cancellationToken)
@@ -90,21 +90,21 @@ internal sealed class WatchSession(
                     new WatchResponse
                     {
                         Step = WatchStep.Changes,
-                        FromRevision = sent,
+                        FromRevision = sentRevision,
                         Revision = step.Changes.Revision,
                         ClusterUid = UidOf(feed.Position),
                         NodeId = nodeId,
                         State = state,
                     },
                     cancellationToken);
-                sent = step.Changes.Revision;
+                sentRevision = step.Changes.Revision;
             }
         }
 
         return steps[^1].Changes.Revision;
     }
 
-    private async Task<long> SendProgressAsync(PlacementSnapshot position, TimeSpan took, CancellationToken cancellationToken)
+    private async Task<long> SendProgressAsync(PlacementSnapshot position, TimeSpan elapsed, CancellationToken cancellationToken)
     {
         await output.WriteAsync(
             new WatchResponse
@@ -114,10 +114,10 @@ internal sealed class WatchSession(
                 ClusterUid = UidOf(position),
                 NodeId = nodeId,
                 ClockUnixMs = position.ClockUnixMs,
-                ConfirmationUs = (long)took.TotalMicroseconds,
+                ConfirmationUs = (long)elapsed.TotalMicroseconds,
             },
             cancellationToken);
-        return sent = position.Revision;
+        return sentRevision = position.Revision;
     }
 
     private static string UidOf(PlacementSnapshot snapshot) => snapshot.Identity?.Uid ?? "";

@@ -24,16 +24,16 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
     /// </summary>
     public HealthReports? Health { get; init; }
 
-    private bool Whole => Kind == WatchKind.Everything;
+    private bool ShowsEverything => Kind == WatchKind.Everything;
 
     /// <summary>The whole state in parts of bounded size, at least one.</summary>
     public IEnumerable<StateView> Picture(PlacementSnapshot snapshot)
     {
-        var rest = new StateView();
-        if (Whole)
+        var lastPart = new StateView();
+        if (ShowsEverything)
         {
-            rest.Nodes.AddRange(snapshot.Peers.Values.Select(StateMessages.Of));
-            rest.Settings.Add(StateMessages.Of(snapshot.Settings));
+            lastPart.Nodes.AddRange(snapshot.Peers.Values.Select(StateMessages.Of));
+            lastPart.Settings.Add(StateMessages.Of(snapshot.Settings));
         }
 
         foreach (var workers in Messages(snapshot.Workers.Values, Of).Chunk(ObjectsPerPart))
@@ -46,13 +46,13 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
             yield return new StateView { Collections = { collections } };
         }
 
-        var health = Whole && Health is not null ? Health.Of(snapshot) : null;
-        foreach (var shards in Messages(snapshot.Shards.Values, shard => Whole ? Of(shard, health) : Of(ShardRouter.RouteOf(snapshot, shard))).Chunk(ObjectsPerPart))
+        var health = ShowsEverything && Health is not null ? Health.Of(snapshot) : null;
+        foreach (var shards in Messages(snapshot.Shards.Values, shard => ShowsEverything ? Of(shard, health) : Of(ShardRouter.RouteOf(snapshot, shard))).Chunk(ObjectsPerPart))
         {
             yield return new StateView { Shards = { shards } };
         }
 
-        yield return rest;
+        yield return lastPart;
     }
 
     /// <summary>The changes of a log entry that this view shows; null for none.</summary>
@@ -61,7 +61,7 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
         var (changes, view) = (step.Changes, new StateView());
         AddChanges([.. changes.Workers.Select(IgnoringHeartbeat)], Of, view.Workers, worker => view.RemovedWorkerIds.Add(worker.Id));
         AddChanges(changes.Collections, Of, view.Collections, collection => view.RemovedCollections.Add(collection.Name));
-        if (!Whole)
+        if (!ShowsEverything)
         {
             AddChanges(step.Rerouted, Of, view.Shards, route => view.RemovedShardIds.Add(route.Shard.Id));
         }
@@ -83,13 +83,13 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
         ? new(before with { LastHeartbeatUnixMs = after.LastHeartbeatUnixMs, Load = after.Load }, after)
         : change;
 
-    private static IEnumerable<TMessage> Messages<T, TMessage>(IEnumerable<T> things, Func<T, TMessage?> describe)
+    private static IEnumerable<TMessage> Messages<T, TMessage>(IEnumerable<T> items, Func<T, TMessage?> describe)
         where TMessage : class =>
-        things.Select(describe).Where(message => message is not null)!;
+        items.Select(describe).Where(message => message is not null)!;
 
     // Compares the messages, not the objects: a change that the watcher cannot see sends nothing.
     private static void AddChanges<T, TMessage>(
-        ImmutableArray<EntityChange<T>> changes, Func<T, TMessage?> describe, ICollection<TMessage> view, Action<T> gone)
+        ImmutableArray<EntityChange<T>> changes, Func<T, TMessage?> describe, ICollection<TMessage> view, Action<T> onRemoved)
         where T : class
         where TMessage : class, IEquatable<TMessage>
     {
@@ -103,13 +103,13 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
             }
             else if (now is null && old is not null)
             {
-                gone(before!);
+                onRemoved(before!);
             }
         }
     }
 
     private WorkerView? Of(Worker worker) =>
-        WorkerId != 0 && worker.Id != WorkerId ? null : Whole ? StateMessages.Of(worker) : StateMessages.RouteOf(worker);
+        WorkerId != 0 && worker.Id != WorkerId ? null : ShowsEverything ? StateMessages.Of(worker) : StateMessages.RouteOf(worker);
 
     private CollectionView? Of(Domain.Collections.Collection collection) =>
         Collection.Length > 0 && collection.Name != Collection ? null : StateMessages.Of(collection);

@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Simulator.Cluster;
 /// </summary>
 internal sealed class ClusterCheck(SimulatedCluster cluster, IDriver driver)
 {
-    private const int ShownFaults = 5;
+    private const int MaxShownFaults = 5;
 
     /// <summary>Checks every collection.</summary>
     /// <param name="end">The required final state.</param>
@@ -45,23 +45,23 @@ internal sealed class ClusterCheck(SimulatedCluster cluster, IDriver driver)
 
     private void CheckCollection(GetCollectionStatusResponse status, ScenarioEnd end, Tally tally)
     {
-        var wanted = Math.Min(end.Replicas, tally.Usable);
+        var expectedReplicas = Math.Min(end.Replicas, tally.Usable);
         foreach (var shard in status.Shards)
         {
             tally.Count(shard.Replicas);
-            if (Problem(shard, wanted, tally) is { } problem)
+            if (FindProblem(shard, expectedReplicas, tally) is { } problem)
             {
                 tally.Fault($"shard {shard.ShardId} of '{status.Name}' {problem}");
             }
         }
     }
 
-    private string? Problem(ShardStatus shard, int wanted, Tally tally)
+    private string? FindProblem(ShardStatus shard, int expectedReplicas, Tally tally)
     {
         var listed = string.Join(", ", shard.Replicas.Order());
-        if (shard.Replicas.Count != wanted)
+        if (shard.Replicas.Count != expectedReplicas)
         {
-            return $"has replicas [{listed}], expected {wanted}";
+            return $"has replicas [{listed}], expected {expectedReplicas}";
         }
 
         if (shard.Replicas.FirstOrDefault(id => !tally.IsUsable(id)) is > 0 and var unusable)
@@ -72,19 +72,19 @@ internal sealed class ClusterCheck(SimulatedCluster cluster, IDriver driver)
         var members = string.Join(", ", cluster.Groups.View(shard.ShardId)?.Members.Keys ?? []);
         if (members != listed)
         {
-            return $"has replicas [{listed}] and members [{members}]";
+            return $"has replicas [{listed}], but its group has members [{members}]";
         }
 
-        return cluster.Groups.Health(shard.ShardId) is { Leader: not 0 } health && health.Live == wanted
+        return cluster.Groups.Health(shard.ShardId) is { Leader: not 0 } health && health.Live == expectedReplicas
             ? null
-            : $"has {cluster.Groups.Health(shard.ShardId)?.Live ?? 0} live replicas of {wanted}, or no leader";
+            : $"has {cluster.Groups.Health(shard.ShardId)?.Live ?? 0} of {expectedReplicas} replicas live, or has no leader";
     }
 
     private sealed class Tally
     {
         private readonly SortedDictionary<ulong, (WorkerProcess Process, int Replicas)> usable = [];
         private readonly SortedDictionary<int, int> replicas = [];
-        private readonly SortedDictionary<ulong, int> numbers = [];
+        private readonly SortedDictionary<ulong, int> workerNumbers = [];
         private readonly List<string> faults = [];
         private int faultCount;
         private int shards;
@@ -93,7 +93,7 @@ internal sealed class ClusterCheck(SimulatedCluster cluster, IDriver driver)
         {
             foreach (var process in cluster.Processes.Where(process => process.Id != 0))
             {
-                numbers[process.Id] = process.Number;
+                workerNumbers[process.Id] = process.Number;
                 replicas[process.Number] = 0;
                 if (process.IsUsable)
                 {
@@ -111,7 +111,7 @@ internal sealed class ClusterCheck(SimulatedCluster cluster, IDriver driver)
             shards++;
             foreach (var id in ids)
             {
-                if (numbers.TryGetValue(id, out var number))
+                if (workerNumbers.TryGetValue(id, out var number))
                 {
                     replicas[number]++;
                 }
@@ -123,25 +123,25 @@ internal sealed class ClusterCheck(SimulatedCluster cluster, IDriver driver)
             }
         }
 
-        public void Fault(string what)
+        public void Fault(string description)
         {
             faultCount++;
-            if (faults.Count < ShownFaults)
+            if (faults.Count < MaxShownFaults)
             {
-                faults.Add(what);
+                faults.Add(description);
             }
         }
 
         public ClusterCheckResult ToResult(ScenarioEnd end)
         {
-            var (fewest, most) = usable.Count == 0
+            var (minReplicas, maxReplicas) = usable.Count == 0
                 ? (0, 0)
                 : (usable.Values.Min(worker => worker.Replicas), usable.Values.Max(worker => worker.Replicas));
-            if (most - fewest > end.Spread)
+            if (maxReplicas - minReplicas > end.Spread)
             {
                 Fault(string.Create(
                     CultureInfo.InvariantCulture,
-                    $"usable workers hold {fewest} to {most} replicas, but the allowed difference is {end.Spread}"));
+                    $"usable workers hold {minReplicas} to {maxReplicas} replicas, but the allowed difference is {end.Spread}"));
             }
 
             ImmutableArray<string> shown = faultCount > faults.Count

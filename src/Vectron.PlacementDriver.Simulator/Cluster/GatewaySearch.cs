@@ -7,15 +7,15 @@ namespace Vectron.PlacementDriver.Simulator.Cluster;
 /// Searches like the real gateway. The hash of the query selects one address from a shard's replicas and its leader. If
 /// that worker is down, the search fails without trying another worker.
 /// </summary>
-/// <param name="reach">Returns the worker that listens at an address, or null.</param>
-internal sealed class GatewaySearch(Func<string, SimulatedWorker?> reach)
+/// <param name="findWorker">Returns the worker that listens at an address, or null.</param>
+internal sealed class GatewaySearch(Func<string, SimulatedWorker?> findWorker)
 {
     /// <summary>The default search, which covers one shard. The query's hash also selects the shard.</summary>
     /// <returns>Null if the worker was not reached.</returns>
-    public RequestOutcome? OfOneShard(GetCollectionStatusResponse routes, ulong query)
+    public RequestOutcome? SearchOneShard(GetCollectionStatusResponse routes, ulong query)
     {
         var shard = CachedRoutes.ShardOf(routes, query);
-        return reach(Pick(shard, query))?.Search(shard.ShardId, shard.ShardEpoch);
+        return findWorker(PickAddress(shard, query))?.Search(shard.ShardId, shard.ShardEpoch);
     }
 
     /// <summary>
@@ -23,15 +23,15 @@ internal sealed class GatewaySearch(Func<string, SimulatedWorker?> reach)
     /// it hosts. The requests carry no epochs.
     /// </summary>
     /// <returns>Null if one of the workers was not reached.</returns>
-    public RequestOutcome? OfAllShards(GetCollectionStatusResponse routes, ulong query)
+    public RequestOutcome? SearchAllShards(GetCollectionStatusResponse routes, ulong query)
     {
-        var asked = routes.Shards.Select(shard => Pick(shard, query)).Where(address => address.Length > 0).Distinct().Select(reach).ToArray();
-        return asked.Length == 0 || asked.Contains(null) ? null
-            : routes.Shards.All(shard => Array.Exists(asked, worker => worker!.HasCompleteCopyOf(shard.ShardId))) ? RequestOutcome.Served
+        var queriedWorkers = routes.Shards.Select(shard => PickAddress(shard, query)).Where(address => address.Length > 0).Distinct().Select(findWorker).ToArray();
+        return queriedWorkers.Length == 0 || queriedWorkers.Contains(null) ? null
+            : routes.Shards.All(shard => Array.Exists(queriedWorkers, worker => worker!.HasCompleteCopyOf(shard.ShardId))) ? RequestOutcome.Served
             : RequestOutcome.Incomplete;
     }
 
-    private static string Pick(ShardStatus shard, ulong query)
+    private static string PickAddress(ShardStatus shard, ulong query)
     {
         var replicas = shard.ReplicaGrpcAddresses;
         var count = replicas.Count + (shard.LeaderGrpcAddress.Length > 0 ? 1 : 0);

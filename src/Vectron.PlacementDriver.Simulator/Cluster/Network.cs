@@ -14,7 +14,7 @@ internal sealed class Network(
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
 
     // The default message size limit of gRPC clients. The real workers and gateways use this default.
-    private const int LargestAnswer = 4 << 20;
+    private const int MaxResponseBytes = 4 << 20;
 
     /// <summary>Sends a request to the driver.</summary>
     /// <param name="source">The sender's name, for reports.</param>
@@ -29,7 +29,7 @@ internal sealed class Network(
             return;
         }
 
-        Delayed(() => driver.Send(request, answer =>
+        RunDelayed(() => driver.Send(request, answer =>
         {
             if (isCut() || IsLost())
             {
@@ -37,11 +37,11 @@ internal sealed class Network(
                 return;
             }
 
-            Delayed(() =>
+            RunDelayed(() =>
             {
                 Examine(source, request, answer);
-                answered(answer.Response?.CalculateSize() is > LargestAnswer and var size
-                    ? new DriverAnswer(null, StatusCode.ResourceExhausted, $"received message larger than max ({size} vs. {LargestAnswer})")
+                answered(answer.Response?.CalculateSize() is > MaxResponseBytes and var size
+                    ? new DriverAnswer(null, StatusCode.ResourceExhausted, $"received message larger than max ({size} vs. {MaxResponseBytes})")
                     : answer);
             });
         }));
@@ -53,15 +53,15 @@ internal sealed class Network(
     /// <summary>Changes one of the driver's settings.</summary>
     public void Set(string setting, long value) => driver.Set(setting, value);
 
-    private void Delayed(Action what)
+    private void RunDelayed(Action action)
     {
         if (quality.MaxDelay == TimeSpan.Zero)
         {
-            what();
+            action();
         }
         else
         {
-            timeline.After(quality.MaxDelay * random.NextDouble(), what);
+            timeline.After(quality.MaxDelay * random.NextDouble(), action);
         }
     }
 

@@ -24,7 +24,7 @@ internal sealed class RemoteDriver(PlacementDriverClient client, Action<string> 
     {
         DriverFault.LeaderKilled => $"now kill the driver's leader, and start it again after {duration.TotalSeconds:0} s",
         DriverFault.Backup => "now take a backup of the driver",
-        DriverFault.Restore => $"now destroy the driver, and after {duration.TotalSeconds:0} s restore the backup into a new one at the same addresses",
+        DriverFault.Restore => $"now destroy the driver, and after {duration.TotalSeconds:0} s restore the backup into a new cluster at the same addresses",
         DriverFault.LeaveFreeze => "now unfreeze the cluster",
         _ => "now replace the driver's data with the backup, without declaring a restore",
     });
@@ -49,7 +49,7 @@ internal sealed class RemoteDriver(PlacementDriverClient client, Action<string> 
 
     private async Task<IMessage> CallAsync(IMessage request) => request switch
     {
-        HeartbeatRequest beat => (await client.HeartbeatAsync(beat)).Value,
+        HeartbeatRequest heartbeat => (await client.HeartbeatAsync(heartbeat)).Value,
         RegisterWorkerRequest register => (await client.RegisterWorkerAsync(register)).Value,
         DrainWorkerRequest drain => (await client.DrainWorkerAsync(drain)).Value,
         RemoveWorkerRequest remove => (await client.RemoveWorkerAsync(remove)).Value,

@@ -12,7 +12,7 @@ internal sealed class SimulatedCluster
 {
     private readonly List<string> collections = [];
     private readonly List<string> problems = [];
-    private readonly List<string> narration = [];
+    private readonly List<string> eventLog = [];
 
     /// <summary>Creates a cluster without starting anything.</summary>
     public SimulatedCluster(Scenario scenario, Timeline timeline, IDriver driver, NetworkQuality quality)
@@ -20,7 +20,7 @@ internal sealed class SimulatedCluster
         Scenario = scenario;
         Timeline = timeline;
         var random = new Random(scenario.Seed);
-        Groups = new ShardGroups((ulong)scenario.Seed, timeline, GroupTimings.Lifelike);
+        Groups = new ShardGroups((ulong)scenario.Seed, timeline, GroupTimings.Realistic);
         Network = new Network(driver, timeline, Inspector, random, quality);
         Processes =
         [
@@ -29,9 +29,9 @@ internal sealed class SimulatedCluster
                 new SimulatedWorker(scenario.ProfileOf(number), new WorkerDisk(), Groups, Tally),
                 timeline,
                 Network,
-                NoteProblems)),
+                CollectProblems)),
         ];
-        Gateway = new SimulatedGateway(timeline, Network, collections, Reach, random);
+        Gateway = new SimulatedGateway(timeline, Network, collections, FindWorkerAt, random);
     }
 
     /// <summary>The scenario that is played.</summary>
@@ -68,7 +68,7 @@ internal sealed class SimulatedCluster
     public IReadOnlyList<string> Problems => problems;
 
     /// <summary>The event log, with timestamps.</summary>
-    public IReadOnlyList<string> Narration => narration;
+    public IReadOnlyList<string> Narration => eventLog;
 
     /// <summary>Returns the worker with the given 1-based number.</summary>
     public WorkerProcess Process(int number) => Processes[number - 1];
@@ -87,19 +87,19 @@ internal sealed class SimulatedCluster
     }
 
     /// <summary>Adds an event to the event log.</summary>
-    public void Log(string what) => narration.Add(Stamped(what));
+    public void Log(string message) => eventLog.Add(WithTimestamp(message));
 
-    private SimulatedWorker? Reach(string grpcAddress) =>
+    private SimulatedWorker? FindWorkerAt(string grpcAddress) =>
         Processes.FirstOrDefault(process => process.Worker.Profile.GrpcAddress == grpcAddress)?.Worker is { Listens: true } worker ? worker : null;
 
-    private void NoteProblems(WorkerProcess process)
+    private void CollectProblems(WorkerProcess process)
     {
         foreach (var problem in process.Worker.TakeProblems())
         {
-            problems.Add(Stamped(problem));
+            problems.Add(WithTimestamp(problem));
         }
     }
 
-    private string Stamped(string what) =>
-        string.Create(CultureInfo.InvariantCulture, $"{Timeline.Elapsed:hh\\:mm\\:ss\\.f} {what}");
+    private string WithTimestamp(string message) =>
+        string.Create(CultureInfo.InvariantCulture, $"{Timeline.Elapsed:hh\\:mm\\:ss\\.f} {message}");
 }

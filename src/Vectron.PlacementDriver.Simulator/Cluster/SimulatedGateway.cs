@@ -8,17 +8,17 @@ namespace Vectron.PlacementDriver.Simulator.Cluster;
 /// <param name="timeline">The clock.</param>
 /// <param name="network">The network to the driver.</param>
 /// <param name="collections">The collections that exist.</param>
-/// <param name="reach">Returns the worker that listens at an address, or null.</param>
+/// <param name="findWorker">Returns the worker that listens at an address, or null.</param>
 /// <param name="random">Chooses collections and keys.</param>
 internal sealed class SimulatedGateway(
-    Timeline timeline, Network network, IReadOnlyList<string> collections, Func<string, SimulatedWorker?> reach, Random random)
+    Timeline timeline, Network network, IReadOnlyList<string> collections, Func<string, SimulatedWorker?> findWorker, Random random)
 {
     private const int MaxRereads = 30;
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     private readonly CachedRoutes routes = new(timeline, network);
-    private readonly GatewaySearch search = new(reach);
+    private readonly GatewaySearch search = new(findWorker);
     private readonly WrittenVectors written = new(random);
 
     /// <summary>The outcomes of writes and reads.</summary>
@@ -53,12 +53,12 @@ internal sealed class SimulatedGateway(
             // After each write, read an earlier vector. Its shard may have moved or split in the meantime.
             var collection = collections[random.Next(collections.Count)];
             var key = (ulong)random.NextInt64(long.MinValue, long.MaxValue);
-            Ask(collection, key, isWrite: true, outcome =>
+            SendRequest(collection, key, isWrite: true, outcome =>
             {
-                Note(collection, key, outcome);
+                RecordWrite(collection, key, outcome);
                 if (written.Any(collection) is { } other)
                 {
-                    Ask(collection, other, isWrite: false, _ => { });
+                    SendRequest(collection, other, isWrite: false, _ => { });
                 }
 
                 Search(collection, SplitMix.Of(key));
@@ -93,7 +93,7 @@ internal sealed class SimulatedGateway(
             }
 
             var keys = written.All(names[next]);
-            var outcomes = keys.Select(key => Try(status, key, isWrite: false)).Where(outcome => outcome != RequestOutcome.Served).ToArray();
+            var outcomes = keys.Select(key => CallWorker(status, key, isWrite: false)).Where(outcome => outcome != RequestOutcome.Served).ToArray();
             if (rereads > 0 && outcomes.Contains(RequestOutcome.StaleEpoch))
             {
                 timeline.After(Pause, () => ReadAll([.. collections], 0, (0, 0), rereads - 1, done));
@@ -110,7 +110,7 @@ internal sealed class SimulatedGateway(
         {
             var width = shard.KeyRangeEnd - shard.KeyRangeStart;
             var keys = Enumerable.Range(0, vectors).Select(_ => shard.KeyRangeStart + (ulong)(random.NextDouble() * width / 2)).ToArray();
-            if (Array.TrueForAll(keys, key => Note(collection, key, Try(status!, key, isWrite: true))))
+            if (Array.TrueForAll(keys, key => RecordWrite(collection, key, CallWorker(status!, key, isWrite: true))))
             {
                 filled.Add(shard.ShardId);
             }
@@ -126,7 +126,7 @@ internal sealed class SimulatedGateway(
         }
     });
 
-    private bool Note(string collection, ulong key, RequestOutcome? outcome)
+    private bool RecordWrite(string collection, ulong key, RequestOutcome? outcome)
     {
         if (outcome == RequestOutcome.Served && collections.Contains(collection))
         {
@@ -136,24 +136,24 @@ internal sealed class SimulatedGateway(
         return outcome == RequestOutcome.Served;
     }
 
-    private void Ask(string collection, ulong key, bool isWrite, Action<RequestOutcome?> answered) =>
-        routes.Use(collection, status => Try(status, key, isWrite), outcome =>
+    private void SendRequest(string collection, ulong key, bool isWrite, Action<RequestOutcome?> answered) =>
+        routes.Use(collection, status => CallWorker(status, key, isWrite), outcome =>
         {
             Requests.Count(outcome, timeline.Elapsed);
             answered(outcome);
         });
 
-    private void Search(string collection, ulong query) => routes.Use(collection, status => search.OfAllShards(status, query), all =>
+    private void Search(string collection, ulong query) => routes.Use(collection, status => search.SearchAllShards(status, query), fanOutOutcome =>
     {
-        FanOuts.Count(all, timeline.Elapsed);
-        routes.Use(collection, status => search.OfOneShard(status, query), one => Searches.Count(one, timeline.Elapsed));
+        FanOuts.Count(fanOutOutcome, timeline.Elapsed);
+        routes.Use(collection, status => search.SearchOneShard(status, query), singleShardOutcome => Searches.Count(singleShardOutcome, timeline.Elapsed));
     });
 
     // Writes and reads go to the leader, or to the first replica if no leader is known.
-    private RequestOutcome? Try(GetCollectionStatusResponse status, ulong key, bool isWrite)
+    private RequestOutcome? CallWorker(GetCollectionStatusResponse status, ulong key, bool isWrite)
     {
         var shard = CachedRoutes.ShardOf(status, key);
         var address = shard.LeaderGrpcAddress.Length > 0 ? shard.LeaderGrpcAddress : shard.ReplicaGrpcAddresses.FirstOrDefault("");
-        return reach(address)?.Serve(shard.ShardId, shard.ShardEpoch, key, isWrite);
+        return findWorker(address)?.Serve(shard.ShardId, shard.ShardEpoch, key, isWrite);
     }
 }

@@ -8,7 +8,7 @@ internal sealed class Timeline : TimeProvider
 {
     private readonly PriorityQueue<Action, (TimeSpan At, long Number)> events = new();
     private readonly DateTimeOffset start;
-    private long scheduled;
+    private long scheduledCount;
 
     /// <summary>Creates a timeline that starts at the given wall-clock time.</summary>
     public Timeline(DateTimeOffset start) => this.start = start;
@@ -30,7 +30,7 @@ internal sealed class Timeline : TimeProvider
 
     /// <summary>Schedules an event. Events due at the same time run in the order in which they were scheduled.</summary>
     public void After(TimeSpan delay, Action what) => events.Enqueue(
-        what, (Elapsed + (delay > TimeSpan.Zero ? delay : TimeSpan.Zero), scheduled++));
+        what, (Elapsed + (delay > TimeSpan.Zero ? delay : TimeSpan.Zero), scheduledCount++));
 
     /// <summary>Advances the clock to the next event and runs it.</summary>
     /// <returns>False if no event is left.</returns>

@@ -55,7 +55,7 @@ internal sealed class WorkerProcess(
         IsUp = true;
         Beats = 0;
         generation++;
-        Later(delay, () => Register(timeline.Elapsed));
+        Schedule(delay, () => Register(timeline.Elapsed));
     }
 
     /// <summary>Kills the process; its disk is kept.</summary>
@@ -70,10 +70,10 @@ internal sealed class WorkerProcess(
 
     private void Register(TimeSpan started)
     {
-        var startedIn = generation;
+        var startGeneration = generation;
         network.Send(Source, worker.Registration(timeline.GetUtcNow()), () => IsCutOff, answer =>
         {
-            if (startedIn != generation)
+            if (startGeneration != generation)
             {
                 return;
             }
@@ -81,29 +81,29 @@ internal sealed class WorkerProcess(
             if (answer.Response is RegisterWorkerResponse response && worker.Registered(response))
             {
                 Id = worker.Id;
-                SendBeat();
+                SendHeartbeat();
                 return;
             }
 
             reportProblems(this);
             if (timeline.Elapsed + RegisterPause - started < RegistrationTimeout)
             {
-                Later(RegisterPause, () => Register(started));
+                Schedule(RegisterPause, () => Register(started));
             }
             else
             {
-                Later(SupervisorPause, () => Register(timeline.Elapsed));
+                Schedule(SupervisorPause, () => Register(timeline.Elapsed));
             }
         });
     }
 
-    private void SendBeat()
+    private void SendHeartbeat()
     {
-        var startedIn = generation;
-        var sent = timeline.Elapsed;
-        network.Send(Source, worker.NextBeat(timeline.GetUtcNow()), () => IsCutOff, answer =>
+        var startGeneration = generation;
+        var sentAt = timeline.Elapsed;
+        network.Send(Source, worker.NextHeartbeat(timeline.GetUtcNow()), () => IsCutOff, answer =>
         {
-            if (startedIn != generation)
+            if (startGeneration != generation)
             {
                 return;
             }
@@ -114,32 +114,32 @@ internal sealed class WorkerProcess(
                 worker.Obey(response);
             }
 
-            Work(sent);
+            Work(sentAt);
         });
     }
 
-    private void Work(TimeSpan sent)
+    private void Work(TimeSpan sentAt)
     {
         var wait = worker.Work(timeline.GetUtcNow());
         reportProblems(this);
-        if (wait is { } busy)
+        if (wait is { } busyTime)
         {
-            Later(busy, () => Work(sent));
+            Schedule(busyTime, () => Work(sentAt));
         }
         else
         {
-            Later(sent + worker.Profile.Beat - timeline.Elapsed, SendBeat);
+            Schedule(sentAt + worker.Profile.Beat - timeline.Elapsed, SendHeartbeat);
         }
     }
 
-    private void Later(TimeSpan delay, Action what)
+    private void Schedule(TimeSpan delay, Action action)
     {
-        var startedIn = generation;
+        var startGeneration = generation;
         timeline.After(delay, () =>
         {
-            if (startedIn == generation)
+            if (startGeneration == generation)
             {
-                what();
+                action();
             }
         });
     }

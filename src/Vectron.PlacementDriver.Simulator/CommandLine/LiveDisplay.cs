@@ -16,15 +16,15 @@ internal static class LiveDisplay
     {
         if (!Terminal.ShowsProgress)
         {
-            var line = () => Console.Error.WriteLine(string.Join(", ", Facts(run, options)));
-            return FollowAsync(run, LinePause, line, cancellationToken);
+            var line = () => Console.Error.WriteLine(string.Join(", ", StatusLines(run, options)));
+            return RunWithProgressAsync(run, LinePause, line, cancellationToken);
         }
 
-        return Terminal.Errors.Live(TableOf(run, options)).StartAsync(context => FollowAsync(
+        return Terminal.Errors.Live(TableOf(run, options)).StartAsync(context => RunWithProgressAsync(
             run, TablePause, () => context.UpdateTarget(TableOf(run, options)), cancellationToken));
     }
 
-    private static async Task<SimulationReport> FollowAsync(
+    private static async Task<SimulationReport> RunWithProgressAsync(
         SimulationRun run, TimeSpan pause, Action show, CancellationToken cancellationToken)
     {
         var result = run.RunAsync(cancellationToken);
@@ -41,21 +41,21 @@ internal static class LiveDisplay
     {
         var table = new Table().AddColumns("simulation", "");
         table.HideHeaders();
-        foreach (var fact in Facts(run, options))
+        foreach (var statusLine in StatusLines(run, options))
         {
-            var split = fact.IndexOf(' ', StringComparison.Ordinal);
-            table.AddRow(Markup.Escape(fact[..split]), Markup.Escape(fact[(split + 1)..]));
+            var split = statusLine.IndexOf(' ', StringComparison.Ordinal);
+            table.AddRow(Markup.Escape(statusLine[..split]), Markup.Escape(statusLine[(split + 1)..]));
         }
 
         return table;
     }
 
-    private static string[] Facts(SimulationRun run, SimulationOptions options) =>
+    private static string[] StatusLines(SimulationRun run, SimulationOptions options) =>
     [
         $"time {run.Elapsed.TotalSeconds:0} of {options.Duration.TotalSeconds:0} s",
         $"workers {run.Counters.Registered} of {options.Workers}",
         $"collections {run.Counters.Collections} of {options.Collections}",
-        $"shards {run.Counters.ShardsLed} with a leader, {options.Collections * options.ShardsExpected} expected",
+        $"shards {run.Counters.ShardsWithLeader} with a leader, {options.Collections * options.ShardsExpected} expected",
         $"heartbeats {run.Counters.Beats}",
         $"lookups {run.Counters.Lookups}",
         $"wrong {run.Counters.Wrong}",

@@ -85,7 +85,7 @@ internal sealed class ReplayCommand
             UnimplementedAllowed = SharedOptions.Split(parsed.GetValue(allowUnimplemented)),
             Lookups = parsed.GetValue(lookups),
         };
-        if (Problem(options) is { } problem)
+        if (FindProblem(options) is { } problem)
         {
             return SharedOptions.Refuse(problem);
         }
@@ -98,9 +98,9 @@ internal sealed class ReplayCommand
             ReplaySummary.Print(report, parsed.GetValue(output) == SharedOptions.JsonOutput);
             return report.Breaches.IsEmpty ? SimulatorExitCode.Passed : SimulatorExitCode.Failed;
         }
-        catch (Exception wrong) when (wrong is TraceFormatException or UsedDriverException)
+        catch (Exception failure) when (failure is TraceFormatException or UsedDriverException)
         {
-            return SharedOptions.Refuse(wrong.Message);
+            return SharedOptions.Refuse(failure.Message);
         }
     }
 
@@ -111,7 +111,7 @@ internal sealed class ReplayCommand
         _ => ReplayRoute.First,
     };
 
-    private static string? Problem(ReplayOptions options) =>
+    private static string? FindProblem(ReplayOptions options) =>
         SharedOptions.ProblemOf(options.Addresses)
         ?? options.UnimplementedAllowed.Where(name => PlacementMethod.Find(name) is null)
             .Select(name => $"--allow-unimplemented has '{name}', which is not an RPC").FirstOrDefault();

@@ -66,13 +66,13 @@ internal sealed class ServeCommand
         {
             // Require an empty driver. Otherwise the collection could be placed on workers that this run does not
             // simulate.
-            if (await CountWorkersAsync(addresses, cancellationToken) is > 0 and var known)
+            if (await CountWorkersAsync(addresses, cancellationToken) is > 0 and var workerCount)
             {
-                return Refuse($"the driver already has {known} worker(s); serve needs an empty driver");
+                return Refuse($"the driver already has {workerCount} worker(s); serve needs an empty driver");
             }
 
-            await using var live = new LiveWorkers(addresses) { Beat = TimeSpan.FromSeconds(1) };
-            await FillAsync(live, parsed, cancellationToken);
+            await using var liveWorkers = new LiveWorkers(addresses) { Beat = TimeSpan.FromSeconds(1) };
+            await FillAsync(liveWorkers, parsed, cancellationToken);
             await Task.Delay(Durations.Parse(parsed.GetValue(duration))!.Value, cancellationToken);
         }
         catch (Exception failure) when (failure is PlacementDriverException or InvalidOperationException)
@@ -88,20 +88,20 @@ internal sealed class ServeCommand
         return SimulatorExitCode.Passed;
     }
 
-    private async Task FillAsync(LiveWorkers live, ParseResult parsed, CancellationToken cancellationToken)
+    private async Task FillAsync(LiveWorkers liveWorkers, ParseResult parsed, CancellationToken cancellationToken)
     {
         var count = parsed.GetValue(vectors);
-        var last = (await live.AddAsync(parsed.GetValue(workers), Kinds[parsed.GetValue(kind)!], cancellationToken))[^1];
-        var data = await live.CreateCollectionAsync(parsed.GetValue(collection)!, parsed.GetValue(dimension), cancellationToken: cancellationToken);
+        var last = (await liveWorkers.AddAsync(parsed.GetValue(workers), Kinds[parsed.GetValue(kind)!], cancellationToken))[^1];
+        var data = await liveWorkers.CreateCollectionAsync(parsed.GetValue(collection)!, parsed.GetValue(dimension), cancellationToken: cancellationToken);
         data.Write(count / 2);
-        await live.BeatAsync(cancellationToken);
+        await liveWorkers.BeatAsync(cancellationToken);
         if (parsed.GetValue(outage))
         {
             await last.StopAsync();
         }
 
         data.Write(count - (count / 2));
-        await live.BeatAsync(cancellationToken);
+        await liveWorkers.BeatAsync(cancellationToken);
         if (!last.IsRunning)
         {
             await last.StartAsync(cancellationToken);
@@ -109,11 +109,11 @@ internal sealed class ServeCommand
 
         for (var i = 0; i < parsed.GetValue(searchOnly); i++)
         {
-            await live.AddSearchOnlyAsync(cancellationToken);
+            await liveWorkers.AddSearchOnlyAsync(cancellationToken);
         }
 
         var output = parsed.InvocationConfiguration.Output;
-        foreach (var worker in live.All)
+        foreach (var worker in liveWorkers.All)
         {
             await output.WriteLineAsync($"worker {worker.Id} at {worker.Address} holds {worker.IdsOf(data.Name).Length} vectors");
         }

@@ -61,10 +61,10 @@ internal static class SharedOptions
             PlacementDriverClientOptions.Validate(new PlacementDriverClientOptions { Addresses = addresses });
             return null;
         }
-        catch (ArgumentException wrong)
+        catch (ArgumentException failure)
         {
             // Remove the parameter's name, which means nothing to the user.
-            return wrong.Message.Replace($" (Parameter '{wrong.ParamName}')", "", StringComparison.Ordinal);
+            return failure.Message.Replace($" (Parameter '{failure.ParamName}')", "", StringComparison.Ordinal);
         }
     }
 

@@ -31,9 +31,9 @@ internal sealed class SimulateCommand
         Number("--lookups-per-second", "Total lookup rate of all gateways", 50, 0, 100_000);
 
     private readonly Option<string> duration = Time("--duration", "How long to run", "60s");
-    private readonly Option<string> beat = Time("--beat", "Time between a worker's heartbeats", "5s");
-    private readonly Option<string?> kill = Moment("--kill-worker-at", "When to kill one worker permanently");
-    private readonly Option<string?> restart = Moment("--restart-workers-at", "When to restart all workers");
+    private readonly Option<string> heartbeatInterval = Time("--beat", "Time between a worker's heartbeats", "5s");
+    private readonly Option<string?> kill = TimeOption("--kill-worker-at", "When to kill one worker permanently");
+    private readonly Option<string?> restart = TimeOption("--restart-workers-at", "When to restart all workers");
 
     private readonly Option<string?> scenario = new("--scenario")
     {
@@ -45,14 +45,14 @@ internal sealed class SimulateCommand
     {
         var command = new Command("simulate", "Run simulated workers and gateways against a driver and check every answer")
         {
-            address, workers, collections, shards, dimension, duration, seed, beat, gateways, lookups, kill, restart,
+            address, workers, collections, shards, dimension, duration, seed, heartbeatInterval, gateways, lookups, kill, restart,
             scenario, output,
         };
         command.SetAction(RunAsync);
         return command;
     }
 
-    private static Option<string?> Moment(string name, string description)
+    private static Option<string?> TimeOption(string name, string description)
     {
         var option = new Option<string?>(name) { Description = description };
         option.Validators.Add(result => Durations.Check(name, result));
@@ -77,7 +77,7 @@ internal sealed class SimulateCommand
             Gateways = parsed.GetValue(gateways),
             LookupsPerSecond = parsed.GetValue(lookups),
             Duration = Durations.Parse(parsed.GetValue(duration))!.Value,
-            Beat = Durations.Parse(parsed.GetValue(beat))!.Value,
+            Beat = Durations.Parse(parsed.GetValue(heartbeatInterval))!.Value,
             KillWorkerAt = Durations.Parse(parsed.GetValue(kill)),
             RestartWorkersAt = Durations.Parse(parsed.GetValue(restart)),
         };
@@ -120,9 +120,9 @@ internal sealed class SimulateCommand
             ScenarioSummary.Print(report, parsed.GetValue(output) == JsonOutput);
             return report.Missed.IsEmpty ? SimulatorExitCode.Passed : SimulatorExitCode.Failed;
         }
-        catch (Exception wrong) when (wrong is ScenarioFormatException or UsedDriverException)
+        catch (Exception failure) when (failure is ScenarioFormatException or UsedDriverException)
         {
-            return Refuse(wrong.Message);
+            return Refuse(failure.Message);
         }
     }
 }

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Simulator.Contract;
 internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
 {
     // Limits memory use in a long run against a badly broken driver.
-    private const int MaxKept = 10_000;
+    private const int MaxStoredBreaches = 10_000;
 
     private readonly Lock gate = new();
     private readonly List<ContractBreach> breaches = [];
@@ -34,18 +34,18 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
     /// <summary>Checks an answer, then adds its information to the observed cluster.</summary>
     public void Examine(Exchange exchange)
     {
-        var read = exchange with { Assignments = Assignments(exchange.Response) };
+        var parsed = exchange with { Assignments = Assignments(exchange.Response) };
         lock (gate)
         {
             foreach (var check in checks)
             {
-                foreach (var detail in check.Examine(read, Cluster))
+                foreach (var detail in check.Examine(parsed, Cluster))
                 {
-                    Keep(new ContractBreach(check.Name, check.Sentence, detail, exchange.Where));
+                    AddBreach(new ContractBreach(check.Name, check.Sentence, detail, exchange.Where));
                 }
             }
 
-            Cluster.Learn(read);
+            Cluster.Learn(parsed);
         }
     }
 
@@ -99,11 +99,11 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
     }
 
     /// <summary>See <see cref="ObservedCluster.CollectionsToVerify"/>.</summary>
-    public ImmutableSortedSet<string> CollectionsToVerify(HeartbeatRequest beat, HeartbeatResponse answer)
+    public ImmutableSortedSet<string> CollectionsToVerify(HeartbeatRequest heartbeat, HeartbeatResponse answer)
     {
         lock (gate)
         {
-            return Assignments(answer) is { } list ? Cluster.CollectionsToVerify(beat, list) : [];
+            return Assignments(answer) is { } list ? Cluster.CollectionsToVerify(heartbeat, list) : [];
         }
     }
 
@@ -122,9 +122,9 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
     /// </summary>
     /// <param name="version">The collection's <see cref="VersionOf"/> before the driver was asked.</param>
     /// <param name="status">What the driver answered.</param>
-    /// <param name="then">Called under the lock with the shards that are now known to be deleted.</param>
+    /// <param name="onRetired">Called under the lock with the shards that are now known to be deleted.</param>
     /// <returns>Whether it was recorded.</returns>
-    public bool Found(int version, GetCollectionStatusResponse status, Action<ImmutableArray<ulong>> then)
+    public bool Found(int version, GetCollectionStatusResponse status, Action<ImmutableArray<ulong>> onRetired)
     {
         lock (gate)
         {
@@ -133,7 +133,7 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
                 return false;
             }
 
-            then(Cluster.Found(status));
+            onRetired(Cluster.Found(status));
             return true;
         }
     }
@@ -145,9 +145,9 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
     /// <param name="version">The collection's <see cref="VersionOf"/> before the driver was asked.</param>
     /// <param name="collection">Its name.</param>
     /// <param name="seen">A heartbeat response that arrived before the driver was asked; null for none.</param>
-    /// <param name="then">Called under the lock with the shards that are now known to be deleted.</param>
+    /// <param name="onRetired">Called under the lock with the shards that are now known to be deleted.</param>
     /// <returns>Whether it was recorded.</returns>
-    public bool Gone(int version, string collection, HeartbeatResponse? seen, Action<ImmutableArray<ulong>> then)
+    public bool Gone(int version, string collection, HeartbeatResponse? seen, Action<ImmutableArray<ulong>> onRetired)
     {
         lock (gate)
         {
@@ -157,7 +157,7 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
             }
 
             var listed = (Assignments(seen)?.Items ?? []).Where(item => item.Collection == collection).Select(item => item.ShardId);
-            then(Cluster.Gone(collection, listed));
+            onRetired(Cluster.Gone(collection, listed));
             return true;
         }
     }
@@ -167,19 +167,19 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
     {
         lock (gate)
         {
-            Keep(breach);
+            AddBreach(breach);
         }
     }
 
-    private void Keep(ContractBreach breach)
+    private void AddBreach(ContractBreach breach)
     {
         Count++;
-        if (breaches.Count < MaxKept)
+        if (breaches.Count < MaxStoredBreaches)
         {
             breaches.Add(breach);
         }
     }
 
     private static ReceivedAssignments? Assignments(IMessage? response) =>
-        response is HeartbeatResponse { Ok: true } beat ? ReceivedAssignmentsReader.Read(beat.Message) : null;
+        response is HeartbeatResponse { Ok: true } heartbeat ? ReceivedAssignmentsReader.Read(heartbeat.Message) : null;
 }

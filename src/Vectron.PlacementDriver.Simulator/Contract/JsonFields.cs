@@ -28,7 +28,7 @@ internal readonly struct JsonFields(JsonElement element, string path, ImmutableA
             return value.Value.GetBoolean();
         }
 
-        Note(name, value, "a boolean");
+        AddProblem(name, value, "a boolean");
         return false;
     }
 
@@ -42,7 +42,7 @@ internal readonly struct JsonFields(JsonElement element, string path, ImmutableA
 
         if (value?.ValueKind != JsonValueKind.Array)
         {
-            Note(name, value, "an array of numbers");
+            AddProblem(name, value, "an array of numbers");
             return null;
         }
 
@@ -88,7 +88,7 @@ internal readonly struct JsonFields(JsonElement element, string path, ImmutableA
             return value;
         }
 
-        Note(name, value, $"a JSON {kind}");
+        AddProblem(name, value, $"a JSON {kind}");
         return null;
     }
 
@@ -106,8 +106,8 @@ internal readonly struct JsonFields(JsonElement element, string path, ImmutableA
         return 0;
     }
 
-    private void Note(string name, JsonElement? value, string wanted) =>
-        problems.Add(value is { } wrong
-            ? $"{path}.{name} is {wrong.GetRawText()}, not {wanted}"
+    private void AddProblem(string name, JsonElement? value, string expected) =>
+        problems.Add(value is { } actual
+            ? $"{path}.{name} is {actual.GetRawText()}, not {expected}"
             : $"{path}.{name} is missing");
 }

@@ -25,7 +25,7 @@ internal sealed partial class ObservedCluster
     /// Returns the collections whose shards unexpectedly appear in an assignment list or disappear from it. Ask the
     /// driver about these collections before checking the list.
     /// </summary>
-    public ImmutableSortedSet<string> CollectionsToVerify(HeartbeatRequest beat, ReceivedAssignments list)
+    public ImmutableSortedSet<string> CollectionsToVerify(HeartbeatRequest heartbeat, ReceivedAssignments list)
     {
         if (list.Items.IsEmpty)
         {
@@ -33,7 +33,7 @@ internal sealed partial class ObservedCluster
         }
 
         var unknown = list.Items.Where(item => !Retired.ContainsKey(item.ShardId) && !IsKnown(item)).Select(item => item.Collection);
-        if (Sender(beat) is not { } sender)
+        if (Sender(heartbeat) is not { } sender)
         {
             return [.. unknown];
         }
@@ -54,8 +54,8 @@ internal sealed partial class ObservedCluster
     {
         versions[status.Name] = VersionOf(status.Name) + 1;
         var known = Collections.GetValueOrDefault(status.Name);
-        var now = status.Shards.Select(shard => (ulong)shard.ShardId).ToHashSet();
-        ImmutableArray<ulong> replaced = [.. known?.ShardIds.Where(id => !now.Contains(id) && !Reshaped.Contains(id) && !Retired.ContainsKey(id)) ?? []];
+        var currentShards = status.Shards.Select(shard => (ulong)shard.ShardId).ToHashSet();
+        ImmutableArray<ulong> replaced = [.. known?.ShardIds.Where(id => !currentShards.Contains(id) && !Reshaped.Contains(id) && !Retired.ContainsKey(id)) ?? []];
         if (known is null or { Deleted: true } || known.Dimension != status.Dimension || known.Distance != status.Distance)
         {
             Collections[status.Name] = known = new ObservedCollection(status.Name, status.Dimension, status.Distance);
@@ -64,7 +64,7 @@ internal sealed partial class ObservedCluster
         known.Uncertain = false;
         known.ShardsComplete = true;
         known.ShardIds.ExceptWith(replaced);
-        known.ShardIds.UnionWith(now);
+        known.ShardIds.UnionWith(currentShards);
         Retire(replaced);
         return replaced;
     }

@@ -33,8 +33,8 @@ internal sealed partial class ObservedCluster
         ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out id) && id > 0 && text[0] != '0';
 
     /// <summary>The worker that sent a heartbeat, if it is registered.</summary>
-    public ObservedWorker? Sender(HeartbeatRequest beat) =>
-        TryParseId(beat.WorkerId, out var id) ? Workers.GetValueOrDefault(id) : null;
+    public ObservedWorker? Sender(HeartbeatRequest heartbeat) =>
+        TryParseId(heartbeat.WorkerId, out var id) ? Workers.GetValueOrDefault(id) : null;
 
     /// <summary>Returns a collection if it certainly exists.</summary>
     public ObservedCollection? Existing(string name) =>
@@ -81,7 +81,7 @@ internal sealed partial class ObservedCluster
                 LearnDeletion(request, exchange);
                 break;
             case HeartbeatRequest request when exchange.Response is HeartbeatResponse:
-                LearnBeat(request, exchange);
+                LearnHeartbeat(request, exchange);
                 break;
             case GetCollectionStatusRequest when exchange.Response is GetCollectionStatusResponse response:
                 LearnStatus(response);
@@ -91,7 +91,7 @@ internal sealed partial class ObservedCluster
         }
     }
 
-    private static bool Unanswered(Exchange exchange) => exchange.Status is StatusCode.Unavailable
+    private static bool IsUnanswered(Exchange exchange) => exchange.Status is StatusCode.Unavailable
         or StatusCode.Internal or StatusCode.DeadlineExceeded or StatusCode.Cancelled or StatusCode.Unknown;
 
     private void LearnWorker(RegisterWorkerRequest request, RegisterWorkerResponse response)
@@ -115,7 +115,7 @@ internal sealed partial class ObservedCluster
     {
         var exists = exchange.Status == StatusCode.OK
             || (exchange.Status == StatusCode.AlreadyExists && exchange.MayRepeat);
-        if ((exists || Unanswered(exchange)) && Existing(request.Name) is null)
+        if ((exists || IsUnanswered(exchange)) && Existing(request.Name) is null)
         {
             Collections[request.Name] = new ObservedCollection(request.Name, request.Dimension, request.Distance)
             {
@@ -138,17 +138,17 @@ internal sealed partial class ObservedCluster
         }
 
         collection.Deleted |= gone;
-        collection.Uncertain = !gone && (collection.Uncertain || Unanswered(exchange));
+        collection.Uncertain = !gone && (collection.Uncertain || IsUnanswered(exchange));
     }
 
-    private void LearnBeat(HeartbeatRequest request, Exchange exchange)
+    private void LearnHeartbeat(HeartbeatRequest request, Exchange exchange)
     {
         if (Sender(request) is not { } worker)
         {
             return;
         }
 
-        worker.LastBeat = exchange.At;
+        worker.LastHeartbeatAt = exchange.At;
         worker.Foreign |= worker.ReportsUnassigned(request)
             || request.ShardProgress.Any(
                 progress => Shards.TryGetValue(progress.ShardId, out var shard) && progress.ShardEpoch > shard.Epoch);

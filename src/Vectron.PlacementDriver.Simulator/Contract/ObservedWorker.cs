@@ -27,7 +27,7 @@ internal sealed class ObservedWorker(ulong id, string grpcAddress, string raftAd
     public bool SearchOnly { get; } = searchOnly;
 
     /// <summary>When its last heartbeat was acknowledged; null before the first.</summary>
-    public TimeSpan? LastBeat { get; set; }
+    public TimeSpan? LastHeartbeatAt { get; set; }
 
     /// <summary>Every shard that has ever been in the worker's assignment list.</summary>
     public HashSet<ulong> EverAssigned { get; } = [];
@@ -45,6 +45,6 @@ internal sealed class ObservedWorker(ulong id, string grpcAddress, string raftAd
     /// Whether a heartbeat reports a running shard that was never assigned to the worker. A basic worker sends no
     /// running shards, so its leader reports are used instead.
     /// </summary>
-    public bool ReportsUnassigned(HeartbeatRequest beat) =>
-        !EverAssigned.IsSupersetOf(beat.RunningShards.Count > 0 ? beat.RunningShards : beat.ShardLeaderInfo.Select(view => view.ShardId));
+    public bool ReportsUnassigned(HeartbeatRequest heartbeat) =>
+        !EverAssigned.IsSupersetOf(heartbeat.RunningShards.Count > 0 ? heartbeat.RunningShards : heartbeat.ShardLeaderInfo.Select(view => view.ShardId));
 }

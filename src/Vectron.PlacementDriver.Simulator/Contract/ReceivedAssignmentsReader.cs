@@ -8,11 +8,11 @@ namespace Vectron.PlacementDriver.Simulator.Contract;
 internal static class ReceivedAssignmentsReader
 {
     // A driver in this process returns the same string many times, to several readers. Parse it only once.
-    private static readonly ConditionalWeakTable<string, ReceivedAssignments> Known = [];
+    private static readonly ConditionalWeakTable<string, ReceivedAssignments> Cache = [];
 
     /// <summary>Reads a message; an empty one is an empty list.</summary>
     public static ReceivedAssignments Read(string message) =>
-        message.Length == 0 ? ReceivedAssignments.Empty : Known.GetValue(message, Parse);
+        message.Length == 0 ? ReceivedAssignments.Empty : Cache.GetValue(message, Parse);
 
     private static ReceivedAssignments Parse(string message)
     {
@@ -21,9 +21,9 @@ internal static class ReceivedAssignmentsReader
             using var document = JsonDocument.Parse(message);
             return Read(document.RootElement);
         }
-        catch (JsonException broken)
+        catch (JsonException failure)
         {
-            return new ReceivedAssignments([], [$"message is not JSON: {broken.Message}"]);
+            return new ReceivedAssignments([], [$"message is not JSON: {failure.Message}"]);
         }
     }
 

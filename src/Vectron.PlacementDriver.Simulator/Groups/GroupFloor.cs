@@ -21,14 +21,14 @@ internal sealed class GroupFloor
     public void Changed(DateTimeOffset now) => lastChange = now;
 
     /// <summary>Lowers the floor after a replica was lost, whatever the reason.</summary>
-    public void Fault(int whole) => Whole = Math.Min(Whole, whole);
+    public void Fault(int completeReplicas) => Whole = Math.Min(Whole, completeReplicas);
 
     /// <summary>Raises the floor if the members have not changed for long enough.</summary>
     /// <returns>When to call this again.</returns>
-    public DateTimeOffset Settle(int members, int whole, DateTimeOffset now)
+    public DateTimeOffset Settle(int members, int completeReplicas, DateTimeOffset now)
     {
-        var odd = members - (1 - (members % 2));
-        if (Math.Min(whole, odd) <= Whole)
+        var oddMemberCount = members - (1 - (members % 2));
+        if (Math.Min(completeReplicas, oddMemberCount) <= Whole)
         {
             return DateTimeOffset.MaxValue;
         }
@@ -38,7 +38,7 @@ internal sealed class GroupFloor
             return lastChange + QuietPeriod;
         }
 
-        Whole = Math.Min(whole, odd);
+        Whole = Math.Min(completeReplicas, oddMemberCount);
         return DateTimeOffset.MaxValue;
     }
 }

@@ -30,7 +30,7 @@ internal sealed class GroupReplica
     public bool SendsVectors { get; set; } = true;
 
     /// <summary>Whether the replica is following the log, applying entries as they are committed.</summary>
-    public bool InStep { get; set; }
+    public bool IsInSync { get; set; }
 
     /// <summary>The number of log entries that the replica had applied when it last stopped.</summary>
     public int Applied { get; set; }

@@ -9,7 +9,7 @@ internal sealed partial class ShardGroup
 {
     // The worker's dragonboat settings SnapshotEntries and CompactionOverhead.
     private const int SnapshotEvery = 100;
-    private const int KeptBeforeSnapshot = 50;
+    private const int CompactionOverhead = 50;
 
     private readonly List<VectorWrite> log = [];
 
@@ -67,7 +67,7 @@ internal sealed partial class ShardGroup
     public bool TryWrite(ulong id, ulong key) => CanServe(id) && TryWrite(new VectorWrite(key));
 
     /// <summary>Sets whether the snapshots that a replica sends contain vectors.</summary>
-    public void SendsVectors(ulong id, bool does) => ReplicaOf(id).SendsVectors = does;
+    public void SendsVectors(ulong id, bool sendsVectors) => ReplicaOf(id).SendsVectors = sendsVectors;
 
     /// <summary>
     /// Makes the leader's state machine hang, or resumes it. A hung leader stays leader but does no work.
@@ -96,7 +96,7 @@ internal sealed partial class ShardGroup
     public ulong IndexOnDisk(ulong id) => (ulong)AppliedBy(replicas.GetValueOrDefault(id));
 
     private bool IsCaughtUpWithoutGaps(ulong id) =>
-        replicas.GetValueOrDefault(id) is { Complete: true, InStep: true, Gaps.IsEmpty: true };
+        replicas.GetValueOrDefault(id) is { Complete: true, IsInSync: true, Gaps.IsEmpty: true };
 
     /// <summary>Whether a replica can serve writes and linearizable reads.</summary>
     public bool CanServe(ulong id) => CanCommit && Members.ContainsKey(id) && IsLive(id) && !IsHanging(id);
@@ -119,7 +119,7 @@ internal sealed partial class ShardGroup
             // The elected leader has the most entries, so no other member can supply the leader's missing entries.
             Skip(replica, log.Count);
         }
-        else if (replica.Applied < Math.Max(leader.LogStart, snapshot - KeptBeforeSnapshot))
+        else if (replica.Applied < Math.Max(leader.LogStart, snapshot - CompactionOverhead))
         {
             if (leader.SendsVectors)
             {
@@ -133,7 +133,7 @@ internal sealed partial class ShardGroup
             replica.LogStart = snapshot;
         }
 
-        replica.InStep = true;
+        replica.IsInSync = true;
     }
 
     private static void Skip(GroupReplica replica, int to)
@@ -150,5 +150,5 @@ internal sealed partial class ShardGroup
         return [.. replica?.Gaps ?? [], new LogGap(AppliedBy(replica), log.Count)];
     }
 
-    private int AppliedBy(GroupReplica? replica) => replica is null ? 0 : replica.InStep ? log.Count : replica.Applied;
+    private int AppliedBy(GroupReplica? replica) => replica is null ? 0 : replica.IsInSync ? log.Count : replica.Applied;
 }

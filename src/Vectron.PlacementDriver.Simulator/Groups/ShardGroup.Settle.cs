@@ -42,8 +42,8 @@ internal sealed partial class ShardGroup
 
         var candidates = hasQuorum ? memberIds.Where(IsLive).ToArray() : [];
         // Only the candidates with the longest log can win an election.
-        var most = candidates.Select(id => AppliedBy(replicas[id])).DefaultIfEmpty().Max();
-        candidates = [.. candidates.Where(id => AppliedBy(replicas[id]) == most)];
+        var longestLog = candidates.Select(id => AppliedBy(replicas[id])).DefaultIfEmpty().Max();
+        candidates = [.. candidates.Where(id => AppliedBy(replicas[id]) == longestLog)];
         if (candidates.Length == 0)
         {
             electionEnds = null;
@@ -51,12 +51,12 @@ internal sealed partial class ShardGroup
             return;
         }
 
-        var chance = SplitMix.Of(seed ^ (shardId << 20) ^ (term + 1));
-        electionEnds ??= now + (timings.Election * (1 + ((chance >> 40) / (double)(1 << 24))));
+        var randomBits = SplitMix.Of(seed ^ (shardId << 20) ^ (term + 1));
+        electionEnds ??= now + (timings.Election * (1 + ((randomBits >> 40) / (double)(1 << 24))));
         if (now >= electionEnds)
         {
             electionEnds = null;
-            Lead(candidates[chance % (ulong)candidates.Length], now);
+            Lead(candidates[randomBits % (ulong)candidates.Length], now);
         }
         else
         {
@@ -80,7 +80,7 @@ internal sealed partial class ShardGroup
                 ScheduleAt(replica.Complete ? DateTimeOffset.MaxValue : replica.CompleteAt.Value);
             }
 
-            if (replica is { Complete: true, InStep: false } && Leader != 0)
+            if (replica is { Complete: true, IsInSync: false } && Leader != 0)
             {
                 CatchUp(replica);
             }
@@ -105,7 +105,7 @@ internal sealed partial class ShardGroup
     {
         term++;
         Leader = id;
-        if (!replicas[id].InStep)
+        if (!replicas[id].IsInSync)
         {
             CatchUp(replicas[id]);
         }

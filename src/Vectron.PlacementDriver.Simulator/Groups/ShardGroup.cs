@@ -11,7 +11,7 @@ internal sealed partial class ShardGroup(
     ulong shardId, string collection, ImmutableSortedDictionary<ulong, string> initial, ulong seed, GroupTimings timings)
 {
     // Long enough for a driver to have noticed that a member is down.
-    private static readonly TimeSpan KnownDown = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan FailureDetectionTime = TimeSpan.FromSeconds(90);
 
     private readonly Dictionary<ulong, GroupReplica> replicas = [];
     private readonly SortedSet<ulong> formerIds = [];
@@ -107,7 +107,7 @@ internal sealed partial class ShardGroup(
         Settle(now);
         replica.Running = false;
         replica.Applied = AppliedBy(replica);
-        replica.InStep = false;
+        replica.IsInSync = false;
         replica.HungAt = null;
         replica.StoppedAt = now;
         replica.LeaderSeen = 0;
@@ -122,7 +122,7 @@ internal sealed partial class ShardGroup(
         if (replicas.GetValueOrDefault(id) is { } replica)
         {
             replica.Complete = false;
-            replica.InStep = false;
+            replica.IsInSync = false;
             (replica.Applied, replica.LogStart, replica.Gaps) = (0, 0, []);
             floor.Fault(memberIds.Count(IsWhole));
             SettleNow(now);
@@ -164,11 +164,11 @@ internal sealed partial class ShardGroup(
             return new(false);
         }
 
-        var asked = epochFirstSeenAt.GetValueOrDefault(epoch, now);
-        var down = memberIds.FirstOrDefault(member => WasKnownDown(member, asked));
+        var requestedAt = epochFirstSeenAt.GetValueOrDefault(epoch, now);
+        var downMember = memberIds.FirstOrDefault(member => WasKnownDown(member, requestedAt));
         Members = Members.Add(id, address);
         Changed(now);
-        return new(true, down == 0 ? null : $"shard {shardId} got member {id} while its member {down} was down");
+        return new(true, downMember == 0 ? null : $"shard {shardId} added member {id} while member {downMember} was down");
     }
 
     /// <summary>Removes a voter permanently. Refused without a quorum.</summary>
@@ -182,14 +182,14 @@ internal sealed partial class ShardGroup(
             return new(false);
         }
 
-        var asked = epochFirstSeenAt.GetValueOrDefault(epoch, now);
-        var wasWhole = IsWhole(id) && replicas[id].StartedAt <= asked;
+        var requestedAt = epochFirstSeenAt.GetValueOrDefault(epoch, now);
+        var wasComplete = IsWhole(id) && replicas[id].StartedAt <= requestedAt;
         formerIds.Add(id);
         Members = Members.Remove(id);
-        var left = memberIds.Count(member => CountedAsWhole(member, asked));
-        var problem = wasWhole && left < floor.Whole
-            ? $"shard {shardId} lost its replica {id} and has {left} complete ones left, it had {floor.Whole}"
-            : left < Initial.Count && IsIrreplaceableCopy(id) ? $"shard {shardId} removed worker {id}, whose complete copy cannot be sent to a new member" : null;
+        var completeLeft = memberIds.Count(member => CountedAsComplete(member, requestedAt));
+        var problem = wasComplete && completeLeft < floor.Whole
+            ? $"shard {shardId} lost its replica {id} and has only {completeLeft} complete replicas left instead of {floor.Whole}"
+            : completeLeft < Initial.Count && IsIrreplaceableCopy(id) ? $"shard {shardId} removed worker {id}, whose complete copy cannot be sent to a new member" : null;
         floor.Fault(memberIds.Count(IsWhole));
         Changed(now);
         return new(true, problem);
@@ -236,11 +236,11 @@ internal sealed partial class ShardGroup(
 
     // Whether the driver could assume at the time of its request that a replica was complete. This includes a replica
     // that had only just stopped, and a replica that lost its disk after the request.
-    private bool CountedAsWhole(ulong id, DateTimeOffset asked) => replicas.GetValueOrDefault(id) is { } replica
+    private bool CountedAsComplete(ulong id, DateTimeOffset requestedAt) => replicas.GetValueOrDefault(id) is { } replica
         && (replica.Running
-            ? IsWhole(id) || (replica.WasComplete && replica.StartedAt > asked)
-            : replica.WasComplete && asked - replica.StoppedAt <= KnownDown);
+            ? IsWhole(id) || (replica.WasComplete && replica.StartedAt > requestedAt)
+            : replica.WasComplete && requestedAt - replica.StoppedAt <= FailureDetectionTime);
 
-    private bool WasKnownDown(ulong id, DateTimeOffset asked) =>
-        !replicas.TryGetValue(id, out var replica) || (!replica.Running && asked - replica.StoppedAt > KnownDown);
+    private bool WasKnownDown(ulong id, DateTimeOffset requestedAt) =>
+        !replicas.TryGetValue(id, out var replica) || (!replica.Running && requestedAt - replica.StoppedAt > FailureDetectionTime);
 }

@@ -14,7 +14,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     private readonly GroupTimings timings = timings ?? GroupTimings.Instant;
     private readonly Dictionary<ulong, ShardGroup> groups = [];
     private readonly HashSet<ulong> deleted = [];
-    private readonly SortedSet<ulong> hidden = [];
+    private readonly SortedSet<ulong> cutOffWorkers = [];
     private readonly SortedSet<string> deletedCollections = new(StringComparer.Ordinal);
 
     /// <summary>
@@ -65,7 +65,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     public void Start(ulong shardId, ulong id) => With(shardId, (group, now) => group.Start(id, now));
 
     /// <summary>Sets whether the snapshots that a replica sends contain vectors; by default, they do.</summary>
-    public void SendsVectors(ulong shardId, ulong id, bool does) => With(shardId, (group, _) => group.SendsVectors(id, does));
+    public void SendsVectors(ulong shardId, ulong id, bool sendsVectors) => With(shardId, (group, _) => group.SendsVectors(id, sendsVectors));
 
     /// <summary>Stops a replica.</summary>
     public void Stop(ulong shardId, ulong id) => With(shardId, (group, now) => group.Stop(id, now));
@@ -150,7 +150,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     {
         lock (gate)
         {
-            _ = isHidden ? hidden.Add(id) : hidden.Remove(id);
+            _ = isHidden ? cutOffWorkers.Add(id) : cutOffWorkers.Remove(id);
         }
     }
 
@@ -172,7 +172,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
         AsLeader(shardId, leader, (group, now) =>
         {
             var change = group.TryRemove(id, epoch, now);
-            return hidden.Contains(id) ? new GroupChange(change.Done) : change;
+            return cutOffWorkers.Contains(id) ? new GroupChange(change.Done) : change;
         });
 
     /// <summary>Lets the leader transfer leadership.</summary>

@@ -17,5 +17,5 @@ internal sealed class CallCounts
     public void Add(string method, StatusCode status) =>
         counts[(method, status)] = counts.GetValueOrDefault((method, status)) + 1;
 
-    public void AddRepetition() => Repetitions++;
+    public void AddRetry() => Repetitions++;
 }

@@ -38,17 +38,17 @@ internal sealed class ReplayCaller(ReplayOptions options, TimeProvider time) : I
             next = (next + 1) % Endpoints.Length;
         }
 
-        var end = Elapsed + options.RetryTimeout;
+        var deadline = Elapsed + options.RetryTimeout;
         for (var attempt = 1; ; attempt++)
         {
             var answer = await CallOnceAsync(Endpoints[next], source, method, request, cancellationToken);
             var exchange = answer with { Attempts = attempt, Recorded = recorded };
-            if (!IsRetryable(exchange.Status) || Elapsed > end)
+            if (!IsRetryable(exchange.Status) || Elapsed > deadline)
             {
                 return exchange;
             }
 
-            Counts.AddRepetition();
+            Counts.AddRetry();
             next = (next + 1) % Endpoints.Length;
             if (attempt % Endpoints.Length == 0)
             {

@@ -29,25 +29,25 @@ internal static class TraceFile
                 line++;
                 if (text.Length > 0)
                 {
-                    calls.Add(InOrder(ReadCall(path, line, text), calls, path));
+                    calls.Add(RequireInOrder(ReadCall(path, line, text), calls, path));
                 }
             }
 
             return calls.Count > 0
                 ? calls.ToImmutable()
-                : throw new TraceFormatException($"{path} holds no recorded call");
+                : throw new TraceFormatException($"{path} contains no recorded calls");
         }
-        catch (Exception broken) when (broken is IOException or InvalidDataException or UnauthorizedAccessException)
+        catch (Exception failure) when (failure is IOException or InvalidDataException or UnauthorizedAccessException)
         {
-            throw new TraceFormatException($"{path}, after line {line}: {broken.Message}", broken);
+            throw new TraceFormatException($"{path}, after line {line}: {failure.Message}", failure);
         }
     }
 
-    private static TraceCall InOrder(TraceCall call, ImmutableArray<TraceCall>.Builder before, string path) =>
+    private static TraceCall RequireInOrder(TraceCall call, ImmutableArray<TraceCall>.Builder before, string path) =>
         before.Count == 0 || before[^1].At <= call.At
             ? call
             : throw new TraceFormatException(
-                $"{path}, line {call.Line}: ms {call.At.TotalMilliseconds} is earlier than the line before");
+                $"{path}, line {call.Line}: ms {call.At.TotalMilliseconds} is earlier than on the previous line");
 
     private static TraceCall ReadCall(string path, int line, string text)
     {

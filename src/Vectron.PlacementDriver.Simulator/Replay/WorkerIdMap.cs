@@ -15,16 +15,16 @@ internal sealed class WorkerIdMap
     /// <summary>Records a worker's id in the recording and its id in this run.</summary>
     public void Learn(RegisterWorkerResponse? recorded, RegisterWorkerResponse? current)
     {
-        if (TryParse(recorded?.WorkerId, out var then) && TryParse(current?.WorkerId, out var now))
+        if (TryParse(recorded?.WorkerId, out var recordedId) && TryParse(current?.WorkerId, out var currentId))
         {
-            currentByRecorded[then] = now;
+            currentByRecorded[recordedId] = currentId;
         }
     }
 
     /// <summary>Returns a recorded request with its worker ids translated. The original is not modified.</summary>
     public IMessage Translate(IMessage recorded) => recorded switch
     {
-        HeartbeatRequest beat => Translate(beat.Clone()),
+        HeartbeatRequest heartbeat => Translate(heartbeat.Clone()),
         DrainWorkerRequest drain => new DrainWorkerRequest(drain) { WorkerId = Map(drain.WorkerId) },
         RemoveWorkerRequest remove => new RemoveWorkerRequest(remove) { WorkerId = Map(remove.WorkerId) },
         _ => recorded,
@@ -33,15 +33,15 @@ internal sealed class WorkerIdMap
     private static bool TryParse(string? text, out ulong id) =>
         ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out id);
 
-    private HeartbeatRequest Translate(HeartbeatRequest beat)
+    private HeartbeatRequest Translate(HeartbeatRequest heartbeat)
     {
-        beat.WorkerId = Map(beat.WorkerId);
-        foreach (var leader in beat.ShardLeaderInfo)
+        heartbeat.WorkerId = Map(heartbeat.WorkerId);
+        foreach (var leader in heartbeat.ShardLeaderInfo)
         {
             leader.LeaderId = Map(leader.LeaderId);
         }
 
-        foreach (var membership in beat.ShardMembership)
+        foreach (var membership in heartbeat.ShardMembership)
         {
             for (var i = 0; i < membership.NodeIds.Count; i++)
             {
@@ -49,13 +49,13 @@ internal sealed class WorkerIdMap
             }
         }
 
-        foreach (var transfer in beat.LeaderTransferAcks)
+        foreach (var transfer in heartbeat.LeaderTransferAcks)
         {
             transfer.FromNodeId = Map(transfer.FromNodeId);
             transfer.ToNodeId = Map(transfer.ToNodeId);
         }
 
-        return beat;
+        return heartbeat;
     }
 
     private ulong Map(ulong recorded) => currentByRecorded.GetValueOrDefault(recorded, recorded);

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Simulator.Scenarios;
 /// <summary>Plays a scenario in real time against a real driver.</summary>
 internal static class LiveScenario
 {
-    private static readonly TimeSpan LongestWait = TimeSpan.FromDays(1);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromDays(1);
 
     /// <summary>Plays a scenario until it ends.</summary>
     /// <param name="scenario">The scenario.</param>
@@ -39,10 +39,10 @@ internal static class LiveScenario
     // simulated disks are gone.
     private static async Task RefuseUsedDriverAsync(PlacementDriverClient client, CancellationToken cancellationToken)
     {
-        int known;
+        int workerCount;
         try
         {
-            known = (await client.ListWorkersAsync(new ListWorkersRequest(), cancellationToken: cancellationToken)).Value.Workers.Count;
+            workerCount = (await client.ListWorkersAsync(new ListWorkersRequest(), cancellationToken: cancellationToken)).Value.Workers.Count;
         }
         catch (Exception e) when (e is PlacementDriverException or OperationCanceledException)
         {
@@ -50,9 +50,9 @@ internal static class LiveScenario
             return;
         }
 
-        if (known > 0)
+        if (workerCount > 0)
         {
-            throw new UsedDriverException($"the driver already has {known} worker(s); a scenario needs an empty driver");
+            throw new UsedDriverException($"the driver already has {workerCount} worker(s); a scenario needs an empty driver");
         }
     }
 
@@ -68,7 +68,7 @@ internal static class LiveScenario
         var logged = 0;
         while (run.Report is null)
         {
-            var wait = (timeline.Next ?? LongestWait) - time.GetElapsedTime(start);
+            var wait = (timeline.Next ?? MaxWait) - time.GetElapsedTime(start);
             if (wait > TimeSpan.Zero && !driver.Inbox.TryPeek(out _))
             {
                 await WaitAsync(driver, wait, time, cancellationToken);
@@ -96,11 +96,11 @@ internal static class LiveScenario
     private static async Task WaitAsync(
         RemoteDriver driver, TimeSpan wait, TimeProvider time, CancellationToken cancellationToken)
     {
-        using var alarm = new CancellationTokenSource(wait, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(alarm.Token, cancellationToken);
+        using var timeout = new CancellationTokenSource(wait, time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            await driver.Inbox.WaitToReadAsync(either.Token);
+            await driver.Inbox.WaitToReadAsync(linked.Token);
         }
         catch (OperationCanceledException)
         {

@@ -32,11 +32,11 @@ internal sealed class RollingRestart(
         IsDone = !waiting.TryDequeue(out var number);
         if (!IsDone)
         {
-            Announce(cluster.Process(number));
+            StartMaintenance(cluster.Process(number));
         }
     }
 
-    private void Announce(WorkerProcess process) => SetMaintenance(
+    private void StartMaintenance(WorkerProcess process) => SetMaintenance(
         process,
         (cluster.Timeline.GetUtcNow() + step.For + Margin).ToUnixTimeMilliseconds(),
         () => cluster.Timeline.After(CachedRoutes.Kept, () => CheckRoutes(process, [.. cluster.Collections])));
@@ -56,7 +56,7 @@ internal sealed class RollingRestart(
                 && status.Shards.Any(shard => shard.LeaderGrpcAddress == address || shard.ReplicaGrpcAddresses.Contains(address)))
             {
                 cluster.Log($"worker {process.Id} is still in a route of '{status.Name}'");
-                Announce(process);
+                StartMaintenance(process);
             }
             else if (answer.Status is StatusCode.OK or StatusCode.NotFound)
             {
@@ -78,13 +78,13 @@ internal sealed class RollingRestart(
         });
     }
 
-    private void SetMaintenance(WorkerProcess process, long untilUnixMs, Action then) => ask(
+    private void SetMaintenance(WorkerProcess process, long untilUnixMs, Action onAccepted) => ask(
         new SetMaintenanceRequest { WorkerId = process.Id.ToString(CultureInfo.InvariantCulture), UntilUnixMs = untilUnixMs },
         answer =>
         {
             if (answer.Status == StatusCode.OK)
             {
-                then();
+                onAccepted();
             }
 
             return answer.Status == StatusCode.OK;

@@ -66,12 +66,12 @@ internal static class ScenarioFile
             Require("times", step.Times, 1, MaxTimes);
             if ((step.Do is StepKind.Create or StepKind.Delete) != (step.Collection.Length > 0))
             {
-                throw new FormatException($"{step}: collection is '{step.Collection}', must be given for create and delete");
+                throw new FormatException($"{step}: collection is '{step.Collection}', but must be given for create and delete steps, and only for them");
             }
 
             if ((step.Do == StepKind.Set) != (step.Setting.Length > 0))
             {
-                throw new FormatException($"{step}: setting is '{step.Setting}', must be given for set");
+                throw new FormatException($"{step}: setting is '{step.Setting}', but must be given for set steps, and only for them");
             }
 
             if (step.Do is not (StepKind.Create or StepKind.Delete or StepKind.Rebalance or StepKind.Set or StepKind.Driver))

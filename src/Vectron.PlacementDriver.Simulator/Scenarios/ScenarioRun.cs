@@ -12,16 +12,16 @@ namespace Vectron.PlacementDriver.Simulator.Scenarios;
 internal sealed class ScenarioRun
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan Beat = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan StartupTimeout = TimeSpan.FromMinutes(10);
 
     private readonly Scenario scenario;
     private readonly Timeline timeline;
     private readonly ClusterCheck check;
     private readonly StepPlayer player;
-    private ImmutableSortedDictionary<int, int> before = ImmutableSortedDictionary<int, int>.Empty;
+    private ImmutableSortedDictionary<int, int> initialReplicas = ImmutableSortedDictionary<int, int>.Empty;
     private TimeSpan? readyAt;
-    private TimeSpan? healed;
+    private TimeSpan? healedAt;
     private int addedBefore;
     private int addedWhenHealed;
 
@@ -43,10 +43,10 @@ internal sealed class ScenarioRun
     public ScenarioReport? Report { get; private set; }
 
     /// <summary>Fails the run because a safety rule was violated.</summary>
-    public void Fail(string why) => Finish([why], null, broke: true);
+    public void Fail(string reason) => Finish([reason], null, broke: true);
 
     // The workers that start at the beginning.
-    private IEnumerable<WorkerProcess> First =>
+    private IEnumerable<WorkerProcess> InitialWorkers =>
         Cluster.Processes.Where(process => process.Number <= scenario.Workers || process.Worker.Profile.IsSearchOnly);
 
     private TimeSpan StepsEnd => (readyAt ?? TimeSpan.Zero) + scenario.LastStep;
@@ -54,9 +54,9 @@ internal sealed class ScenarioRun
     private void Begin()
     {
         Cluster.Log(string.Create(CultureInfo.InvariantCulture, $"{scenario.Workers} workers start"));
-        foreach (var process in First)
+        foreach (var process in InitialWorkers)
         {
-            process.Start(Beat * process.Number / (scenario.Workers + scenario.SearchOnly));
+            process.Start(HeartbeatInterval * process.Number / (scenario.Workers + scenario.SearchOnly));
         }
 
         AwaitWorkers();
@@ -64,7 +64,7 @@ internal sealed class ScenarioRun
 
     private void AwaitWorkers()
     {
-        if (First.Any(process => process.Beats == 0))
+        if (InitialWorkers.Any(process => process.Beats == 0))
         {
             RetryStartup(AwaitWorkers);
             return;
@@ -104,7 +104,7 @@ internal sealed class ScenarioRun
     private void PlaySteps(ClusterCheckResult result)
     {
         readyAt = timeline.Elapsed;
-        before = result.Replicas;
+        initialReplicas = result.Replicas;
         addedBefore = Cluster.Tally.Added;
         Cluster.Log(string.Create(CultureInfo.InvariantCulture, $"{result.Shards} shards are ready"));
         foreach (var step in scenario.Steps)
@@ -119,7 +119,7 @@ internal sealed class ScenarioRun
         Poll();
     }
 
-    private void RetryStartup(Action what, ClusterCheckResult? result = null)
+    private void RetryStartup(Action action, ClusterCheckResult? result = null)
     {
         if (timeline.Elapsed > StartupTimeout)
         {
@@ -127,7 +127,7 @@ internal sealed class ScenarioRun
         }
         else if (Report is null)
         {
-            timeline.After(TimeSpan.FromSeconds(1), () => what());
+            timeline.After(TimeSpan.FromSeconds(1), () => action());
         }
     }
 
@@ -138,9 +138,9 @@ internal sealed class ScenarioRun
             return;
         }
 
-        if (FindSafetyViolation() is { } why)
+        if (FindSafetyViolation() is { } reason)
         {
-            Fail(why);
+            Fail(reason);
             return;
         }
 
@@ -155,23 +155,23 @@ internal sealed class ScenarioRun
 
     private void CheckResult(ClusterCheckResult result)
     {
-        if ((FindWrongCount(result) ?? player.Unfinished) is { } wrong)
+        if ((FindShardCountProblem(result) ?? player.Unfinished) is { } problem)
         {
-            result = result with { Faults = result.Faults.Add(wrong) };
+            result = result with { Faults = result.Faults.Add(problem) };
         }
 
         if (!result.Faults.IsEmpty || Cluster.Tally.Added != addedWhenHealed)
         {
-            healed = null;
+            healedAt = null;
         }
 
-        if (result.Faults.IsEmpty && healed is null)
+        if (result.Faults.IsEmpty && healedAt is null)
         {
-            healed = timeline.Elapsed;
+            healedAt = timeline.Elapsed;
             addedWhenHealed = Cluster.Tally.Added;
         }
 
-        if (healed is { } since && timeline.Elapsed - since >= scenario.End.Quiet)
+        if (healedAt is { } since && timeline.Elapsed - since >= scenario.End.Quiet)
         {
             End([], result);
         }
@@ -193,14 +193,14 @@ internal sealed class ScenarioRun
         result,
         broke: missing > 0));
 
-    private string? FindWrongCount(ClusterCheckResult result) =>
+    private string? FindShardCountProblem(ClusterCheckResult result) =>
         result.Shards < scenario.End.LeastShards || result.Shards > scenario.End.MostShards
             ? string.Create(CultureInfo.InvariantCulture, $"there are {result.Shards} shards, expected {scenario.End.LeastShards} to {scenario.End.MostShards}")
             : null;
 
     private string? FindSafetyViolation() => Cluster switch
     {
-        { Tally.NeededDeleted: > 0 } => "a worker deleted data that was still needed",
+        { Tally.UnsafeDeletions: > 0 } => "a worker deleted data that was still needed",
         { Tally.DoubleBootstraps: > 0 } => "the driver asked to bootstrap a shard group twice",
         _ when Cluster.Gateway.Requests.Of(RequestOutcome.WrongAnswer) > 0 => "a written vector was not found on the worker that the driver routed to",
         { Problems.Count: > 0 } => "the driver gave a worker an invalid instruction",
@@ -218,10 +218,10 @@ internal sealed class ScenarioRun
         }
 
         var moves = Cluster.Tally.Added - addedBefore;
-        if (scenario.End.Moves is { } most && moves > most)
+        if (scenario.End.Moves is { } maxMoves && moves > maxMoves)
         {
             missed = missed.Add(string.Create(
-                CultureInfo.InvariantCulture, $"{moves} replicas were added, expected at most {most}"));
+                CultureInfo.InvariantCulture, $"{moves} replicas were added, expected at most {maxMoves}"));
         }
 
         if (missed.IsEmpty && scenario.End.Refusals is { } refusals && Cluster.Refusals != refusals)
@@ -238,11 +238,11 @@ internal sealed class ScenarioRun
             Broke = broke,
             Duration = timeline.Elapsed,
             ReadyAt = readyAt ?? TimeSpan.Zero,
-            Healed = missed.IsEmpty && healed is { } since ? TimeSpan.FromTicks(Math.Max(0, (since - StepsEnd).Ticks)) : null,
+            Healed = missed.IsEmpty && healedAt is { } since ? TimeSpan.FromTicks(Math.Max(0, (since - StepsEnd).Ticks)) : null,
             Shards = result?.Shards ?? 0,
             Moves = moves,
             LeastMoves = LeastMoves.Between(
-                before, [.. Cluster.Processes.Where(process => process.IsUsable).Select(process => process.Number)]),
+                initialReplicas, [.. Cluster.Processes.Where(process => process.IsUsable).Select(process => process.Number)]),
             Tally = Cluster.Tally,
             Requests = Cluster.Gateway.Requests,
             Searches = Cluster.Gateway.Searches,

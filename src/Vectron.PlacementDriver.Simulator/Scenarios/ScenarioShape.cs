@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Simulator.Scenarios;
 /// <summary>Checks the fields and types of a scenario file. The serializer's own errors name .NET types, which mean nothing to users.</summary>
 internal static class ScenarioShape
 {
-    private const int LongestShown = 60;
+    private const int MaxShownLength = 60;
 
     /// <exception cref="FormatException">Names the JSON path, its value and what is expected.</exception>
     public static void Check(JsonElement root) => Check(root, typeof(Scenario), "$");
@@ -30,7 +30,7 @@ internal static class ScenarioShape
                 break;
             default:
                 var text = value.GetRawText().ReplaceLineEndings(" ");
-                throw new FormatException($"{path} is {(text.Length > LongestShown ? text[..LongestShown] + "..." : text)}, must be {Describe(info)}");
+                throw new FormatException($"{path} is {(text.Length > MaxShownLength ? text[..MaxShownLength] + "..." : text)}, must be {Describe(info)}");
         }
     }
 
@@ -39,13 +39,13 @@ internal static class ScenarioShape
         foreach (var given in value.EnumerateObject())
         {
             var field = Array.Find(fields, known => known.Name == given.Name)
-                ?? throw new FormatException($"{path}.{given.Name} is unknown, the fields are {string.Join(", ", fields.Select(known => known.Name))}");
+                ?? throw new FormatException($"{path}.{given.Name} is unknown; valid fields are {string.Join(", ", fields.Select(known => known.Name))}");
             Check(given.Value, field.PropertyType, $"{path}.{given.Name}");
         }
 
         if (Array.Find(fields, field => field.IsRequired && !value.TryGetProperty(field.Name, out _)) is { } missing)
         {
-            throw new FormatException($"{path}.{missing.Name} is missing, must be {Describe(ScenarioJson.Options.GetTypeInfo(missing.PropertyType))}");
+            throw new FormatException($"{path}.{missing.Name} is missing; it must be {Describe(ScenarioJson.Options.GetTypeInfo(missing.PropertyType))}");
         }
     }
 

@@ -50,15 +50,15 @@ internal sealed record ScenarioStep
     /// <summary>Returns a short description of the step.</summary>
     public override string ToString()
     {
-        var what = Do switch
+        var action = Do switch
         {
             StepKind.Lie => $"lie ({Lie})",
             StepKind.Driver => $"driver ({Fault})",
             StepKind.Set => FormattableString.Invariant($"set {Setting} to {Value}"),
             _ => Do.ToString(),
         };
-        var whom = Workers.Length > 0 ? $" workers {Workers}" : Collection.Length > 0 ? $" '{Collection}'" : "";
-        var howLong = For > TimeSpan.Zero ? $" for {For}" : "";
-        return $"{what}{whom}{howLong}";
+        var target = Workers.Length > 0 ? $" workers {Workers}" : Collection.Length > 0 ? $" '{Collection}'" : "";
+        var duration = For > TimeSpan.Zero ? $" for {For}" : "";
+        return $"{action}{target}{duration}";
     }
 }

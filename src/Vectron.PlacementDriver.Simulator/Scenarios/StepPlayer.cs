@@ -31,13 +31,13 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
                 Delete(step.Collection);
                 break;
             case StepKind.Rebalance:
-                Ask(new RebalanceRequest());
+                SendWithRetries(new RebalanceRequest());
                 break;
             case StepKind.Set:
                 cluster.Network.Set(step.Setting, step.Value);
                 break;
             case StepKind.RestartInTurn:
-                restarts.Add(new RollingRestart(cluster, step, Ask, Spread));
+                restarts.Add(new RollingRestart(cluster, step, SendWithRetries, StartDelay));
                 restarts[^1].Next();
                 break;
             case StepKind.Driver:
@@ -64,7 +64,7 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
         };
         cluster.Inspector.Announce(request);
         cluster.Groups.Creating(request.Name);
-        Ask(request, answer =>
+        SendWithRetries(request, answer =>
         {
             if (answer.Status is StatusCode.OK or StatusCode.AlreadyExists)
             {
@@ -82,7 +82,7 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
     {
         var name = cluster.FullName(collection);
         cluster.Deleting(name);
-        Ask(new GetCollectionStatusRequest { Name = name }, answer =>
+        SendWithRetries(new GetCollectionStatusRequest { Name = name }, answer =>
         {
             if (answer.Response is not GetCollectionStatusResponse status)
             {
@@ -92,7 +92,7 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
             var request = new DeleteCollectionRequest { Name = name };
             cluster.Groups.ShardsDeleted(name, status.Shards.Select(shard => (ulong)shard.ShardId));
             cluster.Inspector.Announce(request);
-            Ask(request, deleted =>
+            SendWithRetries(request, deleted =>
             {
                 // A split may have created more shards in the meantime.
                 cluster.Groups.ShardsDeleted(name, []);
@@ -111,28 +111,28 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
                 break;
             case StepKind.Start:
                 process.IsLeaving = false;
-                process.Start(Spread(process));
+                process.Start(StartDelay(process));
                 break;
             case StepKind.Restart:
                 process.Kill();
-                cluster.Timeline.After(step.For, () => process.Start(Spread(process)));
+                cluster.Timeline.After(step.For, () => process.Start(StartDelay(process)));
                 break;
             case StepKind.Wipe:
                 process.Kill();
                 process.Worker.LoseDisk();
-                cluster.Timeline.After(step.For, () => process.Start(Spread(process)));
+                cluster.Timeline.After(step.For, () => process.Start(StartDelay(process)));
                 break;
             case StepKind.Cut:
-                During(step, on => CutOff(process, on));
+                ApplyForDuration(step, on => CutOff(process, on));
                 break;
             case StepKind.Lie:
-                During(step, on => process.Worker.Lie = on ? step.Lie : WorkerLie.None);
+                ApplyForDuration(step, on => process.Worker.Lie = on ? step.Lie : WorkerLie.None);
                 break;
             case StepKind.Stall:
-                During(step, on => process.Worker.StartsReplicas = !on);
+                ApplyForDuration(step, on => process.Worker.StartsReplicas = !on);
                 break;
             case StepKind.Hang:
-                During(step, process.Worker.Hang);
+                ApplyForDuration(step, process.Worker.Hang);
                 break;
             case StepKind.Readdress:
                 Readdress(process);
@@ -142,7 +142,7 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
                 break;
             case StepKind.Remove:
                 process.IsLeaving = true;
-                Ask(new RemoveWorkerRequest { WorkerId = IdOf(process) });
+                SendWithRetries(new RemoveWorkerRequest { WorkerId = IdOf(process) });
                 break;
             default:
                 throw new InvalidOperationException($"{step.Do} does not apply to workers");
@@ -165,7 +165,7 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
         cluster.Groups.Hide(process.Id, isCutOff);
     }
 
-    private void During(ScenarioStep step, Action<bool> set)
+    private void ApplyForDuration(ScenarioStep step, Action<bool> set)
     {
         set(true);
         if (step.For > TimeSpan.Zero)
@@ -178,7 +178,7 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
     private void Drain(WorkerProcess process)
     {
         process.IsLeaving = true;
-        Ask(new DrainWorkerRequest { WorkerId = IdOf(process) }, answer =>
+        SendWithRetries(new DrainWorkerRequest { WorkerId = IdOf(process) }, answer =>
         {
             if (answer.Status == StatusCode.FailedPrecondition)
             {
@@ -197,23 +197,23 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
         addressChanges[process.Number] = changes;
         process.Kill();
         process.Worker.Profile = cluster.Scenario.ProfileOf(process.Number, changes);
-        process.Start(Spread(process));
+        process.Start(StartDelay(process));
     }
 
     // Staggers starts, so that processes started together do not send heartbeats in sync.
-    private static TimeSpan Spread(WorkerProcess process) => StartTime + TimeSpan.FromMilliseconds(37 * process.Number % 5000);
+    private static TimeSpan StartDelay(WorkerProcess process) => StartTime + TimeSpan.FromMilliseconds(37 * process.Number % 5000);
 
     private static string IdOf(WorkerProcess process) => process.Id.ToString(CultureInfo.InvariantCulture);
 
-    private void Ask(Google.Protobuf.IMessage request) => Ask(request, answer => answer.Status == StatusCode.OK);
+    private void SendWithRetries(Google.Protobuf.IMessage request) => SendWithRetries(request, answer => answer.Status == StatusCode.OK);
 
-    private void Ask(Google.Protobuf.IMessage request, Func<DriverAnswer, bool> isDone) =>
+    private void SendWithRetries(Google.Protobuf.IMessage request, Func<DriverAnswer, bool> isDone) =>
         cluster.Network.Send("operator", request, () => false, answer =>
         {
             if (!isDone(answer))
             {
                 cluster.Log($"{request.Descriptor.Name} is retried after {answer.Status}: {answer.Detail}");
-                cluster.Timeline.After(RetryPause, () => Ask(request, isDone));
+                cluster.Timeline.After(RetryPause, () => SendWithRetries(request, isDone));
             }
         });
 }

@@ -5,12 +5,12 @@ namespace Vectron.PlacementDriver.Simulator.Serving;
 /// </summary>
 public sealed class BackgroundLoop : IAsyncDisposable
 {
-    private readonly CancellationTokenSource end = new();
+    private readonly CancellationTokenSource stopSource = new();
     private readonly Task running;
     private int rounds;
 
     /// <summary>Starts the loop. The first round runs after one pause.</summary>
-    internal BackgroundLoop(TimeSpan pause, Func<CancellationToken, Task> round) => running = RunAsync(pause, round, end.Token);
+    internal BackgroundLoop(TimeSpan pause, Func<CancellationToken, Task> round) => running = RunAsync(pause, round, stopSource.Token);
 
     /// <summary>The number of completed rounds.</summary>
     public int Rounds => Volatile.Read(ref rounds);
@@ -18,11 +18,11 @@ public sealed class BackgroundLoop : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        if (!end.IsCancellationRequested)
+        if (!stopSource.IsCancellationRequested)
         {
-            await end.CancelAsync();
+            await stopSource.CancelAsync();
             await running;
-            end.Dispose();
+            stopSource.Dispose();
         }
     }
 

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Simulator.Serving;
 public sealed class LiveWorker : IAsyncDisposable
 {
     private readonly Lock gate = new();
-    private readonly SemaphoreSlim beating = new(1);
+    private readonly SemaphoreSlim heartbeatLock = new(1);
     private readonly SimulatedWorker worker;
     private readonly ShardGroups groups;
     private readonly PlacementDriverClient driver;
@@ -59,48 +59,48 @@ public sealed class LiveWorker : IAsyncDisposable
 
         await BeatAsync(cancellationToken);
         await BeatAsync(cancellationToken);
-        heartbeats = new BackgroundLoop(worker.Profile.Beat, TryBeatAsync);
+        heartbeats = new BackgroundLoop(worker.Profile.Beat, TrySendHeartbeatAsync);
     }
 
     /// <summary>Stops the worker and keeps its disk. Calls fail with UNAVAILABLE from now on.</summary>
     public async Task StopAsync()
     {
         // Wait for a heartbeat in flight, so that it cannot arrive after the next start.
-        await beating.WaitAsync();
+        await heartbeatLock.WaitAsync();
         lock (gate)
         {
             worker.Stop();
         }
 
-        beating.Release();
+        heartbeatLock.Release();
         await EndHeartbeatsAsync();
     }
 
     /// <summary>Sends a heartbeat now and applies the response. Does nothing if the worker is stopped.</summary>
     public async Task BeatAsync(CancellationToken cancellationToken = default)
     {
-        await beating.WaitAsync(cancellationToken);
+        await heartbeatLock.WaitAsync(cancellationToken);
         try
         {
-            if (Locked(() => worker.Listens ? worker.NextBeat(time.GetUtcNow()) : null) is not { } beat)
+            if (Locked(() => worker.Listens ? worker.NextHeartbeat(time.GetUtcNow()) : null) is not { } heartbeat)
             {
                 return;
             }
 
-            var answer = await driver.HeartbeatAsync(beat, cancellationToken: cancellationToken);
+            var answer = await driver.HeartbeatAsync(heartbeat, cancellationToken: cancellationToken);
             lock (gate)
             {
                 worker.Obey(answer.Value);
             }
 
-            while (Locked(() => worker.Work(time.GetUtcNow())) is { } busy)
+            while (Locked(() => worker.Work(time.GetUtcNow())) is { } busyTime)
             {
-                await Task.Delay(busy, cancellationToken);
+                await Task.Delay(busyTime, cancellationToken);
             }
         }
         finally
         {
-            beating.Release();
+            heartbeatLock.Release();
         }
     }
 
@@ -145,12 +145,12 @@ public sealed class LiveWorker : IAsyncDisposable
             await listener.DisposeAsync();
         }
 
-        beating.Dispose();
+        heartbeatLock.Dispose();
     }
 
     private ValueTask EndHeartbeatsAsync() => Interlocked.Exchange(ref heartbeats, null)?.DisposeAsync() ?? ValueTask.CompletedTask;
 
-    private async Task TryBeatAsync(CancellationToken cancellationToken)
+    private async Task TrySendHeartbeatAsync(CancellationToken cancellationToken)
     {
         try
         {
@@ -170,11 +170,11 @@ public sealed class LiveWorker : IAsyncDisposable
         }
     }
 
-    private void Require(bool condition, string otherwise)
+    private void Require(bool condition, string problem)
     {
         if (!condition)
         {
-            throw new InvalidOperationException($"worker {Id} {otherwise}");
+            throw new InvalidOperationException($"worker {Id} {problem}");
         }
     }
 }

@@ -25,15 +25,15 @@ internal static class VectorSearch
     /// <returns>Ids with their distances, unordered.</returns>
     public static IEnumerable<(string Id, double Distance)> Find(StoredVector[] index, float[] query, string distance, ulong workerId)
     {
-        var chance = KeyHash.Of(string.Create(CultureInfo.InvariantCulture, $"{workerId} {string.Join(' ', query)}"));
+        var querySeed = KeyHash.Of(string.Create(CultureInfo.InvariantCulture, $"{workerId} {string.Join(' ', query)}"));
         return index.Chunk(SegmentSize).SelectMany(segment => segment
-            .Where(vector => segment.Length <= MaxResultsPerSegment || SplitMix.Of(chance ^ KeyHash.Of(vector.Id)) % MissOneIn != 0)
-            .Select(vector => (vector.Id, Distance: Between(query, vector.Values.AsSpan(), distance)))
+            .Where(vector => segment.Length <= MaxResultsPerSegment || SplitMix.Of(querySeed ^ KeyHash.Of(vector.Id)) % MissOneIn != 0)
+            .Select(vector => (vector.Id, Distance: ComputeDistance(query, vector.Values.AsSpan(), distance)))
             .OrderBy(found => found.Distance)
             .Take(MaxResultsPerSegment));
     }
 
-    private static double Between(ReadOnlySpan<float> one, ReadOnlySpan<float> other, string distance)
+    private static double ComputeDistance(ReadOnlySpan<float> one, ReadOnlySpan<float> other, string distance)
     {
         double dot = 0, oneSquared = 0, otherSquared = 0;
         for (var i = 0; i < one.Length; i++)

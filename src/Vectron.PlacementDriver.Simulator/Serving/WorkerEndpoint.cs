@@ -17,7 +17,7 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
 {
     private const int DefaultK = 10;
 
-    private static readonly TimeSpan CachedFor = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan CacheLifetime = TimeSpan.FromMilliseconds(200);
 
     private readonly Dictionary<SearchRequest, SearchResponse> cache = [];
     private readonly Queue<(SearchRequest Request, long At)> cachedAt = [];
@@ -53,11 +53,11 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
         }
     }
 
-    private static void Require(bool condition, StatusCode code, string otherwise)
+    private static void Require(bool condition, StatusCode code, string message)
     {
         if (!condition)
         {
-            throw new RpcException(new Status(code, otherwise));
+            throw new RpcException(new Status(code, message));
         }
     }
 
@@ -74,7 +74,7 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
 
     private SearchResponse FindCached(SearchRequest request)
     {
-        while (cachedAt.TryPeek(out var oldest) && time.GetElapsedTime(oldest.At) >= CachedFor)
+        while (cachedAt.TryPeek(out var oldest) && time.GetElapsedTime(oldest.At) >= CacheLifetime)
         {
             cache.Remove(cachedAt.Dequeue().Request);
         }
@@ -104,7 +104,7 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
             }
         }
 
-        return new SearchResponse { Ids = { found.OrderBy(one => one.Distance).Take(request.K > 0 ? request.K : DefaultK).Select(one => one.Id) } };
+        return new SearchResponse { Ids = { found.OrderBy(result => result.Distance).Take(request.K > 0 ? request.K : DefaultK).Select(result => result.Id) } };
     }
 
     // The real worker returns errors from its Raft library and its index unchanged, so gRPC reports them as UNKNOWN.
@@ -114,7 +114,7 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
         Require(index is not null, worker.Profile.IsSearchOnly ? StatusCode.Unavailable : StatusCode.Unknown, $"shard {shardId} is not ready");
         Require(!request.Linearizable || groups.CanServe(shardId, worker.Id), StatusCode.Unknown, $"the read from shard {shardId} timed out");
         var shard = worker.AssignmentOf(shardId)!;
-        Require(request.Vector.Count == shard.Dimension, StatusCode.Unknown, $"the query has {request.Vector.Count} components, the index has {shard.Dimension}");
+        Require(request.Vector.Count == shard.Dimension, StatusCode.Unknown, $"the query has {request.Vector.Count} components, but the index has {shard.Dimension}");
         return VectorSearch.Find(index!, [.. request.Vector], shard.Distance, worker.Id);
     }
 }

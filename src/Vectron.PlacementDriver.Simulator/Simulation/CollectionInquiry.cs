@@ -17,10 +17,10 @@ internal sealed class CollectionInquiry(DriverCalls calls, ContractInspector ins
     /// <returns>
     /// False if the driver did not answer. The heartbeat response cannot be checked then, and is treated as lost.
     /// </returns>
-    public async Task<bool> SettleAsync(HeartbeatRequest beat, HeartbeatResponse answer, CancellationToken cancellationToken)
+    public async Task<bool> SettleAsync(HeartbeatRequest heartbeat, HeartbeatResponse answer, CancellationToken cancellationToken)
     {
         var asked = new HashSet<string>(StringComparer.Ordinal);
-        while (inspector.CollectionsToVerify(beat, answer).FirstOrDefault(asked.Add) is { } name)
+        while (inspector.CollectionsToVerify(heartbeat, answer).FirstOrDefault(asked.Add) is { } name)
         {
             if (await AskAsync(name, answer, cancellationToken) is { Exists: null })
             {

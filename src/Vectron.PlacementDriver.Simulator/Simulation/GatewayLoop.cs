@@ -54,7 +54,7 @@ internal sealed class GatewayLoop(
                 await FetchAsync(name, cancellationToken);
             }
 
-            counters.SetShardsWithLeader(known.ShardsLed);
+            counters.SetShardsWithLeader(known.ShardsWithLeader);
             await Task.Delay(WatchPause, time, cancellationToken);
         }
     }
@@ -97,17 +97,17 @@ internal sealed class GatewayLoop(
             known.Keep(routes);
             return routes;
         }
-        catch (ArgumentException wrong)
+        catch (ArgumentException failure)
         {
             inspector.Report(new ContractBreach(
-                "key-ranges", "A collection's shards cover the key space exactly.", wrong.Message, collection));
+                "key-ranges", "A collection's shards cover the key space exactly.", failure.Message, collection));
             return null;
         }
     }
 
     private async Task LookUpAsync(string collection, string vector, CancellationToken cancellationToken)
     {
-        var before = known.Find(collection);
+        var cachedRoutes = known.Find(collection);
         var (response, status, latency) = await calls.TryAsync(
             "GetWorker",
             new GetWorkerRequest { Collection = collection, VectorId = vector },
@@ -116,10 +116,10 @@ internal sealed class GatewayLoop(
             allowedStatus: StatusCode.NotFound);
         if (status == StatusCode.NotFound)
         {
-            await CheckMissingAsync(collection, before, cancellationToken);
+            await CheckMissingAsync(collection, cachedRoutes, cancellationToken);
         }
 
-        if (response is null || before is null)
+        if (response is null || cachedRoutes is null)
         {
             return;
         }
@@ -127,11 +127,11 @@ internal sealed class GatewayLoop(
         counters.CountLookup(latency);
         groups.TryWrite(response.ShardId);
         // A replica may have moved since the routes were fetched: check against the current routes too.
-        if (RouteCheck.Problem(before, vector, response) is { } problem
-            && await FetchAsync(collection, cancellationToken) is { } now
-            && RouteCheck.Problem(now, vector, response) is not null)
+        if (RouteCheck.Problem(cachedRoutes, vector, response) is { } problem
+            && await FetchAsync(collection, cancellationToken) is { } currentRoutes
+            && RouteCheck.Problem(currentRoutes, vector, response) is not null)
         {
-            counters.CountWrong();
+            counters.CountWrongLookup();
             inspector.Report(new ContractBreach(
                 "lookup",
                 "GetWorker names the shard that owns the vector and its leader or one of its replicas.",
@@ -141,11 +141,11 @@ internal sealed class GatewayLoop(
     }
 
     // NOT_FOUND is wrong if the collection still has the same shards. A recreated collection would have new shards.
-    private async Task CheckMissingAsync(string collection, CollectionRoutes? before, CancellationToken cancellationToken)
+    private async Task CheckMissingAsync(string collection, CollectionRoutes? cachedRoutes, CancellationToken cancellationToken)
     {
-        if (await FetchAsync(collection, cancellationToken) is { } now
-            && before is not null
-            && now.Shards.Any(shard => before.Shards.Any(known => known.Id == shard.Id)))
+        if (await FetchAsync(collection, cancellationToken) is { } currentRoutes
+            && cachedRoutes is not null
+            && currentRoutes.Shards.Any(shard => cachedRoutes.Shards.Any(known => known.Id == shard.Id)))
         {
             inspector.Report(new ContractBreach(
                 "lookup", "GetWorker finds every collection that exists.", "NOT_FOUND for a collection that existed throughout the call", collection));

@@ -13,7 +13,7 @@ internal sealed class KnownRoutes
         [.. byCollection.OrderBy(route => route.Key, StringComparer.Ordinal).Select(route => route.Value)];
 
     /// <summary>The number of shards that have a leader.</summary>
-    public int ShardsLed => All.Sum(Led);
+    public int ShardsWithLeader => All.Sum(Led);
 
     /// <summary>The number of a collection's shards that have a leader.</summary>
     public static int Led(CollectionRoutes routes) => routes.Shards.Count(shard => shard.LeaderAddress.Length > 0);

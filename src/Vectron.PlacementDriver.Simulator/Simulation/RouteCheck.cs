@@ -13,7 +13,7 @@ internal static class RouteCheck
         var owner = routes.ShardOf(vectorId);
         if (answer.ShardId != owner.Id)
         {
-            return $"'{vectorId}' (hash {KeyHash.Of(vectorId)}) was sent to shard {answer.ShardId}, "
+            return $"'{vectorId}' (hash {KeyHash.Of(vectorId)}) was routed to shard {answer.ShardId}, "
                 + $"but it belongs to shard {owner.Id}";
         }
 
@@ -22,7 +22,7 @@ internal static class RouteCheck
         return answer.GrpcAddress.Length > 0
             && (owner.ReplicaAddresses.Contains(answer.GrpcAddress) || owner.LeaderAddress == answer.GrpcAddress)
             ? null
-            : $"'{vectorId}' was sent to {answer.GrpcAddress}, shard {owner.Id} is led by '{owner.LeaderAddress}' and has replicas on "
+            : $"'{vectorId}' was routed to {answer.GrpcAddress}, but shard {owner.Id} is led by '{owner.LeaderAddress}' and has replicas on "
                 + string.Join(", ", owner.ReplicaAddresses);
     }
 }

@@ -8,24 +8,24 @@ internal sealed class RunCounters
 {
     private readonly ConcurrentDictionary<(string Method, StatusCode Status), int> errors = new();
     private int registered;
-    private int beats;
+    private int heartbeats;
     private int lookups;
-    private int wrong;
+    private int wrongLookups;
     private int retries;
     private int collections;
-    private int shardsLed;
+    private int shardsWithLeader;
 
     /// <summary>Workers that got an id.</summary>
     public int Registered => registered;
 
     /// <summary>Heartbeats answered.</summary>
-    public int Beats => beats;
+    public int Beats => heartbeats;
 
     /// <summary>Lookups answered.</summary>
     public int Lookups => lookups;
 
     /// <summary>Lookups answered wrongly.</summary>
-    public int Wrong => wrong;
+    public int Wrong => wrongLookups;
 
     /// <summary>The total number of retries.</summary>
     public int Retries => retries;
@@ -34,10 +34,10 @@ internal sealed class RunCounters
     public int Collections => collections;
 
     /// <summary>Shards that had a leader when the driver was last asked.</summary>
-    public int ShardsLed => shardsLed;
+    public int ShardsWithLeader => shardsWithLeader;
 
     /// <summary>How long heartbeats took, retries included.</summary>
-    public LatencyHistogram BeatLatency { get; } = new();
+    public LatencyHistogram HeartbeatLatency { get; } = new();
 
     /// <summary>How long lookups took, retries included.</summary>
     public LatencyHistogram LookupLatency { get; } = new();
@@ -49,10 +49,10 @@ internal sealed class RunCounters
 
     public void CountRegistered() => Interlocked.Increment(ref registered);
 
-    public void CountBeat(TimeSpan latency)
+    public void CountHeartbeat(TimeSpan latency)
     {
-        Interlocked.Increment(ref beats);
-        BeatLatency.Record(latency);
+        Interlocked.Increment(ref heartbeats);
+        HeartbeatLatency.Record(latency);
     }
 
     public void CountLookup(TimeSpan latency)
@@ -61,13 +61,13 @@ internal sealed class RunCounters
         LookupLatency.Record(latency);
     }
 
-    public void CountWrong() => Interlocked.Increment(ref wrong);
+    public void CountWrongLookup() => Interlocked.Increment(ref wrongLookups);
 
     public void CountAttempts(int attempts) => Interlocked.Add(ref retries, Math.Max(0, attempts - 1));
 
     public void CountCollection() => Interlocked.Increment(ref collections);
 
-    public void SetShardsWithLeader(int count) => Volatile.Write(ref shardsLed, count);
+    public void SetShardsWithLeader(int count) => Volatile.Write(ref shardsWithLeader, count);
 
     public void CountError(string method, StatusCode status) =>
         errors.AddOrUpdate((method, status), 1, (_, count) => count + 1);

@@ -17,10 +17,10 @@ internal sealed record SimulationReport
     public required int Shards { get; init; }
 
     /// <summary>The number of those shards that have a leader.</summary>
-    public required int ShardsLed { get; init; }
+    public required int ShardsWithLeader { get; init; }
 
     /// <summary>When every shard was first seen with a leader; null if never.</summary>
-    public required TimeSpan? AllLedAfter { get; init; }
+    public required TimeSpan? TimeToAllLeaders { get; init; }
 
     /// <summary>How evenly replicas are spread.</summary>
     public required PlacementSpread Spread { get; init; }
@@ -44,7 +44,7 @@ internal sealed record SimulationReport
             Expect(Counters.Registered >= Options.Workers, $"only {Counters.Registered} workers registered");
             Expect(Counters.Collections == Options.Collections, $"only {Counters.Collections} collections created");
             Expect(Shards == expected, $"there are {Shards} shards, expected {expected}");
-            Expect(ShardsLed == Shards, $"only {ShardsLed} of {Shards} shards have a leader");
+            Expect(ShardsWithLeader == Shards, $"only {ShardsWithLeader} of {Shards} shards have a leader");
             Expect(Counters.Lookups > 0 || Options.LookupsPerSecond == 0, "no lookup was answered");
             Expect(Counters.Wrong == 0, $"{Counters.Wrong} lookups were answered wrongly");
             Expect(Breaches.IsEmpty, $"the contract was broken {Breaches.Length} time(s)");

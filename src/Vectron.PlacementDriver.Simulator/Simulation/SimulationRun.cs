@@ -19,8 +19,8 @@ internal sealed class SimulationRun : IAsyncDisposable
     private readonly ShardGroups groups;
     private readonly KnownRoutes routes = new();
     private readonly ContractInspector inspector = new(ContractChecks.ForConcurrentCallsWithDeletions());
-    private CancellationTokenSource processes = new();
-    private TimeSpan? allLedAfter;
+    private CancellationTokenSource processLifetime = new();
+    private TimeSpan? timeToAllLeaders;
 
     /// <summary>Creates a run without sending anything.</summary>
     public SimulationRun(SimulationOptions options, TimeProvider time)
@@ -66,7 +66,7 @@ internal sealed class SimulationRun : IAsyncDisposable
     public async Task RestartWorkersAsync()
     {
         // Do not dispose the old source: loops may still link to its token, and it holds no timer.
-        var old = Interlocked.Exchange(ref processes, new CancellationTokenSource());
+        var old = Interlocked.Exchange(ref processLifetime, new CancellationTokenSource());
         await old.CancelAsync();
     }
 
@@ -75,21 +75,21 @@ internal sealed class SimulationRun : IAsyncDisposable
     public async Task<SimulationReport> RunAsync(CancellationToken cancellationToken)
     {
         await RefuseUsedDriverAsync(cancellationToken);
-        using var end = new CancellationTokenSource(options.Duration, time);
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(end.Token, cancellationToken);
+        using var timeout = new CancellationTokenSource(options.Duration, time);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         await Task.WhenAll(
         [
-            .. workers.Select((worker, i) => LiveAsync(worker, i, stop.Token)),
-            UntilStoppedAsync(ServeAsync, stop.Token),
-            UntilStoppedAsync(RestartAtScheduledTimeAsync, stop.Token),
+            .. workers.Select((worker, i) => RunWorkerAsync(worker, i, stop.Token)),
+            RunUntilStoppedAsync(RunGatewaysAsync, stop.Token),
+            RunUntilStoppedAsync(RestartAtScheduledTimeAsync, stop.Token),
         ]);
         return new SimulationReport
         {
             Options = options,
-            CollectionsDeleted = Own.Count(name => inspector.Cluster.Collections.GetValueOrDefault(name) is { Deleted: true }),
+            CollectionsDeleted = OwnCollections.Count(name => inspector.Cluster.Collections.GetValueOrDefault(name) is { Deleted: true }),
             Shards = OwnRoutes.Sum(collection => collection.Shards.Length),
-            ShardsLed = OwnRoutes.Sum(KnownRoutes.Led),
-            AllLedAfter = allLedAfter,
+            ShardsWithLeader = OwnRoutes.Sum(KnownRoutes.Led),
+            TimeToAllLeaders = timeToAllLeaders,
             Spread = PlacementSpread.Of(workers.Select(worker => worker.Profile.GrpcAddress), routes.All),
             Counters = Counters,
             Tally = Tally,
@@ -105,10 +105,10 @@ internal sealed class SimulationRun : IAsyncDisposable
             await client.DisposeAsync();
         }
 
-        processes.Dispose();
+        processLifetime.Dispose();
     }
 
-    private static async Task UntilStoppedAsync(Func<CancellationToken, Task> work, CancellationToken stop)
+    private static async Task RunUntilStoppedAsync(Func<CancellationToken, Task> work, CancellationToken stop)
     {
         try
         {
@@ -123,43 +123,43 @@ internal sealed class SimulationRun : IAsyncDisposable
     // The simulated disks of earlier runs are gone, so the workers of those runs would seem to have lost all data.
     private async Task RefuseUsedDriverAsync(CancellationToken cancellationToken)
     {
-        var calls = CallsOf("before the run", 0);
-        var known = await calls.CallAsync(
+        var calls = CreateCalls("before the run", 0);
+        var listed = await calls.CallAsync(
             "ListWorkers", new ListWorkersRequest(), calls.Client.ListWorkersAsync, cancellationToken);
-        var mine = workers[0].Profile.RaftAddress;
-        if (known is not { Response: var response })
+        var firstWorkerAddress = workers[0].Profile.RaftAddress;
+        if (listed is not { Response: var response })
         {
             return;
         }
 
-        if (response.Workers.Any(worker => worker.RaftAddress == mine))
+        if (response.Workers.Any(worker => worker.RaftAddress == firstWorkerAddress))
         {
             throw new UsedDriverException(
-                $"the driver already knows {mine} from an earlier run: choose another --seed or an empty driver");
+                $"the driver already knows {firstWorkerAddress} from an earlier run: choose another --seed or an empty driver");
         }
 
-        if (response.Workers.Count(worker => worker.Healthy) is > 0 and var others)
+        if (response.Workers.Count(worker => worker.Healthy) is > 0 and var liveWorkerCount)
         {
             throw new UsedDriverException(
-                $"the driver has {others} live worker(s) of its own: simulated workers cannot form shard groups with them");
+                $"the driver has {liveWorkerCount} live worker(s) of its own: simulated workers cannot form shard groups with them");
         }
     }
 
-    private async Task LiveAsync(SimulatedWorker worker, int number, CancellationToken stop)
+    private async Task RunWorkerAsync(SimulatedWorker worker, int number, CancellationToken stop)
     {
-        var calls = CallsOf(worker.Profile.RaftAddress, number);
-        var loop = new WorkerLoop(worker, calls, options, Counters, inspector, InquiryOf(calls), time);
+        var calls = CreateCalls(worker.Profile.RaftAddress, number);
+        var loop = new WorkerLoop(worker, calls, options, Counters, inspector, CreateInquiry(calls), time);
         // Spread the workers over one interval, so that heartbeats are not in sync.
         var delay = options.Beat * number / options.Workers;
-        using var life = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        if (options.KillWorkerAt is { } death && number == options.Seed % options.Workers)
+        using var workerLifetime = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        if (options.KillWorkerAt is { } killAt && number == options.Seed % options.Workers)
         {
-            life.CancelAfter(death > Elapsed ? death - Elapsed : TimeSpan.Zero);
+            workerLifetime.CancelAfter(killAt > Elapsed ? killAt - Elapsed : TimeSpan.Zero);
         }
 
-        while (!life.IsCancellationRequested)
+        while (!workerLifetime.IsCancellationRequested)
         {
-            using var process = CancellationTokenSource.CreateLinkedTokenSource(life.Token, processes.Token);
+            using var process = CancellationTokenSource.CreateLinkedTokenSource(workerLifetime.Token, processLifetime.Token);
             await loop.RunAsync(delay, process.Token);
         }
     }
@@ -173,13 +173,13 @@ internal sealed class SimulationRun : IAsyncDisposable
         }
     }
 
-    private async Task ServeAsync(CancellationToken stop)
+    private async Task RunGatewaysAsync(CancellationToken stop)
     {
         var gateways = Enumerable.Range(0, options.Gateways)
-            .Select(number => CallsOf($"gateway-{number + 1}", number))
-            .Select(calls => new GatewayLoop(calls, options, routes, groups, Counters, inspector, InquiryOf(calls), time))
+            .Select(number => CreateCalls($"gateway-{number + 1}", number))
+            .Select(calls => new GatewayLoop(calls, options, routes, groups, Counters, inspector, CreateInquiry(calls), time))
             .ToArray();
-        await WorkersReadyAsync(stop);
+        await WaitForWorkersAsync(stop);
         await gateways[0].CreateCollectionsAsync(stop);
         await Task.WhenAll(
         [
@@ -198,7 +198,7 @@ internal sealed class SimulationRun : IAsyncDisposable
                 stop);
 
     // The driver places shards on a worker only after its first heartbeat.
-    private async Task WorkersReadyAsync(CancellationToken stop)
+    private async Task WaitForWorkersAsync(CancellationToken stop)
     {
         while (Counters.Registered < options.Workers || Counters.Beats < options.Workers)
         {
@@ -208,21 +208,21 @@ internal sealed class SimulationRun : IAsyncDisposable
 
     private async Task RecordTimeToLeadersAsync(CancellationToken stop)
     {
-        while (Counters.ShardsLed < options.Collections * options.ShardsExpected)
+        while (Counters.ShardsWithLeader < options.Collections * options.ShardsExpected)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(100), time, stop);
         }
 
-        allLedAfter = Elapsed;
+        timeToAllLeaders = Elapsed;
     }
 
     // The collections of this run. Other clients may create and delete other collections at the same time.
-    private IEnumerable<string> Own => Enumerable.Range(0, options.Collections).Select(options.CollectionOf);
+    private IEnumerable<string> OwnCollections => Enumerable.Range(0, options.Collections).Select(options.CollectionOf);
 
-    private IEnumerable<CollectionRoutes> OwnRoutes => Own.Select(routes.Find).OfType<CollectionRoutes>();
+    private IEnumerable<CollectionRoutes> OwnRoutes => OwnCollections.Select(routes.Find).OfType<CollectionRoutes>();
 
-    private CollectionInquiry InquiryOf(DriverCalls calls) => new(calls, inspector, groups);
+    private CollectionInquiry CreateInquiry(DriverCalls calls) => new(calls, inspector, groups);
 
-    private DriverCalls CallsOf(string source, int number) =>
+    private DriverCalls CreateCalls(string source, int number) =>
         new(source, clients[number % clients.Length], Counters, inspector, time);
 }

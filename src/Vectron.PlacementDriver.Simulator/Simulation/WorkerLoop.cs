@@ -16,12 +16,12 @@ internal sealed class WorkerLoop(
     CollectionInquiry collections,
     TimeProvider time)
 {
-    private const int MaxRefused = 3;
+    private const int MaxRefusedHeartbeats = 3;
 
     private static readonly TimeSpan RegisterPause = TimeSpan.FromSeconds(1);
 
-    private bool known;
-    private int refused;
+    private bool isCounted;
+    private int refusedHeartbeats;
 
     /// <summary>Runs until cancelled; the disk is kept.</summary>
     /// <param name="delay">How long the process takes to start, so that workers do not send heartbeats in sync.</param>
@@ -35,10 +35,10 @@ internal sealed class WorkerLoop(
             while (true)
             {
                 var began = time.GetTimestamp();
-                await BeatAsync(cancellationToken);
-                if (refused >= MaxRefused)
+                await SendHeartbeatAsync(cancellationToken);
+                if (refusedHeartbeats >= MaxRefusedHeartbeats)
                 {
-                    refused = 0;
+                    refusedHeartbeats = 0;
                     worker.Stop();
                     await RegisterAsync(cancellationToken);
                 }
@@ -64,10 +64,10 @@ internal sealed class WorkerLoop(
                 cancellationToken);
             if (answer is { Response: var response } && worker.Registered(response))
             {
-                if (!known)
+                if (!isCounted)
                 {
                     counters.CountRegistered();
-                    known = true;
+                    isCounted = true;
                 }
 
                 return;
@@ -77,27 +77,27 @@ internal sealed class WorkerLoop(
         }
     }
 
-    private async Task BeatAsync(CancellationToken cancellationToken)
+    private async Task SendHeartbeatAsync(CancellationToken cancellationToken)
     {
-        var beat = worker.NextBeat(time.GetUtcNow());
+        var heartbeat = worker.NextHeartbeat(time.GetUtcNow());
         var (response, _, latency) = await calls.TryAsync(
             "Heartbeat",
-            beat,
+            heartbeat,
             calls.Client.HeartbeatAsync,
             cancellationToken,
-            settle: answer => collections.SettleAsync(beat, answer, cancellationToken));
+            settle: answer => collections.SettleAsync(heartbeat, answer, cancellationToken));
         if (response is null)
         {
             // The next heartbeat reports everything again.
             return;
         }
 
-        counters.CountBeat(latency);
-        refused = response.Ok ? 0 : refused + 1;
+        counters.CountHeartbeat(latency);
+        refusedHeartbeats = response.Ok ? 0 : refusedHeartbeats + 1;
         worker.Obey(response);
-        while (worker.Work(time.GetUtcNow()) is { } busy)
+        while (worker.Work(time.GetUtcNow()) is { } busyTime)
         {
-            await Task.Delay(busy, time, cancellationToken);
+            await Task.Delay(busyTime, time, cancellationToken);
         }
 
         foreach (var problem in worker.TakeProblems())

@@ -8,32 +8,32 @@ internal static class Lies
 {
     // The worker claims shards 1 to this id. These ids exist in every test cluster, whereas an unknown id would look
     // like state from another driver.
-    private const ulong ForeignShards = 6;
+    private const ulong ForeignShardCount = 6;
     private const ulong NonMemberLeader = 1_000_000;
 
-    public static void Distort(HeartbeatRequest beat, WorkerLie lie)
+    public static void Distort(HeartbeatRequest heartbeat, WorkerLie lie)
     {
         switch (lie)
         {
             case WorkerLie.RunsForeignShards:
-                AddForeignShards(beat);
+                AddForeignShards(heartbeat);
                 break;
             case WorkerLie.NamesStrangeLeader:
-                foreach (var view in beat.ShardLeaderInfo)
+                foreach (var view in heartbeat.ShardLeaderInfo)
                 {
                     view.LeaderId = NonMemberLeader;
                 }
 
                 break;
             case WorkerLie.ReportsLowerEpoch:
-                foreach (var progress in beat.ShardProgress)
+                foreach (var progress in heartbeat.ShardProgress)
                 {
                     progress.ShardEpoch = Math.Max(progress.ShardEpoch, 1) - 1;
                 }
 
                 break;
             case WorkerLie.ClaimsToLeadAlone:
-                ClaimToLeadAlone(beat);
+                ClaimToLeadAlone(heartbeat);
                 break;
             case WorkerLie.None:
             default:
@@ -41,25 +41,25 @@ internal static class Lies
         }
     }
 
-    private static void AddForeignShards(HeartbeatRequest beat)
+    private static void AddForeignShards(HeartbeatRequest heartbeat)
     {
-        for (var shard = 1UL; shard <= ForeignShards; shard++)
+        for (var shard = 1UL; shard <= ForeignShardCount; shard++)
         {
-            if (!beat.RunningShards.Contains(shard))
+            if (!heartbeat.RunningShards.Contains(shard))
             {
-                beat.RunningShards.Add(shard);
+                heartbeat.RunningShards.Add(shard);
             }
         }
     }
 
-    private static void ClaimToLeadAlone(HeartbeatRequest beat)
+    private static void ClaimToLeadAlone(HeartbeatRequest heartbeat)
     {
-        var self = ulong.Parse(beat.WorkerId, CultureInfo.InvariantCulture);
-        beat.ShardMembership.Clear();
-        foreach (var view in beat.ShardLeaderInfo)
+        var self = ulong.Parse(heartbeat.WorkerId, CultureInfo.InvariantCulture);
+        heartbeat.ShardMembership.Clear();
+        foreach (var view in heartbeat.ShardLeaderInfo)
         {
             view.LeaderId = self;
-            beat.ShardMembership.Add(
+            heartbeat.ShardMembership.Add(
                 new ShardMembershipInfo { ShardId = view.ShardId, ConfigChangeId = 1_000, NodeIds = { self } });
         }
     }

@@ -19,7 +19,7 @@ internal sealed partial class SimulatedWorker
     {
         if (!response.Ok)
         {
-            tally.CountRefusedBeat();
+            tally.CountRefusedHeartbeat();
             return;
         }
 
@@ -42,7 +42,7 @@ internal sealed partial class SimulatedWorker
         foreach (var item in list)
         {
             epochs[item.ShardId] = Math.Max(epochs.GetValueOrDefault(item.ShardId), item.Epoch);
-            if (Host(item))
+            if (TryHostReplica(item))
             {
                 Connect(item);
                 groups.RecordEpochSeen(item.ShardId, item.Epoch);
@@ -55,12 +55,12 @@ internal sealed partial class SimulatedWorker
 
     private void StopUnassigned(ImmutableArray<Assignment> list)
     {
-        var wanted = list.Select(item => item.ShardId).ToHashSet();
-        foreach (var shardId in running.Keys.Where(shardId => !wanted.Contains(shardId)).ToArray())
+        var assignedShards = list.Select(item => item.ShardId).ToHashSet();
+        foreach (var shardId in running.Keys.Where(shardId => !assignedShards.Contains(shardId)).ToArray())
         {
             if (groups.IsNeeded(shardId, Id))
             {
-                tally.CountNeededDeleted();
+                tally.CountUnsafeDeletion();
                 problems.Add($"worker {Id} was told to delete shard {shardId} while its group still needs it");
             }
 
@@ -73,7 +73,7 @@ internal sealed partial class SimulatedWorker
         }
     }
 
-    private bool Host(Assignment item)
+    private bool TryHostReplica(Assignment item)
     {
         if (running.TryGetValue(item.ShardId, out var replica))
         {
@@ -112,7 +112,7 @@ internal sealed partial class SimulatedWorker
     {
         StartOutcome.NotAnInitialMember => "without being an initial member",
         StartOutcome.AlreadyBootstrapped => "again, after it lost its data for that shard",
-        _ => "with other members than before",
+        _ => "with different initial members than before",
     };
 
     private StartOutcome Start(Assignment item)
@@ -138,7 +138,7 @@ internal sealed partial class SimulatedWorker
         if (outcome == StartOutcome.Running)
         {
             disk.Directories[item.ShardId] = item.InitialMembers;
-            tally.CountFounded();
+            tally.CountBootstrapped();
         }
 
         // The specification has no bootstrap flag, so a basic worker tries to bootstrap first and joins if that fails.

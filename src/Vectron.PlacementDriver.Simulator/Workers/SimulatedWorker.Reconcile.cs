@@ -85,26 +85,26 @@ internal sealed partial class SimulatedWorker
             new(kind, target, address, now + ChangeTimeout);
     }
 
-    private bool TryChange(Assignment item, PendingChange wanted)
+    private bool TryChange(Assignment item, PendingChange pending)
     {
-        var outcome = wanted.Kind switch
+        var outcome = pending.Kind switch
         {
-            PendingChangeKind.Add => groups.TryAdd(item.ShardId, Id, wanted.Target, wanted.Address, item.Epoch),
-            PendingChangeKind.Remove => groups.TryRemove(item.ShardId, Id, wanted.Target, item.Epoch),
-            _ => groups.TryTransfer(item.ShardId, Id, wanted.Target),
+            PendingChangeKind.Add => groups.TryAdd(item.ShardId, Id, pending.Target, pending.Address, item.Epoch),
+            PendingChangeKind.Remove => groups.TryRemove(item.ShardId, Id, pending.Target, item.Epoch),
+            _ => groups.TryTransfer(item.ShardId, Id, pending.Target),
         };
-        Note(outcome);
+        RecordProblem(outcome);
         if (outcome.Done)
         {
-            Count(item, wanted);
+            Count(item, pending);
         }
 
         return outcome.Done;
     }
 
-    private void Count(Assignment item, PendingChange done)
+    private void Count(Assignment item, PendingChange completed)
     {
-        switch (done.Kind)
+        switch (completed.Kind)
         {
             case PendingChangeKind.Add:
                 tally.CountAdded();
@@ -117,14 +117,14 @@ internal sealed partial class SimulatedWorker
                 {
                     ShardId = item.ShardId,
                     FromNodeId = Id,
-                    ToNodeId = done.Target,
+                    ToNodeId = completed.Target,
                     ShardEpoch = item.Epoch,
                 });
                 break;
         }
     }
 
-    private void Note(GroupChange outcome)
+    private void RecordProblem(GroupChange outcome)
     {
         if (outcome.Problem is { } problem && !problems.Contains(problem))
         {

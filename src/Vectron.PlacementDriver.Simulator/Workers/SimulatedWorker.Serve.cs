@@ -23,7 +23,7 @@ internal sealed partial class SimulatedWorker
     /// <param name="epoch">The epoch that the gateway knows.</param>
     /// <param name="key">The hash of the vector.</param>
     /// <param name="isWrite">Whether to write the vector; otherwise it is read.</param>
-    public RequestOutcome Serve(ulong shardId, ulong epoch, ulong key, bool isWrite) => Refusal(shardId, epoch) ?? (isWrite
+    public RequestOutcome Serve(ulong shardId, ulong epoch, ulong key, bool isWrite) => FindRefusal(shardId, epoch) ?? (isWrite
         ? groups.TryWrite(shardId, Id, key) ? RequestOutcome.Served : RequestOutcome.NoLeader
         : groups.TryRead(shardId, Id, key) switch
         {
@@ -33,7 +33,7 @@ internal sealed partial class SimulatedWorker
         });
 
     /// <summary>Searches the worker's own copy of one shard. No leader is needed.</summary>
-    public RequestOutcome Search(ulong shardId, ulong epoch) => Refusal(shardId, epoch)
+    public RequestOutcome Search(ulong shardId, ulong epoch) => FindRefusal(shardId, epoch)
         ?? (HasCompleteCopyOf(shardId) ? RequestOutcome.Served : groups.IsLateInitialMember(shardId, Id) ? RequestOutcome.Behind : RequestOutcome.Incomplete);
 
     /// <summary>Whether a search of this worker's copy finds everything that any running replica would find.</summary>
@@ -51,6 +51,6 @@ internal sealed partial class SimulatedWorker
         _ => null,
     };
 
-    private RequestOutcome? Refusal(ulong shardId, ulong epoch) =>
+    private RequestOutcome? FindRefusal(ulong shardId, ulong epoch) =>
         !Accepts(shardId, epoch) ? RequestOutcome.StaleEpoch : running.ContainsKey(shardId) ? null : RequestOutcome.NotHere;
 }

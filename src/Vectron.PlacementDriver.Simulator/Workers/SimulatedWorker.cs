@@ -20,9 +20,9 @@ internal sealed partial class SimulatedWorker(
     private readonly List<ShardLeaderTransferAck> unsentAcks = [];
     private readonly List<string> problems = [];
     private readonly List<ulong> shardsWithReportedLeader = [];
-    private ImmutableArray<ShardMembershipInfo> collected = [];
+    private ImmutableArray<ShardMembershipInfo> delayedMemberships = [];
     private ulong highestEpoch;
-    private DateTimeOffset? lastMembership;
+    private DateTimeOffset? lastMembershipAt;
 
     /// <summary>The worker's addresses and behaviour. They may change when the process restarts.</summary>
     public WorkerProfile Profile { get; set; } = profile;
@@ -73,9 +73,9 @@ internal sealed partial class SimulatedWorker(
     }
 
     /// <summary>Creates the next heartbeat: running shards, their leaders, members and progress.</summary>
-    public HeartbeatRequest NextBeat(DateTimeOffset now)
+    public HeartbeatRequest NextHeartbeat(DateTimeOffset now)
     {
-        var beat = new HeartbeatRequest
+        var heartbeat = new HeartbeatRequest
         {
             WorkerId = Id.ToString(CultureInfo.InvariantCulture),
             Timestamp = now.ToUnixTimeSeconds(),
@@ -84,14 +84,14 @@ internal sealed partial class SimulatedWorker(
             MemoryUsagePercent = 10,
             DiskUsagePercent = 50,
         };
-        ReportMembership(beat, now);
+        ReportMembership(heartbeat, now);
         shardsWithReportedLeader.Clear();
         foreach (var (shardId, replica) in running)
         {
             var leader = groups.LeaderSeenBy(shardId, Id);
-            beat.RunningShards.Add(shardId);
-            beat.ShardLeaderInfo.Add(new ShardLeaderInfo { ShardId = shardId, LeaderId = leader });
-            beat.ShardProgress.Add(Progress(shardId, replica));
+            heartbeat.RunningShards.Add(shardId);
+            heartbeat.ShardLeaderInfo.Add(new ShardLeaderInfo { ShardId = shardId, LeaderId = leader });
+            heartbeat.ShardProgress.Add(Progress(shardId, replica));
             if (leader != 0 && Lie == WorkerLie.None)
             {
                 shardsWithReportedLeader.Add(shardId);
@@ -99,15 +99,15 @@ internal sealed partial class SimulatedWorker(
 
             if (Profile.Splits)
             {
-                ReportSplit(beat, shardId, replica);
+                ReportSplit(heartbeat, shardId, replica);
             }
         }
 
-        beat.LeaderTransferAcks.AddRange(unsentAcks);
+        heartbeat.LeaderTransferAcks.AddRange(unsentAcks);
         // Sent only once, even if the heartbeat is lost.
         unsentAcks.Clear();
-        Lies.Distort(beat, Lie);
-        return Profile.KnowsNewerFields ? beat : SpecifiedFields.Of(beat);
+        Lies.Distort(heartbeat, Lie);
+        return Profile.KnowsNewerFields ? heartbeat : SpecifiedFields.Of(heartbeat);
     }
 
     /// <summary>
@@ -128,9 +128,9 @@ internal sealed partial class SimulatedWorker(
         unsentAcks.Clear();
         toReconcile.Clear();
         change = null;
-        collected = [];
+        delayedMemberships = [];
         highestEpoch = 0;
-        lastMembership = null;
+        lastMembershipAt = null;
         Id = 0;
     }
 
@@ -153,32 +153,32 @@ internal sealed partial class SimulatedWorker(
             return [];
         }
 
-        ImmutableArray<string> taken = [.. problems];
+        ImmutableArray<string> drained = [.. problems];
         problems.Clear();
-        return taken;
+        return drained;
     }
 
     private RegisterWorkerRequest StripUnknownFields(RegisterWorkerRequest request) => Profile.KnowsNewerFields ? request : SpecifiedFields.Of(request);
 
-    private void ReportMembership(HeartbeatRequest beat, DateTimeOffset now)
+    private void ReportMembership(HeartbeatRequest heartbeat, DateTimeOffset now)
     {
-        var early = collected;
-        collected = [];
-        if (lastMembership is { } last && now - last < Profile.Beat * 3)
+        var previousMemberships = delayedMemberships;
+        delayedMemberships = [];
+        if (lastMembershipAt is { } last && now - last < Profile.Beat * 3)
         {
-            beat.ShardMembership.AddRange(early);
+            heartbeat.ShardMembership.AddRange(previousMemberships);
             return;
         }
 
         var memberships = CollectMembership();
-        lastMembership = memberships.IsEmpty ? lastMembership : now;
+        lastMembershipAt = memberships.IsEmpty ? lastMembershipAt : now;
         if (Profile.ReportsMembershipLate)
         {
-            collected = memberships;
+            delayedMemberships = memberships;
         }
         else
         {
-            beat.ShardMembership.AddRange(memberships);
+            heartbeat.ShardMembership.AddRange(memberships);
         }
     }
 
@@ -201,9 +201,9 @@ internal sealed partial class SimulatedWorker(
         return memberships.ToImmutable();
     }
 
-    private void ReportSplit(HeartbeatRequest beat, ulong shardId, RunningReplica replica)
+    private void ReportSplit(HeartbeatRequest heartbeat, ulong shardId, RunningReplica replica)
     {
-        beat.ShardMetrics.Add(new ShardMetrics { ShardId = shardId, VectorCount = groups.VectorsOf(shardId, Id) });
+        heartbeat.ShardMetrics.Add(new ShardMetrics { ShardId = shardId, VectorCount = groups.VectorsOf(shardId, Id) });
         if (groups.View(shardId)?.Leader != Id)
         {
             return;
@@ -212,7 +212,7 @@ internal sealed partial class SimulatedWorker(
         foreach (var origin in replica.Assignment.Origins)
         {
             var (following, sealedEpoch) = groups.Following(shardId, origin);
-            beat.ShardOrigins.Add(new ShardOriginInfo
+            heartbeat.ShardOrigins.Add(new ShardOriginInfo
             {
                 ShardId = shardId,
                 OriginId = origin,

@@ -17,14 +17,14 @@ internal static class SpecifiedFields
     /// A basic worker can report a running shard only through a leader entry, whose leader id is 0 if no leader is
     /// known.
     /// </summary>
-    public static HeartbeatRequest Of(HeartbeatRequest beat) => new()
+    public static HeartbeatRequest Of(HeartbeatRequest heartbeat) => new()
     {
-        WorkerId = beat.WorkerId,
-        Timestamp = beat.Timestamp,
+        WorkerId = heartbeat.WorkerId,
+        Timestamp = heartbeat.Timestamp,
         ShardLeaderInfo =
         {
-            beat.ShardLeaderInfo,
-            beat.RunningShards.Except(beat.ShardLeaderInfo.Select(view => view.ShardId)).Select(id => new ShardLeaderInfo { ShardId = id }),
+            heartbeat.ShardLeaderInfo,
+            heartbeat.RunningShards.Except(heartbeat.ShardLeaderInfo.Select(view => view.ShardId)).Select(id => new ShardLeaderInfo { ShardId = id }),
         },
     };
 }

@@ -3,20 +3,20 @@ namespace Vectron.PlacementDriver.Simulator.Workers;
 /// <summary>Counts the actions and errors of all simulated workers. Safe for concurrent callers.</summary>
 internal sealed class WorkerTally
 {
-    private int founded;
+    private int bootstrapped;
     private int joined;
     private int restarted;
     private int deleted;
     private int droppedAnswers;
-    private int refusedBeats;
+    private int refusedHeartbeats;
     private int failedChanges;
     private int added;
     private int removed;
-    private int neededDeleted;
+    private int unsafeDeletions;
     private int doubleBootstraps;
 
     /// <summary>Replicas that bootstrapped their group.</summary>
-    public int Founded => founded;
+    public int Bootstrapped => bootstrapped;
 
     /// <summary>Replicas that joined an existing group.</summary>
     public int Joined => joined;
@@ -31,7 +31,7 @@ internal sealed class WorkerTally
     public int DroppedAnswers => droppedAnswers;
 
     /// <summary>Heartbeats answered with ok = false.</summary>
-    public int RefusedBeats => refusedBeats;
+    public int RefusedHeartbeats => refusedHeartbeats;
 
     /// <summary>Changes of membership or leadership that a group did not commit.</summary>
     public int FailedChanges => failedChanges;
@@ -43,12 +43,12 @@ internal sealed class WorkerTally
     public int Removed => removed;
 
     /// <summary>Replicas deleted although their group still needed them. Must be zero.</summary>
-    public int NeededDeleted => neededDeleted;
+    public int UnsafeDeletions => unsafeDeletions;
 
     /// <summary>Instructions to bootstrap a group a second time or with the wrong members. Must be zero.</summary>
     public int DoubleBootstraps => doubleBootstraps;
 
-    public void CountFounded() => Interlocked.Increment(ref founded);
+    public void CountBootstrapped() => Interlocked.Increment(ref bootstrapped);
 
     public void CountJoined() => Interlocked.Increment(ref joined);
 
@@ -58,7 +58,7 @@ internal sealed class WorkerTally
 
     public void CountDroppedAnswer() => Interlocked.Increment(ref droppedAnswers);
 
-    public void CountRefusedBeat() => Interlocked.Increment(ref refusedBeats);
+    public void CountRefusedHeartbeat() => Interlocked.Increment(ref refusedHeartbeats);
 
     public void CountFailedChange() => Interlocked.Increment(ref failedChanges);
 
@@ -66,7 +66,7 @@ internal sealed class WorkerTally
 
     public void CountRemoved() => Interlocked.Increment(ref removed);
 
-    public void CountNeededDeleted() => Interlocked.Increment(ref neededDeleted);
+    public void CountUnsafeDeletion() => Interlocked.Increment(ref unsafeDeletions);
 
     public void CountDoubleBootstrap() => Interlocked.Increment(ref doubleBootstraps);
 }

@@ -38,15 +38,15 @@ public class PlanBenchmarks
 
     /// <summary>Plans all moves after one worker has died.</summary>
     [Benchmark]
-    public ImmutableArray<MoveStart> OneDeadWhole() => MovePlanner.PlanWhole(states.OneDead);
+    public ImmutableArray<MoveStart> OneDeadWhole() => MovePlanner.PlanAll(states.OneDead);
 
     /// <summary>Plans all moves after 100 workers with 3,000 replicas have died.</summary>
     [Benchmark]
-    public ImmutableArray<MoveStart> HundredDeadWhole() => MovePlanner.PlanWhole(states.HundredDead);
+    public ImmutableArray<MoveStart> HundredDeadWhole() => MovePlanner.PlanAll(states.HundredDead);
 
     /// <summary>Plans all moves to drain 100 workers with 3,000 replicas.</summary>
     [Benchmark]
-    public ImmutableArray<MoveStart> HundredDrainingWhole() => MovePlanner.PlanWhole(states.HundredDraining);
+    public ImmutableArray<MoveStart> HundredDrainingWhole() => MovePlanner.PlanAll(states.HundredDraining);
 
     /// <summary>Plans the moves that may start now to give 100 new workers their 2,970 replicas.</summary>
     [Benchmark]
@@ -54,5 +54,5 @@ public class PlanBenchmarks
 
     /// <summary>Plans all moves to give 100 new workers their 2,970 replicas.</summary>
     [Benchmark]
-    public ImmutableArray<MoveStart> HundredNewWhole() => MovePlanner.PlanWhole(states.HundredNew);
+    public ImmutableArray<MoveStart> HundredNewWhole() => MovePlanner.PlanAll(states.HundredNew);
 }

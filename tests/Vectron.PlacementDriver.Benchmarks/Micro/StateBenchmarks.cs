@@ -14,13 +14,13 @@ namespace Vectron.PlacementDriver.Benchmarks.Micro;
 /// <summary>Measures the state machine, its codecs and its queries, with ten shards and thirty replicas per worker.</summary>
 public class StateBenchmarks
 {
-    private const int BeatsPerEntry = 64;
+    private const int HeartbeatsPerEntry = 64;
 
     private readonly ArrayBufferWriter<byte> output = new(1 << 20);
     private GrownState state = null!;
-    private CommandBatch beats = null!;
-    private ReadOnlySequence<byte> beatBytes;
-    private RecordHeartbeat beat = null!;
+    private CommandBatch heartbeats = null!;
+    private ReadOnlySequence<byte> heartbeatBytes;
+    private RecordHeartbeat heartbeat = null!;
     private Worker worker = null!;
     private PlacementSnapshot snapshot = null!;
     private Collection collection = null!;
@@ -39,10 +39,10 @@ public class StateBenchmarks
         snapshot = state.Machine.Current;
         worker = snapshot.Workers[(ulong)(Workers / 2)];
         collection = snapshot.Collections.Values.First();
-        beat = state.Beat(worker.Id);
-        beats = state.Entry(Enumerable.Range(0, BeatsPerEntry).Select(i => state.Beat((ulong)((i * 7_919L % Workers) + 1))));
-        CommandBatchCodec.Write(beats, FeatureLevels.First, output);
-        beatBytes = new ReadOnlySequence<byte>(output.WrittenSpan.ToArray());
+        heartbeat = state.Beat(worker.Id);
+        heartbeats = state.Entry(Enumerable.Range(0, HeartbeatsPerEntry).Select(i => state.Beat((ulong)((i * 7_919L % Workers) + 1))));
+        CommandBatchCodec.Write(heartbeats, FeatureLevels.First, output);
+        heartbeatBytes = new ReadOnlySequence<byte>(output.WrittenSpan.ToArray());
         using var stream = new MemoryStream();
         SnapshotCodec.Write(snapshot, stream);
         snapshotBytes = stream.ToArray();
@@ -50,11 +50,11 @@ public class StateBenchmarks
 
     /// <summary>Applies an entry with one heartbeat and publishes the new state.</summary>
     [Benchmark]
-    public void ApplyHeartbeat() => state.Apply(state.Entry([beat]));
+    public void ApplyHeartbeat() => state.Apply(state.Entry([heartbeat]));
 
     /// <summary>Applies an entry with 64 heartbeats.</summary>
-    [Benchmark(OperationsPerInvoke = BeatsPerEntry)]
-    public void ApplyHeartbeatOfMany() => state.Apply(beats);
+    [Benchmark(OperationsPerInvoke = HeartbeatsPerEntry)]
+    public void ApplyHeartbeatOfMany() => state.Apply(heartbeats);
 
     /// <summary>Applies the registration of a known worker.</summary>
     [Benchmark]
@@ -65,17 +65,17 @@ public class StateBenchmarks
     public void ApplyRefusedCreateCollection() => state.Apply(state.Entry([new CreateCollection(collection.Name, 128, Distance.Cosine)]));
 
     /// <summary>Encodes an entry with 64 heartbeats.</summary>
-    [Benchmark(OperationsPerInvoke = BeatsPerEntry)]
+    [Benchmark(OperationsPerInvoke = HeartbeatsPerEntry)]
     public int EncodeHeartbeat()
     {
         output.ResetWrittenCount();
-        CommandBatchCodec.Write(beats, FeatureLevels.First, output);
+        CommandBatchCodec.Write(heartbeats, FeatureLevels.First, output);
         return output.WrittenCount;
     }
 
     /// <summary>Decodes an entry with 64 heartbeats.</summary>
-    [Benchmark(OperationsPerInvoke = BeatsPerEntry)]
-    public CommandBatch DecodeHeartbeat() => CommandBatchCodec.Read(beatBytes);
+    [Benchmark(OperationsPerInvoke = HeartbeatsPerEntry)]
+    public CommandBatch DecodeHeartbeat() => CommandBatchCodec.Read(heartbeatBytes);
 
     /// <summary>Finds the worker for a vector's id.</summary>
     [Benchmark]

@@ -31,7 +31,7 @@ internal sealed class EmptyCallProcess : IAsyncDisposable
                 await probe.ConnectAsync(IPAddress.Loopback, port);
                 return true;
             },
-            () => $"the empty call should listen; it printed:\n{process.LastLines}");
+            () => $"the empty-call server should start listening; it printed:\n{process.LastLines}");
         return new EmptyCallProcess(process, $"127.0.0.1:{port}");
     }
 

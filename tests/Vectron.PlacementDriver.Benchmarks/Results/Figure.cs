@@ -55,7 +55,7 @@ internal sealed record Figure(string Name, IReadOnlyList<double> Values, string 
         WithUnit(Round(Value)),
         Etcd.Count == 0 ? "" : WithUnit(Round(Quantile(Etcd, Percentile))),
         Ratio is { } ratio ? string.Create(CultureInfo.InvariantCulture, $"{ratio:F2} × {Baseline!.Name}") : "",
-        AtLeast is { } least ? Goal('≥', least) : AtMost is { } most ? Goal('≤', most) : "",
+        AtLeast is { } minimum ? Goal('≥', minimum) : AtMost is { } maximum ? Goal('≤', maximum) : "",
         IsMet switch { true => "yes", false => "no", null => "" },
     ];
 

@@ -16,7 +16,7 @@ internal sealed class DistantNodes() : Scenario("distant-nodes", "heartbeats and
     private const double MaxRoundTrips = 1.5;
 
     private static readonly LoadShape Paced = new(Connections: 8, Streams: 32, CallsPerSecond: 1_000, WithLatencies: true);
-    private static readonly LoadShape Closed = new(Connections: 8, Streams: 64);
+    private static readonly LoadShape Unthrottled = new(Connections: 8, Streams: 64);
 
     /// <inheritdoc/>
     public override async Task RunAsync(ScenarioRun run)
@@ -29,13 +29,13 @@ internal sealed class DistantNodes() : Scenario("distant-nodes", "heartbeats and
         var (near, far, lookup, nearRate, farRate) = (run.Series(), run.Series(), run.Series(), run.Series(), run.Series());
         await run.RoundsAsync(async () =>
         {
-            Separate(ground, TimeSpan.Zero);
+            SetDelay(ground, TimeSpan.Zero);
             near.Add((await run.Generator.RunAsync(leader, Lab.Heartbeat, Paced)).P50Ms);
-            nearRate.Add((await run.Generator.RunAsync(leader, Lab.Heartbeat, Closed)).CallsPerSecond);
-            Separate(ground, TimeSpan.FromMilliseconds(RoundTripMs / 2));
+            nearRate.Add((await run.Generator.RunAsync(leader, Lab.Heartbeat, Unthrottled)).CallsPerSecond);
+            SetDelay(ground, TimeSpan.FromMilliseconds(RoundTripMs / 2));
             far.Add((await run.Generator.RunAsync(leader, Lab.Heartbeat, Paced)).P50Ms);
             lookup.Add((await run.Generator.RunAsync(leader, Lab.GetWorker, Paced)).P50Ms);
-            farRate.Add((await run.Generator.RunAsync(leader, Lab.Heartbeat, Closed)).CallsPerSecond);
+            farRate.Add((await run.Generator.RunAsync(leader, Lab.Heartbeat, Unthrottled)).CallsPerSecond);
             return FormattableString.Invariant($"a heartbeat {far[^1]:F1} ms, {near[^1]:F1} ms without the delay; {farRate[^1]:F0}/s and {nearRate[^1]:F0}/s");
         });
         if ((await ground.LeaderAsync()).Process.Addresses.Grpc != leader)
@@ -50,7 +50,7 @@ internal sealed class DistantNodes() : Scenario("distant-nodes", "heartbeats and
         run.Keep(new Figure("heartbeats a second, 512 in flight", farRate) { Baseline = new("without the delay", nearRate) });
     }
 
-    private static void Separate(FaultGround ground, TimeSpan oneWay)
+    private static void SetDelay(FaultGround ground, TimeSpan oneWay)
     {
         foreach (var node in ground.Nodes)
         {

@@ -35,10 +35,10 @@ internal sealed class Failover() : Scenario("failover", "the pause in writes whe
         for (var i = 0; i < KillsPerRound; i++)
         {
             var leader = await cluster.LeaderAsync();
-            var since = Stopwatch.GetTimestamp();
+            var killedAt = Stopwatch.GetTimestamp();
             await leader.KillAsync();
             await writes.WaitForMoreAsync(WritesBetweenKills);
-            gaps.Add(writes.LongestGapSince(since).TotalSeconds);
+            gaps.Add(writes.LongestGapSince(killedAt).TotalSeconds);
             run.Say(FormattableString.Invariant($"kill {gaps.Count} of {run.Rounds * KillsPerRound}: {gaps[^1]:F2} s"));
             leader.Start();
             await leader.WaitUntilReadyAsync();

@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 /// </summary>
 internal sealed class HeartbeatGrowth() : Scenario("heartbeat-growth", "a heartbeat's cost from 10 to 100,000 workers")
 {
-    private const int BeatsPerEntry = 64;
+    private const int HeartbeatsPerEntry = 64;
     private const int EntriesPerRound = 64;
 
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(4);
@@ -57,7 +57,7 @@ internal sealed class HeartbeatGrowth() : Scenario("heartbeat-growth", "a heartb
         for (var i = 0; i < entries.Length; i++)
         {
             var bytes = new ArrayBufferWriter<byte>();
-            CommandBatchCodec.Write(state.Entry(Enumerable.Range(0, BeatsPerEntry).Select(_ => state.Beat(Spread(next++, state.Workers)))), FeatureLevels.First, bytes);
+            CommandBatchCodec.Write(state.Entry(Enumerable.Range(0, HeartbeatsPerEntry).Select(_ => state.Beat(ScatteredWorkerId(next++, state.Workers)))), FeatureLevels.First, bytes);
             entries[i] = bytes.WrittenSpan.ToArray();
         }
 
@@ -73,7 +73,7 @@ internal sealed class HeartbeatGrowth() : Scenario("heartbeat-growth", "a heartb
             GC.Collect();
             var start = Stopwatch.GetTimestamp();
             ApplyAll(state, entries);
-            results.Add(Stopwatch.GetElapsedTime(start).TotalMicroseconds / (EntriesPerRound * BeatsPerEntry));
+            results.Add(Stopwatch.GetElapsedTime(start).TotalMicroseconds / (EntriesPerRound * HeartbeatsPerEntry));
         }
 
         return results;
@@ -88,5 +88,5 @@ internal sealed class HeartbeatGrowth() : Scenario("heartbeat-growth", "a heartb
     }
 
     // Picks workers that are far apart, so that the processor cache does not help.
-    private static ulong Spread(int i, int workers) => (ulong)((i * 7_919L % workers) + 1);
+    private static ulong ScatteredWorkerId(int i, int workers) => (ulong)((i * 7_919L % workers) + 1);
 }

@@ -21,9 +21,9 @@ internal sealed class HungNode() : Scenario("hung-node", "commit latency while a
             lab.Follower.Signal(Signals.Stop);
             try
             {
-                var beside = await run.Generator.RunAsync(leader, Lab.Heartbeat, Shape);
-                hung.Add(beside.P50Ms);
-                hungP99.Add(beside.P99Ms);
+                var whileHung = await run.Generator.RunAsync(leader, Lab.Heartbeat, Shape);
+                hung.Add(whileHung.P50Ms);
+                hungP99.Add(whileHung.P99Ms);
             }
             finally
             {

@@ -23,7 +23,7 @@ internal sealed class Idle() : Scenario("idle", "an idle cluster of three and it
         await Task.Delay(run.WarmUp * WarmUps, run.Cancellation);
         var period = run.Duration * run.Rounds;
         var shares = await Task.WhenAll(MeasureProcessorAsync(run, nodes, period), MeasureProcessorAsync(run, etcd.ProcessIds, period));
-        run.Keep(new Figure("resident memory of an idle node", Resident(nodes), "MB") { Etcd = Resident(etcd.ProcessIds), AtMost = 60 });
+        run.Keep(new Figure("resident memory of an idle node", ResidentMemory(nodes), "MB") { Etcd = ResidentMemory(etcd.ProcessIds), AtMost = 60 });
         run.Keep(new Figure("processor time of an idle node", shares[0], "% of a core") { Etcd = shares[1], AtMost = 3 });
 
         List<double> status = [], etcdStatus = [];
@@ -36,7 +36,7 @@ internal sealed class Idle() : Scenario("idle", "an idle cluster of three and it
         run.Keep(new Figure("`vectron-pd status`", status, "ms") { Etcd = etcdStatus, AtMost = 60 });
     }
 
-    private static double[] Resident(IEnumerable<int> processIds) => [.. processIds.Select(id => ProcessUsage.ResidentMegabytes(id))];
+    private static double[] ResidentMemory(IEnumerable<int> processIds) => [.. processIds.Select(id => ProcessUsage.ResidentMegabytes(id))];
 
     private static async Task<double[]> MeasureProcessorAsync(ScenarioRun run, IReadOnlyList<int> processIds, TimeSpan period)
     {

@@ -55,7 +55,7 @@ internal sealed class Lab : IAsyncDisposable
 
     /// <summary>Reports that the worker runs and leads all its shards.</summary>
     /// <returns>The heartbeat that was sent. Repeating it does not change the state.</returns>
-    public async Task<GrpcPayload> LeadAllAsync()
+    public async Task<GrpcPayload> ReportLeadingAllShardsAsync()
     {
         var status = await Leader.Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "docs" });
         var heartbeat = new HeartbeatRequest { WorkerId = "1" };

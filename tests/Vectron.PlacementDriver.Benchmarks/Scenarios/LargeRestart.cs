@@ -12,11 +12,11 @@ internal sealed class LargeRestart() : Scenario("large-restart", "memory and res
     private const int ShardsPerWorker = 10;
     private const int MaxShardsPerCollection = 4_000;
     private const int MaxRestarts = 3;
-    private const int CallsAtOnce = 512;
+    private const int ConcurrentCalls = 512;
     private const double MaxMegabytes = 1_500;
     private const double MaxSeconds = 6;
 
-    // A small cluster never takes that snapshot, because its log replays quickly.
+    // A small cluster never takes the snapshot that this scenario waits for, because its log replays quickly.
     private static readonly TimeSpan SnapshotWait = TimeSpan.FromMinutes(1);
 
     /// <inheritdoc/>
@@ -25,11 +25,11 @@ internal sealed class LargeRestart() : Scenario("large-restart", "memory and res
         await using var cluster = await ProcessCluster.StartAsync(
             1, "-unhealthy-after", "1h", "-shards-per-collection", $"{ShardsPerCollection(run)}");
         var node = cluster.Nodes[0];
-        await AllowAsync(run, node);
+        await SetMaxWorkersAsync(run, node);
         await FillAsync(run, node.Client);
         var filled = ProcessUsage.ResidentMegabytes(node.ProcessId);
-        await RestAsync(run, node);
-        List<double> seconds = [], highest = [];
+        await WaitForSnapshotAsync(run, node);
+        List<double> seconds = [], peakMegabytes = [];
         for (var i = 1; i <= Math.Min(run.Rounds, MaxRestarts); i++)
         {
             await node.KillAsync();
@@ -37,13 +37,13 @@ internal sealed class LargeRestart() : Scenario("large-restart", "memory and res
             node.Start();
             await node.WaitUntilReadyAsync();
             seconds.Add(watch.Elapsed.TotalSeconds);
-            highest.Add(ProcessUsage.ResidentMegabytes(node.ProcessId, most: true));
-            run.Say(FormattableString.Invariant($"restart {i}: {seconds[^1]:F1} s, {highest[^1]:F0} MB"));
+            peakMegabytes.Add(ProcessUsage.ResidentMegabytes(node.ProcessId, most: true));
+            run.Say(FormattableString.Invariant($"restart {i}: {seconds[^1]:F1} s, {peakMegabytes[^1]:F0} MB"));
         }
 
         var size = FormattableString.Invariant($"node with {run.MaxWorkers:N0} workers and {run.MaxWorkers * ShardsPerWorker:N0} shards");
         run.Keep(new Figure($"{size}: restart", seconds, "s") { AtMost = MaxSeconds });
-        run.Keep(new Figure("its peak memory during a restart", highest, "MB") { AtMost = MaxMegabytes });
+        run.Keep(new Figure("its peak memory during a restart", peakMegabytes, "MB") { AtMost = MaxMegabytes });
         run.Keep(new Figure("its memory after all shards were created", [filled], "MB") { AtMost = MaxMegabytes });
     }
 
@@ -51,12 +51,12 @@ internal sealed class LargeRestart() : Scenario("large-restart", "memory and res
 
     // The command-line flag is limited to the number of workers that fit into one ListWorkers response, so raise the
     // limit through the cluster setting.
-    private static async Task AllowAsync(ScenarioRun run, DriverProcess node) => await node.Operator.UpdateSettingsAsync(
+    private static async Task SetMaxWorkersAsync(ScenarioRun run, DriverProcess node) => await node.Operator.UpdateSettingsAsync(
         new UpdateSettingsRequest { Values = { ["max_workers"] = run.MaxWorkers }, By = "benchmark" },
         cancellationToken: run.Cancellation);
 
     // Keeps writing at a low rate, as a real cluster does, until a snapshot covers all shards.
-    private static async Task RestAsync(ScenarioRun run, DriverProcess node)
+    private static async Task WaitForSnapshotAsync(ScenarioRun run, DriverProcess node)
     {
         run.Say("waiting for a snapshot of everything");
         var filled = (await DescribeAsync()).LastIndex;
@@ -68,7 +68,7 @@ internal sealed class LargeRestart() : Scenario("large-restart", "memory and res
                 return;
             }
 
-            await AllowAsync(run, node);
+            await SetMaxWorkersAsync(run, node);
             await Task.Delay(TimeSpan.FromSeconds(1), run.Cancellation);
         }
 
@@ -78,7 +78,7 @@ internal sealed class LargeRestart() : Scenario("large-restart", "memory and res
 
     private static async Task FillAsync(ScenarioRun run, PlacementService.PlacementServiceClient client)
     {
-        var options = new ParallelOptions { MaxDegreeOfParallelism = CallsAtOnce, CancellationToken = run.Cancellation };
+        var options = new ParallelOptions { MaxDegreeOfParallelism = ConcurrentCalls, CancellationToken = run.Cancellation };
         run.Say($"registering {run.MaxWorkers} workers");
         await Parallel.ForAsync(1, run.MaxWorkers + 1, options, async (i, cancellationToken) =>
         {

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 /// <summary>Records the leader of each shard of a collection at each revision, from one node's watch stream.</summary>
 internal sealed class LeaderWitness : IAsyncDisposable
 {
-    private readonly CancellationTokenSource end = new();
+    private readonly CancellationTokenSource stop = new();
     private readonly PlacementDriverClient client;
     private readonly Dictionary<ulong, SortedList<long, ulong>> leaders = [];
     private readonly Lock gate = new();
@@ -35,19 +35,19 @@ internal sealed class LeaderWitness : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await end.CancelAsync();
+        await stop.CancelAsync();
         await watching;
         await client.DisposeAsync();
-        end.Dispose();
+        stop.Dispose();
     }
 
-    private ulong LeaderAt(ulong shard, long at) => leaders[shard].LastOrDefault(change => change.Key <= at).Value;
+    private ulong LeaderAt(ulong shard, long atRevision) => leaders[shard].LastOrDefault(change => change.Key <= atRevision).Value;
 
     private async Task WatchAsync(string collection)
     {
         try
         {
-            await foreach (var answer in client.WatchAsync(new WatchRequest { Collection = collection }, end.Token))
+            await foreach (var answer in client.WatchAsync(new WatchRequest { Collection = collection }, stop.Token))
             {
                 lock (gate)
                 {

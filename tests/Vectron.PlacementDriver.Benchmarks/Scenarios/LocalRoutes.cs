@@ -16,7 +16,7 @@ internal sealed class LocalRoutes() : Scenario("local-routes", "lookups in the c
 {
     private const string Collection = "routes";
     private const int Vectors = 2_000;
-    private static readonly TimeSpan ChangeEvery = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan ChangeInterval = TimeSpan.FromMilliseconds(100);
 
     /// <inheritdoc/>
     public override async Task RunAsync(ScenarioRun run)
@@ -30,19 +30,19 @@ internal sealed class LocalRoutes() : Scenario("local-routes", "lookups in the c
         await using var routes = new RouteCache(client);
         await routes.WaitUntilReadyAsync(run.Cancellation);
         run.Say("asking the driver where each vector lives");
-        var (vectors, owners) = await AskAsync(leader.Client);
+        var (vectors, owners) = await GetOwnersAsync(leader.Client);
 
         var (lookups, tables, wrong) = (run.Series(), run.Series(), run.Series());
         await run.RoundsAsync(async () =>
         {
-            using var end = new CancellationTokenSource();
-            var changing = ChangeLeadersAsync(leader.Client, workers, [.. owners.Distinct()], end.Token);
-            var (count, seconds, mistaken, seen) = await Task.Run(() => Look(routes, vectors, owners, run.Duration));
-            await end.CancelAsync();
+            using var stop = new CancellationTokenSource();
+            var changing = ChangeLeadersAsync(leader.Client, workers, [.. owners.Distinct()], stop.Token);
+            var (count, seconds, wrongShards, seenTables) = await Task.Run(() => RunLookups(routes, vectors, owners, run.Duration));
+            await stop.CancelAsync();
             await changing;
             lookups.Add(count / seconds);
-            tables.Add(seen.Count);
-            wrong.Add(mistaken + await witness.CountWrongAsync(seen, workers));
+            tables.Add(seenTables.Count);
+            wrong.Add(wrongShards + await witness.CountWrongAsync(seenTables, workers));
             return FormattableString.Invariant($"{lookups[^1]:F0} lookups/s by {tables[^1]} tables, {wrong[^1]} wrong");
         });
         run.Keep(new Figure("local lookups a second on one thread", lookups) { AtLeast = 1_000_000 });
@@ -50,7 +50,7 @@ internal sealed class LocalRoutes() : Scenario("local-routes", "lookups in the c
         run.Keep(new Figure("routing tables seen", tables));
     }
 
-    private static (long Count, double Seconds, long Wrong, List<RoutingTable> Tables) Look(
+    private static (long Count, double Seconds, long Wrong, List<RoutingTable> Tables) RunLookups(
         RouteCache routes, string[] vectors, ulong[] owners, TimeSpan duration)
     {
         var (count, wrong) = (0L, 0L);
@@ -93,7 +93,7 @@ internal sealed class LocalRoutes() : Scenario("local-routes", "lookups in the c
         return workers;
     }
 
-    private static async Task<(string[] Vectors, ulong[] Owners)> AskAsync(PlacementService.PlacementServiceClient driver)
+    private static async Task<(string[] Vectors, ulong[] Owners)> GetOwnersAsync(PlacementService.PlacementServiceClient driver)
     {
         string[] vectors = [.. Enumerable.Range(0, Vectors).Select(number => $"vector-{number}")];
         var owners = new ulong[vectors.Length];
@@ -107,13 +107,13 @@ internal sealed class LocalRoutes() : Scenario("local-routes", "lookups in the c
 
     // All workers hold all shards, so any worker can be reported as the leader.
     private static async Task ChangeLeadersAsync(
-        PlacementService.PlacementServiceClient driver, Dictionary<ulong, string> workers, ulong[] shards, CancellationToken end)
+        PlacementService.PlacementServiceClient driver, Dictionary<ulong, string> workers, ulong[] shards, CancellationToken stop)
     {
-        using var timer = new PeriodicTimer(ChangeEvery);
+        using var timer = new PeriodicTimer(ChangeInterval);
         ulong[] ids = [.. workers.Keys];
         try
         {
-            for (var i = 0; await timer.WaitForNextTickAsync(end); i++)
+            for (var i = 0; await timer.WaitForNextTickAsync(stop); i++)
             {
                 var leader = ids[(i + (i / shards.Length)) % ids.Length];
                 var heartbeat = new HeartbeatRequest

@@ -8,14 +8,14 @@ internal sealed class Overload() : Scenario("overload", "goodput and latency fro
 {
     private const int MaxWarmUps = 20;
     private const int SteadyRounds = 2;
-    private const double Growth = 1.05;
+    private const double MinGrowthFactor = 1.05;
 
     // The JIT compiler may still optimize a method after half a minute of load.
     private const int MinWarmUps = 8;
 
     private static readonly double[] Shares = [0.25, 0.5, 0.75, 1, 1.5, 2, 2.5, 3];
 
-    private static readonly LoadShape Closed = new(Connections: 8, Streams: 32);
+    private static readonly LoadShape Unthrottled = new(Connections: 8, Streams: 32);
 
     /// <inheritdoc/>
     public override async Task RunAsync(ScenarioRun run)
@@ -23,28 +23,28 @@ internal sealed class Overload() : Scenario("overload", "goodput and latency fro
         await using var lab = await Lab.StartAsync();
         var leader = lab.Leader.Addresses.Grpc;
         var capacity = await FindCapacityAsync(run, leader);
-        List<CurvePoint> good = [], p99 = [], readP99 = [];
+        List<CurvePoint> goodput = [], p99 = [], readP99 = [];
         foreach (var share in Shares)
         {
             // With this many streams, the offered rate does not depend on how fast the node answers.
             var offered = new LoadShape(Connections: 64, Streams: 100, CallsPerSecond: capacity * share);
             await using var probe = Probe.Start(lab.Leader.Client, run.Cancellation);
             var result = await run.Generator.RunAsync(leader, Lab.Heartbeat, offered, mayRefuse: true);
-            var seen = await probe.StopAsync();
-            good.Add(new CurvePoint(capacity * share, result.GoodPerSecond));
-            p99.Add(new CurvePoint(capacity * share, seen.HeartbeatP99Ms));
-            readP99.Add(new CurvePoint(capacity * share, seen.LookupP99Ms));
+            var probeReport = await probe.StopAsync();
+            goodput.Add(new CurvePoint(capacity * share, result.GoodPerSecond));
+            p99.Add(new CurvePoint(capacity * share, probeReport.HeartbeatP99Ms));
+            readP99.Add(new CurvePoint(capacity * share, probeReport.LookupP99Ms));
             run.Say(FormattableString.Invariant(
-                $"{share:F2} × capacity: {result.GoodPerSecond:F0}/s succeeded of {result.CallsPerSecond:F0}/s answered; {seen}"));
+                $"{share:F2} × capacity: {result.GoodPerSecond:F0}/s succeeded of {result.CallsPerSecond:F0}/s answered; {probeReport}"));
         }
 
-        var recovery = await Probe.UntilCalmAsync(lab.Leader.Client, run.Cancellation);
+        var recovery = await Probe.MeasureRecoveryAsync(lab.Leader.Client, run.Cancellation);
         await lab.CheckLeaderAsync(run);
-        run.Keep(new Figure("heartbeats a second at three times the capacity", [good[^1].Y]) { Baseline = new("capacity", [capacity]), AtLeast = 0.7 });
+        run.Keep(new Figure("heartbeats a second at three times the capacity", [goodput[^1].Y]) { Baseline = new("capacity", [capacity]), AtLeast = 0.7 });
         run.Keep(new Figure("recovery after the load ends", [recovery.TotalSeconds], "s") { AtMost = 5 });
         run.Keep(new Curve(
             "overload-goodput", "Successful heartbeats", "offered per second", "successful per second", false,
-            [new CurveLine("goodput", good)]));
+            [new CurveLine("goodput", goodput)]));
         run.Keep(new Curve(
             "overload-latency", "Latency", "offered heartbeats per second", "p99, ms", false,
             [new CurveLine("heartbeat, answered", p99), new CurveLine("GetWorker", readP99)]));
@@ -56,9 +56,9 @@ internal sealed class Overload() : Scenario("overload", "goodput and latency fro
         var (best, steady) = (0d, 0);
         for (var round = 1; round <= MaxWarmUps && (round <= MinWarmUps || steady < SteadyRounds); round++)
         {
-            var rate = (await run.Generator.RunAsync(leader, Lab.Heartbeat, Closed)).GoodPerSecond;
+            var rate = (await run.Generator.RunAsync(leader, Lab.Heartbeat, Unthrottled)).GoodPerSecond;
             run.Say(FormattableString.Invariant($"finding the capacity: {rate:F0}/s"));
-            steady = rate < best * Growth ? steady + 1 : 0;
+            steady = rate < best * MinGrowthFactor ? steady + 1 : 0;
             best = Math.Max(best, rate);
         }
 

@@ -26,9 +26,9 @@ internal sealed class Planning() : Scenario("plan", "planning for 10,000 workers
         [
             Measure(run, "nothing has to move", states.Balanced, state => MovePlanner.Plan(state)),
             Measure(run, "loads of 300,000 replicas", states.Weighed, state => MovePlanner.Plan(state)),
-            Measure(run, "100 dead workers", states.HundredDead, MovePlanner.PlanWhole),
-            Measure(run, "100 draining workers", states.HundredDraining, MovePlanner.PlanWhole),
-            Measure(run, "100 new workers", states.HundredNew, MovePlanner.PlanWhole),
+            Measure(run, "100 dead workers", states.HundredDead, MovePlanner.PlanAll),
+            Measure(run, "100 draining workers", states.HundredDraining, MovePlanner.PlanAll),
+            Measure(run, "100 new workers", states.HundredNew, MovePlanner.PlanAll),
             Measure(run, "a new zone", states.ZoneAdded, state => MovePlanner.Plan(state)),
             Measure(run, "a new zone with one worker", states.TinyZoneAdded, state => MovePlanner.Plan(state)),
             Measure(run, "full disks without a target", states.DisksFull, state => MovePlanner.Plan(state)),
@@ -52,15 +52,15 @@ internal sealed class Planning() : Scenario("plan", "planning for 10,000 workers
             _ = plan(state);
         }
 
-        var took = new List<double>();
+        var durationsMs = new List<double>();
         for (var round = 0; round < run.Rounds; round++)
         {
             var watch = Stopwatch.StartNew();
             _ = plan(state);
-            took.Add(watch.Elapsed.TotalMilliseconds);
+            durationsMs.Add(watch.Elapsed.TotalMilliseconds);
         }
 
-        run.Say(FormattableString.Invariant($"{name}: {Figure.Quantile(took):F1} ms"));
-        return new Figure(name, took, "ms") { AtMost = MaxMilliseconds };
+        run.Say(FormattableString.Invariant($"{name}: {Figure.Quantile(durationsMs):F1} ms"));
+        return new Figure(name, durationsMs, "ms") { AtMost = MaxMilliseconds };
     }
 }

@@ -8,11 +8,11 @@ namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 internal sealed class Probe : IAsyncDisposable
 {
     private const double Percentile = 0.99;
-    private const double CalmMs = 20;
-    private const int CalmCalls = 20;
+    private const double FastCallMs = 20;
+    private const int RequiredFastCalls = 20;
 
-    private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(10);
-    private static readonly TimeSpan CallLimit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan CallInterval = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
 
     private readonly CancellationTokenSource stopping;
     private readonly Task running;
@@ -24,31 +24,31 @@ internal sealed class Probe : IAsyncDisposable
     {
         stopping = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         running = Task.WhenAll(
-            PaceAsync(heartbeats, () => client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" }, Limited).ResponseAsync),
-            PaceAsync(lookups, () => client.GetWorkerAsync(new GetWorkerRequest { Collection = "docs", VectorId = "v" }, Limited).ResponseAsync));
+            CallRepeatedlyAsync(heartbeats, () => client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" }, WithDeadline).ResponseAsync),
+            CallRepeatedlyAsync(lookups, () => client.GetWorkerAsync(new GetWorkerRequest { Collection = "docs", VectorId = "v" }, WithDeadline).ResponseAsync));
     }
 
-    private static CallOptions Limited => new(deadline: DateTime.UtcNow + CallLimit);
+    private static CallOptions WithDeadline => new(deadline: DateTime.UtcNow + CallTimeout);
 
     /// <summary>Starts the calls.</summary>
     public static Probe Start(PlacementService.PlacementServiceClient client, CancellationToken cancellationToken) => new(client, cancellationToken);
 
     /// <summary>Measures the time until twenty consecutive calls are answered quickly.</summary>
-    public static async Task<TimeSpan> UntilCalmAsync(PlacementService.PlacementServiceClient client, CancellationToken cancellationToken)
+    public static async Task<TimeSpan> MeasureRecoveryAsync(PlacementService.PlacementServiceClient client, CancellationToken cancellationToken)
     {
         var start = Stopwatch.StartNew();
-        for (var calm = 0; calm < CalmCalls;)
+        for (var fastCalls = 0; fastCalls < RequiredFastCalls;)
         {
             cancellationToken.ThrowIfCancellationRequested();
             var call = Stopwatch.StartNew();
             try
             {
-                await client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" }, Limited);
-                calm = call.Elapsed.TotalMilliseconds < CalmMs ? calm + 1 : 0;
+                await client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" }, WithDeadline);
+                fastCalls = call.Elapsed.TotalMilliseconds < FastCallMs ? fastCalls + 1 : 0;
             }
             catch (RpcException)
             {
-                calm = 0;
+                fastCalls = 0;
             }
         }
 
@@ -76,10 +76,10 @@ internal sealed class Probe : IAsyncDisposable
         return milliseconds.Count == 0 ? 0 : milliseconds[(int)(milliseconds.Count * Percentile)];
     }
 
-    private async Task PaceAsync<T>(List<double> answered, Func<Task<T>> call)
+    private async Task CallRepeatedlyAsync<T>(List<double> answered, Func<Task<T>> call)
     {
         var calls = new List<Task>();
-        using var pace = new PeriodicTimer(Pace);
+        using var pace = new PeriodicTimer(CallInterval);
         while (!stopping.IsCancellationRequested)
         {
             calls.Add(CallAsync(answered, call));

@@ -6,8 +6,8 @@ namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 internal static class ProcessUsage
 {
     private const double TicksPerSecond = 100;
-    private const int UserTime = 11;
-    private const int SystemTime = 12;
+    private const int UserTimeField = 11;
+    private const int SystemTimeField = 12;
     private const double KibibytesPerMegabyte = 1_000_000 / 1024.0;
 
     /// <summary>The processor seconds that the process has used since it started.</summary>
@@ -15,8 +15,8 @@ internal static class ProcessUsage
     {
         // The program's name, in parentheses, may contain spaces; the fields after it do not.
         var fields = File.ReadAllText($"/proc/{processId}/stat").Split(") ", 2)[1].Split(' ');
-        return (double.Parse(fields[UserTime], CultureInfo.InvariantCulture)
-            + double.Parse(fields[SystemTime], CultureInfo.InvariantCulture)) / TicksPerSecond;
+        return (double.Parse(fields[UserTimeField], CultureInfo.InvariantCulture)
+            + double.Parse(fields[SystemTimeField], CultureInfo.InvariantCulture)) / TicksPerSecond;
     }
 
     /// <summary>The resident memory in megabytes, either current or peak.</summary>

@@ -23,11 +23,11 @@ internal sealed class ReadUnderWrites() : Scenario("read-under-writes", "GetWork
         await run.RoundsAsync(async () =>
         {
             empty.Add((await run.Generator.RunAsync(emptyCall.Address, Lab.GetWorker, Reads)).CallsPerSecond);
-            var (busy, writes) = await BesideWritesAsync(run, leader, Reads);
+            var (busy, writes) = await ReadDuringWritesAsync(run, leader, Reads);
             read.Add(busy.CallsPerSecond);
             written.Add(writes.CallsPerSecond);
             idleP99.Add((await run.Generator.RunAsync(leader, Lab.GetWorker, Paced)).P99Ms);
-            (busy, _) = await BesideWritesAsync(run, leader, Paced);
+            (busy, _) = await ReadDuringWritesAsync(run, leader, Paced);
             busyP99.Add(busy.P99Ms);
             return FormattableString.Invariant($"GetWorker {read[^1]:F0}/s beside {written[^1]:F0} heartbeats/s, p99 {busyP99[^1]:F1} ms against {idleP99[^1]:F1} ms");
         });
@@ -37,7 +37,7 @@ internal sealed class ReadUnderWrites() : Scenario("read-under-writes", "GetWork
         run.Keep(new Figure("heartbeats a second meanwhile", written));
     }
 
-    private static async Task<(LoadResult Reads, LoadResult Writes)> BesideWritesAsync(ScenarioRun run, string leader, LoadShape shape)
+    private static async Task<(LoadResult Reads, LoadResult Writes)> ReadDuringWritesAsync(ScenarioRun run, string leader, LoadShape shape)
     {
         var writing = run.Generator.RunAsync(leader, Lab.Heartbeat, Writes);
         var reading = run.Generator.RunAsync(leader, Lab.GetWorker, shape);

@@ -22,11 +22,11 @@ internal sealed class RollingRestart() : Scenario("rolling-restart", "the pause 
         await run.RoundsAsync(async () =>
         {
             var leader = await cluster.LeaderAsync();
-            var since = Stopwatch.GetTimestamp();
+            var stoppedAt = Stopwatch.GetTimestamp();
             leader.Signal(Signals.Terminate);
             await leader.WaitForExitAsync();
             await writes.WaitForMoreAsync(WritesBetweenStops);
-            gaps.Add(writes.LongestGapSince(since).TotalMilliseconds);
+            gaps.Add(writes.LongestGapSince(stoppedAt).TotalMilliseconds);
             leader.Start();
             await leader.WaitUntilReadyAsync();
             return FormattableString.Invariant($"{gaps[^1]:F0} ms");

@@ -5,8 +5,8 @@ namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 /// <summary>Lists the scenarios in the order in which they run.</summary>
 internal static class ScenarioCatalog
 {
-    private static readonly LoadShape Many = new(Connections: 8, Streams: 32);
-    private static readonly LoadShape One = new(Connections: 1, Streams: 1);
+    private static readonly LoadShape Concurrent = new(Connections: 8, Streams: 32);
+    private static readonly LoadShape Sequential = new(Connections: 1, Streams: 1);
 
     /// <summary>The scenarios of the manual's table.</summary>
     public static IReadOnlyList<Scenario> Table { get; } =
@@ -18,11 +18,11 @@ internal static class ScenarioCatalog
             EtcdCall = GrpcPayload.EtcdRange(),
             MeasuresCold = true,
         },
-        new Throughput("register", "registrations", Many, Lab.Registration, goal: 1.3) { MeasuresCold = true },
-        new Throughput("register-alone", "registrations", One, Lab.Registration, goal: 1),
-        new Throughput("heartbeat", "written heartbeats", Many, Lab.Heartbeat, goal: 1.5),
-        new Throughput("heartbeat-alone", "written heartbeats", One, Lab.Heartbeat, goal: 1.2),
-        new Throughput("steady-heartbeat", "steady heartbeats", Many, lab => lab.LeadAllAsync(), goal: 3),
+        new Throughput("register", "registrations", Concurrent, Lab.Registration, goal: 1.3) { MeasuresCold = true },
+        new Throughput("register-alone", "registrations", Sequential, Lab.Registration, goal: 1),
+        new Throughput("heartbeat", "written heartbeats", Concurrent, Lab.Heartbeat, goal: 1.5),
+        new Throughput("heartbeat-alone", "written heartbeats", Sequential, Lab.Heartbeat, goal: 1.2),
+        new Throughput("steady-heartbeat", "steady heartbeats", Concurrent, lab => lab.ReportLeadingAllShardsAsync(), goal: 3),
         new Failover(),
         new Planning(),
     ];

@@ -13,7 +13,7 @@ internal sealed class ScenarioRun(Scenario scenario, RunSettings settings, Cance
     private readonly List<List<double>> series = [];
     private readonly List<string> notes = [];
     private readonly List<Curve> curves = [];
-    private Action<string> say = _ => { };
+    private Action<string> showProgress = _ => { };
     private bool warmingUp;
 
     /// <summary>The number of rounds.</summary>
@@ -41,13 +41,13 @@ internal sealed class ScenarioRun(Scenario scenario, RunSettings settings, Cance
         {
             await console.Status().StartAsync(scenario.Name, status =>
             {
-                say = text => status.Status(Markup.Escape($"{scenario.Name}: {text}"));
+                showProgress = text => status.Status(Markup.Escape($"{scenario.Name}: {text}"));
                 return scenario.RunAsync(this);
             });
         }
         else
         {
-            say = text => console.WriteLine($"{scenario.Name}: {text}");
+            showProgress = text => console.WriteLine($"{scenario.Name}: {text}");
             await scenario.RunAsync(this);
         }
 
@@ -55,7 +55,7 @@ internal sealed class ScenarioRun(Scenario scenario, RunSettings settings, Cance
     }
 
     /// <summary>Shows a progress message.</summary>
-    public void Say(string text) => say(text);
+    public void Say(string text) => showProgress(text);
 
     /// <summary>Creates a series that gets one value per round of <see cref="RoundsAsync"/>.</summary>
     public List<double> Series()
@@ -68,12 +68,12 @@ internal sealed class ScenarioRun(Scenario scenario, RunSettings settings, Cance
     public async Task RoundsAsync(Func<Task<string>> round)
     {
         warmingUp = true;
-        say($"warming up: {await round()}");
+        showProgress($"warming up: {await round()}");
         warmingUp = false;
         series.ForEach(values => values.Clear());
         for (var i = 1; i <= Rounds; i++)
         {
-            say($"round {i} of {Rounds}: {await round()}");
+            showProgress($"round {i} of {Rounds}: {await round()}");
         }
     }
 

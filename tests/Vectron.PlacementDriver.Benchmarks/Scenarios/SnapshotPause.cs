@@ -66,8 +66,8 @@ internal sealed class SnapshotPause() : Scenario("snapshot-pause", "apply latenc
             var entry = state.Entry([state.Beat(id)]);
             var start = Stopwatch.GetTimestamp();
             state.Apply(entry);
-            var took = Stopwatch.GetElapsedTime(start);
-            longest = took > longest ? took : longest;
+            var elapsed = Stopwatch.GetElapsedTime(start);
+            longest = elapsed > longest ? elapsed : longest;
         }
 
         return longest.TotalMilliseconds;

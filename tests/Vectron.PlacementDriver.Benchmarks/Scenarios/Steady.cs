@@ -15,8 +15,8 @@ internal sealed class Steady() : Scenario("steady", "memory, handles and threads
     private const int SamplesPerMinute = 12;
 
     private static readonly TimeSpan CapacityRound = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan SampleEvery = TimeSpan.FromSeconds(5);
-    private static readonly LoadShape Closed = new(Connections: 8, Streams: 32);
+    private static readonly TimeSpan SampleInterval = TimeSpan.FromSeconds(5);
+    private static readonly LoadShape Unthrottled = new(Connections: 8, Streams: 32);
 
     /// <inheritdoc/>
     public override async Task RunAsync(ScenarioRun run)
@@ -25,10 +25,10 @@ internal sealed class Steady() : Scenario("steady", "memory, handles and threads
         var (writes, reads) = await FindCapacityAsync(run, lab);
         var load = LoadAsync(
             new H2Load(TimeSpan.FromSeconds(1), run.Duration, run.Cancellation), lab,
-            Closed with { CallsPerSecond = Share * writes }, Closed with { CallsPerSecond = Share * reads });
+            Unthrottled with { CallsPerSecond = Share * writes }, Unthrottled with { CallsPerSecond = Share * reads });
         var samples = lab.Cluster.Nodes.Select(_ => new List<Sample>()).ToArray();
         var start = TimeProvider.System.GetTimestamp();
-        for (var taken = 1; await Task.WhenAny(load, Task.Delay(SampleEvery, run.Cancellation)) != load; taken++)
+        for (var sampleCount = 1; await Task.WhenAny(load, Task.Delay(SampleInterval, run.Cancellation)) != load; sampleCount++)
         {
             var seconds = TimeProvider.System.GetElapsedTime(start).TotalSeconds;
             foreach (var (node, of) in lab.Cluster.Nodes.Zip(samples))
@@ -36,7 +36,7 @@ internal sealed class Steady() : Scenario("steady", "memory, handles and threads
                 of.Add(Sample.Take(seconds, node.ProcessId));
             }
 
-            if (taken % SamplesPerMinute == 0)
+            if (sampleCount % SamplesPerMinute == 0)
             {
                 run.Say(FormattableString.Invariant($"{seconds / 60:F0} minutes of {run.Duration.TotalMinutes:F0}: {string.Join("; ", samples.Select(of => of[^1]))}"));
             }
@@ -44,15 +44,15 @@ internal sealed class Steady() : Scenario("steady", "memory, handles and threads
 
         var (written, read) = await load;
         await lab.CheckLeaderAsync(run);
-        var late = samples.Select(of => of[(of.Count / WarmUpShare)..]).ToArray();
+        var afterWarmUp = samples.Select(of => of[(of.Count / WarmUpShare)..]).ToArray();
         run.Keep(new Figure("heartbeats a second", [written.GoodPerSecond]));
         run.Keep(new Figure("lookups a second", [read.GoodPerSecond]));
-        run.Keep(new Figure("largest growth of memory", [late.Max(of => PercentGrowth(of, sample => sample.Megabytes))], "%") { AtMost = 1 });
-        run.Keep(new Figure("the same without mapped files", [late.Max(of => PercentGrowth(of, sample => sample.OwnMegabytes))], "%") { AtMost = 1 });
-        run.Keep(new Figure("resident memory per node at the end", [.. late.Select(of => of[^1].Megabytes)], "MB"));
-        run.Keep(new Figure("the same without mapped files", [.. late.Select(of => of[^1].OwnMegabytes)], "MB"));
-        run.Keep(new Figure("growth of handles per node", [.. late.Select(of => Growth(of, sample => sample.Handles))]));
-        run.Keep(new Figure("growth of threads per node", [.. late.Select(of => Growth(of, sample => sample.Threads))]));
+        run.Keep(new Figure("largest growth of memory", [afterWarmUp.Max(of => PercentGrowth(of, sample => sample.Megabytes))], "%") { AtMost = 1 });
+        run.Keep(new Figure("the same without mapped files", [afterWarmUp.Max(of => PercentGrowth(of, sample => sample.OwnMegabytes))], "%") { AtMost = 1 });
+        run.Keep(new Figure("resident memory per node at the end", [.. afterWarmUp.Select(of => of[^1].Megabytes)], "MB"));
+        run.Keep(new Figure("the same without mapped files", [.. afterWarmUp.Select(of => of[^1].OwnMegabytes)], "MB"));
+        run.Keep(new Figure("growth of handles per node", [.. afterWarmUp.Select(of => Growth(of, sample => sample.Handles))]));
+        run.Keep(new Figure("growth of threads per node", [.. afterWarmUp.Select(of => Growth(of, sample => sample.Threads))]));
         run.Keep(new Curve("steady-memory", "Memory at 70 % load", "minutes", "MB resident", false, [.. samples.Select((of, i) => new CurveLine(
             $"node {i + 1}", [.. of.Where((_, at) => at % SamplesPerMinute == 0).Select(sample => new CurvePoint(sample.Seconds / 60, sample.Megabytes))]))]));
     }
@@ -68,15 +68,15 @@ internal sealed class Steady() : Scenario("steady", "memory, handles and threads
     // Uses the last round, because a node is slower until the JIT compiler has finished.
     private static async Task<(double Writes, double Reads)> FindCapacityAsync(ScenarioRun run, Lab lab)
     {
-        (double Writes, double Reads) found = default;
+        (double Writes, double Reads) capacity = default;
         for (var round = 0; round < CapacityRounds; round++)
         {
-            var (writes, reads) = await LoadAsync(new H2Load(TimeSpan.FromSeconds(1), CapacityRound, run.Cancellation), lab, Closed, Closed);
-            found = (writes.GoodPerSecond, reads.GoodPerSecond);
-            run.Say(FormattableString.Invariant($"finding the capacity: {found.Writes:F0} heartbeats/s and {found.Reads:F0} lookups/s at once"));
+            var (writes, reads) = await LoadAsync(new H2Load(TimeSpan.FromSeconds(1), CapacityRound, run.Cancellation), lab, Unthrottled, Unthrottled);
+            capacity = (writes.GoodPerSecond, reads.GoodPerSecond);
+            run.Say(FormattableString.Invariant($"finding the capacity: {capacity.Writes:F0} heartbeats/s and {capacity.Reads:F0} lookups/s at once"));
         }
 
-        return found;
+        return capacity;
     }
 
     // Fits a line by least squares and returns its rise over the whole time.

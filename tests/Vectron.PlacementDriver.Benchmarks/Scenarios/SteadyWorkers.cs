@@ -13,11 +13,11 @@ internal sealed class SteadyWorkers() : Scenario("steady-workers", "30,000 worke
 {
     private const int MaxWorkers = 30_000;
     private const int Collections = 4;
-    private const int CallsAtOnce = 128;
+    private const int ConcurrentCalls = 128;
     private const double Kilobyte = 1_000;
 
     // Without a limit, a generator that has fallen behind spends all its time on calls that expire before they are sent.
-    private const int MaxBeatsInFlight = 1_500;
+    private const int MaxHeartbeatsInFlight = 1_500;
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(10);
@@ -38,28 +38,28 @@ internal sealed class SteadyWorkers() : Scenario("steady-workers", "30,000 worke
                 new PauseSchedulingRequest { Kind = kind, Reason = "benchmark" }, cancellationToken: run.Cancellation);
         }
 
-        var beats = await EnrollAsync(run, cluster, count);
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(run.Cancellation);
+        var heartbeats = await EnrollAsync(run, cluster, count);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(run.Cancellation);
         var (answered, failed) = (0, 0);
-        var beating = BeatAsync(cluster, beats, ok => Interlocked.Increment(ref ok ? ref answered : ref failed), end.Token);
+        var sending = SendHeartbeatsAsync(cluster, heartbeats, ok => Interlocked.Increment(ref ok ? ref answered : ref failed), stop.Token);
         run.Say("waiting for a steady state");
         await Task.Delay(SettleTime, run.Cancellation);
         var leader = await cluster.LeaderAsync();
         var (processor, written, rate) = (run.Series(), run.Series(), run.Series());
         for (var i = 0; i < run.Rounds; i++)
         {
-            var (watch, began, before) = (Stopwatch.StartNew(), answered, cluster.Nodes.Select(Usage).ToArray());
+            var (watch, answeredBefore, before) = (Stopwatch.StartNew(), answered, cluster.Nodes.Select(Usage).ToArray());
             await Task.Delay(Interval * 2, run.Cancellation);
             var seconds = watch.Elapsed.TotalSeconds;
             var after = cluster.Nodes.Select(Usage).ToArray();
-            rate.Add((answered - began) / seconds);
+            rate.Add((answered - answeredBefore) / seconds);
             processor.Add((ProcessorOf(after, leader) - ProcessorOf(before, leader)) / seconds);
             written.Add(after.Zip(before, (now, then) => now.Written - then.Written).Max() / seconds / Kilobyte);
             run.Say(FormattableString.Invariant($"{rate[^1]:F0} heartbeats/s, {processor[^1]:F2} of a core on the leader, {written[^1]:F0} KB/s"));
         }
 
-        await end.CancelAsync();
-        await beating;
+        await stop.CancelAsync();
+        await sending;
         run.Keep(new Figure("processor time of the leader", processor, "cores") { AtMost = 0.3 });
         run.Keep(new Figure("disk writes of the busiest node", written, "KB/s") { AtMost = 100 });
         run.Keep(new Figure("heartbeats a second", rate));
@@ -76,17 +76,17 @@ internal sealed class SteadyWorkers() : Scenario("steady-workers", "30,000 worke
     private static async Task<HeartbeatRequest[]> EnrollAsync(ScenarioRun run, ProcessCluster cluster, int count)
     {
         run.Say($"enrolling {count} workers");
-        var options = new ParallelOptions { MaxDegreeOfParallelism = CallsAtOnce, CancellationToken = run.Cancellation };
-        var beats = new ConcurrentDictionary<ulong, HeartbeatRequest>();
+        var options = new ParallelOptions { MaxDegreeOfParallelism = ConcurrentCalls, CancellationToken = run.Cancellation };
+        var heartbeats = new ConcurrentDictionary<ulong, HeartbeatRequest>();
         await Parallel.ForAsync(1, count + 1, options, async (number, cancellationToken) =>
         {
             var driver = cluster.Nodes[number % cluster.Nodes.Count].Client;
             var registered = await driver.RegisterWorkerAsync(
                 new RegisterWorkerRequest { GrpcAddress = $"worker-{number}.example.com:9090", RaftAddress = $"worker-{number}.example.com:9191" },
                 cancellationToken: cancellationToken);
-            var beat = new HeartbeatRequest { WorkerId = registered.WorkerId };
-            await driver.HeartbeatAsync(beat, cancellationToken: cancellationToken);
-            beats[ulong.Parse(beat.WorkerId, CultureInfo.InvariantCulture)] = beat;
+            var heartbeat = new HeartbeatRequest { WorkerId = registered.WorkerId };
+            await driver.HeartbeatAsync(heartbeat, cancellationToken: cancellationToken);
+            heartbeats[ulong.Parse(heartbeat.WorkerId, CultureInfo.InvariantCulture)] = heartbeat;
         });
         var client = cluster.Nodes[0].Client;
         for (var i = 0; i < Collections; i++)
@@ -96,16 +96,16 @@ internal sealed class SteadyWorkers() : Scenario("steady-workers", "30,000 worke
             var status = await client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = name }, cancellationToken: run.Cancellation);
             foreach (var (shard, replica) in status.Shards.SelectMany(shard => shard.Replicas.Select(replica => (shard, replica))))
             {
-                beats[replica].RunningShards.Add(shard.ShardId);
-                beats[replica].ShardLeaderInfo.Add(new ShardLeaderInfo { ShardId = shard.ShardId, LeaderId = shard.Replicas[0] });
+                heartbeats[replica].RunningShards.Add(shard.ShardId);
+                heartbeats[replica].ShardLeaderInfo.Add(new ShardLeaderInfo { ShardId = shard.ShardId, LeaderId = shard.Replicas[0] });
             }
         }
 
-        return [.. beats.Values];
+        return [.. heartbeats.Values];
     }
 
     // Sends heartbeats at a constant rate. Workers are spread over the nodes, as in a real cluster.
-    private static async Task BeatAsync(ProcessCluster cluster, HeartbeatRequest[] beats, Action<bool> report, CancellationToken end)
+    private static async Task SendHeartbeatsAsync(ProcessCluster cluster, HeartbeatRequest[] heartbeats, Action<bool> report, CancellationToken stop)
     {
         using var timer = new PeriodicTimer(Tick);
         var watch = Stopwatch.StartNew();
@@ -113,23 +113,23 @@ internal sealed class SteadyWorkers() : Scenario("steady-workers", "30,000 worke
         var inFlight = new Queue<Task>();
         try
         {
-            while (await timer.WaitForNextTickAsync(end))
+            while (await timer.WaitForNextTickAsync(stop))
             {
                 for (var due = Due(); sent < due; sent++)
                 {
-                    if (inFlight.Count == MaxBeatsInFlight)
+                    if (inFlight.Count == MaxHeartbeatsInFlight)
                     {
-                        await inFlight.Dequeue().WaitAsync(end);
+                        await inFlight.Dequeue().WaitAsync(stop);
                     }
 
-                    if (Due() - sent > beats.Length)
+                    if (Due() - sent > heartbeats.Length)
                     {
                         report(false); // The worker's next heartbeat is due already.
                         continue;
                     }
 
-                    var worker = (int)(sent % beats.Length);
-                    inFlight.Enqueue(BeatOnceAsync(cluster.Nodes[worker % cluster.Nodes.Count], beats[worker], report));
+                    var worker = (int)(sent % heartbeats.Length);
+                    inFlight.Enqueue(SendHeartbeatAsync(cluster.Nodes[worker % cluster.Nodes.Count], heartbeats[worker], report));
                 }
             }
         }
@@ -138,14 +138,14 @@ internal sealed class SteadyWorkers() : Scenario("steady-workers", "30,000 worke
             // The measurement is over.
         }
 
-        long Due() => (long)(watch.Elapsed / Interval * beats.Length);
+        long Due() => (long)(watch.Elapsed / Interval * heartbeats.Length);
     }
 
-    private static async Task BeatOnceAsync(DriverProcess node, HeartbeatRequest beat, Action<bool> report)
+    private static async Task SendHeartbeatAsync(DriverProcess node, HeartbeatRequest heartbeat, Action<bool> report)
     {
         try
         {
-            report((await node.Client.HeartbeatAsync(beat, deadline: DateTime.UtcNow + Interval)).Ok);
+            report((await node.Client.HeartbeatAsync(heartbeat, deadline: DateTime.UtcNow + Interval)).Ok);
         }
         catch (Grpc.Core.RpcException)
         {

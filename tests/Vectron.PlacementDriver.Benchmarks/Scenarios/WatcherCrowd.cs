@@ -11,16 +11,16 @@ internal sealed class WatcherCrowd : IAsyncDisposable
     /// <summary>The host of the worker whose address changes.</summary>
     public const string MovingHost = "127.0.0.9";
 
-    private readonly CancellationTokenSource end;
-    private readonly string[] newest;
+    private readonly CancellationTokenSource stop;
+    private readonly string[] lastSeenAddresses;
     private readonly Task[] watching;
     private int pictures;
     private long messages;
 
     private WatcherCrowd(string address, int count, CancellationToken cancellationToken)
     {
-        end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        newest = new string[count];
+        stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        lastSeenAddresses = new string[count];
         watching = [.. Enumerable.Range(0, count).Select(number => WatchAsync(address, number))];
     }
 
@@ -34,7 +34,7 @@ internal sealed class WatcherCrowd : IAsyncDisposable
         await Eventually.TrueAsync(
             () =>
             {
-                crowd.ThrowIfOneEnded();
+                crowd.ThrowIfAnyWatchEnded();
                 return Task.FromResult(Volatile.Read(ref crowd.pictures) == count);
             },
             () => $"all watchers should have the full state, but only {crowd.pictures} do");
@@ -45,19 +45,19 @@ internal sealed class WatcherCrowd : IAsyncDisposable
     public Task WaitForAsync(string moved) => Eventually.TrueAsync(
         () =>
         {
-            ThrowIfOneEnded();
-            return Task.FromResult(newest.All(seen => Volatile.Read(ref seen) == moved));
+            ThrowIfAnyWatchEnded();
+            return Task.FromResult(lastSeenAddresses.All(seen => Volatile.Read(ref seen) == moved));
         },
-        () => $"{newest.Count(seen => seen != moved)} watchers did not receive the address {moved}");
+        () => $"{lastSeenAddresses.Count(seen => seen != moved)} watchers did not receive the address {moved}");
 
     public async ValueTask DisposeAsync()
     {
-        await end.CancelAsync();
+        await stop.CancelAsync();
         await Task.WhenAll(watching);
-        end.Dispose();
+        stop.Dispose();
     }
 
-    private void ThrowIfOneEnded()
+    private void ThrowIfAnyWatchEnded()
     {
         if (watching.FirstOrDefault(watcher => watcher.IsCompleted) is { } ended)
         {
@@ -76,13 +76,13 @@ internal sealed class WatcherCrowd : IAsyncDisposable
             new WatchRequest { Kind = WatchKind.Routes }, cancellationToken: CancellationToken.None);
         try
         {
-            while (await watch.ResponseStream.MoveNext(end.Token))
+            while (await watch.ResponseStream.MoveNext(stop.Token))
             {
                 var answer = watch.ResponseStream.Current;
                 Interlocked.Increment(ref messages);
                 if (answer.State?.Workers.FirstOrDefault(worker => worker.GrpcAddress.StartsWith(MovingHost, StringComparison.Ordinal)) is { } moved)
                 {
-                    Volatile.Write(ref newest[number], moved.GrpcAddress);
+                    Volatile.Write(ref lastSeenAddresses[number], moved.GrpcAddress);
                 }
 
                 if (answer is { Step: WatchStep.Picture, Last: true })
@@ -91,7 +91,7 @@ internal sealed class WatcherCrowd : IAsyncDisposable
                 }
             }
         }
-        catch (Exception exception) when (end.IsCancellationRequested && exception is RpcException or OperationCanceledException)
+        catch (Exception exception) when (stop.IsCancellationRequested && exception is RpcException or OperationCanceledException)
         {
             // The clients were disposed.
         }

@@ -11,8 +11,8 @@ namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 /// </summary>
 internal sealed class Watchers() : Scenario("watchers", "GetWorker and heartbeats on the leader while 1,000 clients watch its routes")
 {
-    private const int Count = 1_000;
-    private static readonly TimeSpan ChangeEvery = TimeSpan.FromMilliseconds(500);
+    private const int WatcherCount = 1_000;
+    private static readonly TimeSpan ChangeInterval = TimeSpan.FromMilliseconds(500);
     private static readonly LoadShape Reads = new(Connections: 32, Streams: 32);
     private static readonly LoadShape Writes = new(Connections: 4, Streams: 64);
 
@@ -30,7 +30,7 @@ internal sealed class Watchers() : Scenario("watchers", "GetWorker and heartbeat
                 written.Add((await run.Generator.RunAsync(lab.Leader.Addresses.Grpc, Lab.Heartbeat, Writes)).CallsPerSecond);
             }
 
-            await using var crowd = await WatcherCrowd.StartAsync(lab.Leader.Addresses.Grpc, Count, run.Cancellation);
+            await using var crowd = await WatcherCrowd.StartAsync(lab.Leader.Addresses.Grpc, WatcherCount, run.Cancellation);
             await using var changes = new Changes(lab);
             var before = crowd.Messages;
             readWatched.Add((await run.Generator.RunAsync(lab.Leader.Addresses.Grpc, Lab.GetWorker, Reads)).CallsPerSecond);
@@ -49,7 +49,7 @@ internal sealed class Watchers() : Scenario("watchers", "GetWorker and heartbeat
     /// <summary>Repeatedly changes the address of a worker that has no shards.</summary>
     private sealed class Changes : IAsyncDisposable
     {
-        private readonly CancellationTokenSource end = new();
+        private readonly CancellationTokenSource stop = new();
         private readonly Task<string> changing;
 
         public Changes(Lab lab) => changing = ChangeAsync(lab);
@@ -58,19 +58,19 @@ internal sealed class Watchers() : Scenario("watchers", "GetWorker and heartbeat
         /// <returns>The last address.</returns>
         public async Task<string> EndAsync()
         {
-            await end.CancelAsync();
+            await stop.CancelAsync();
             return await changing;
         }
 
         public async ValueTask DisposeAsync()
         {
             await EndAsync();
-            end.Dispose();
+            stop.Dispose();
         }
 
         private async Task<string> ChangeAsync(Lab lab)
         {
-            using var timer = new PeriodicTimer(ChangeEvery);
+            using var timer = new PeriodicTimer(ChangeInterval);
             var address = "";
             try
             {
@@ -78,7 +78,7 @@ internal sealed class Watchers() : Scenario("watchers", "GetWorker and heartbeat
                 {
                     address = string.Create(CultureInfo.InvariantCulture, $"{WatcherCrowd.MovingHost}:{port}");
                     await lab.Leader.Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = address, RaftAddress = "127.0.0.1:7299" });
-                    await timer.WaitForNextTickAsync(end.Token);
+                    await timer.WaitForNextTickAsync(stop.Token);
                 }
             }
             catch (OperationCanceledException)

@@ -25,34 +25,34 @@ internal static class AbuseScenario
         var duration = TimeSpan.FromSeconds(seconds);
 
         _ = await MeasureAsync(grpc, Task.Delay(duration));
-        var quiet = await MeasureAsync(grpc, Task.Delay(duration));
-        var before = Memory(node.ProcessId);
-        Console.WriteLine($"quiet: {before / 1024.0:F0} MiB, good client p99 {quiet.P99:F2} ms of {quiet.Calls} calls");
+        var baseline = await MeasureAsync(grpc, Task.Delay(duration));
+        var before = ResidentKilobytes(node.ProcessId);
+        Console.WriteLine($"quiet: {before / 1024.0:F0} MiB, good client p99 {baseline.P99:F2} ms of {baseline.Calls} calls");
         var (worstGrowth, worstRatio) = (0L, 0.0);
         foreach (var attack in Attack.All)
         {
-            var start = Memory(node.ProcessId);
-            using var end = new CancellationTokenSource(duration);
+            var start = ResidentKilobytes(node.ProcessId);
+            using var stop = new CancellationTokenSource(duration);
             var attacks = Task.WhenAll(Enumerable.Range(0, Attackers).Select(_ =>
-                RepeatAsync(attack, attack.ListenerKind == "http" ? http : grpc, end.Token)));
+                RepeatAsync(attack, attack.ListenerKind == "http" ? http : grpc, stop.Token)));
             var peak = PeakAsync(node.ProcessId, attacks);
             var during = await MeasureAsync(grpc, attacks);
             var growth = await peak - before;
-            (worstGrowth, worstRatio) = (Math.Max(worstGrowth, growth), Math.Max(worstRatio, during.P99 / quiet.P99));
+            (worstGrowth, worstRatio) = (Math.Max(worstGrowth, growth), Math.Max(worstRatio, during.P99 / baseline.P99));
             Console.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
-                $"{attack.Name}: peak {growth / 1024.0:F0} MiB above quiet, p99 {during.P99:F2} ms ({during.P99 / quiet.P99:F1} x), {during.Calls} calls, {during.Failed} failed"));
+                $"{attack.Name}: peak {growth / 1024.0:F0} MiB above quiet, p99 {during.P99:F2} ms ({during.P99 / baseline.P99:F1} x), {during.Calls} calls, {during.Failed} failed"));
         }
 
         await Task.Delay(TimeSpan.FromSeconds(5));
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"S3 {Attack.All.Count} kinds of abuse for {seconds} s each: {(node.IsRunning ? "up" : "DOWN")}, peak {worstGrowth / 1024.0:F0} MiB above quiet, {(Memory(node.ProcessId) - before) / 1024.0:F0} MiB at the end, good client's p99 at most {worstRatio:F1} x"));
+            $"S3 {Attack.All.Count} kinds of abuse for {seconds} s each: {(node.IsRunning ? "up" : "DOWN")}, peak {worstGrowth / 1024.0:F0} MiB above quiet, {(ResidentKilobytes(node.ProcessId) - before) / 1024.0:F0} MiB at the end, good client's p99 at most {worstRatio:F1} x"));
     }
 
-    private static async Task RepeatAsync(Attack attack, Uri target, CancellationToken end)
+    private static async Task RepeatAsync(Attack attack, Uri target, CancellationToken stop)
     {
-        while (!end.IsCancellationRequested)
+        while (!stop.IsCancellationRequested)
         {
             await attack.TryAsync(target, TimeSpan.FromSeconds(2));
         }
@@ -61,11 +61,11 @@ internal static class AbuseScenario
     private static async Task<long> PeakAsync(int process, Task until)
     {
         var peak = 0L;
-        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
         while (!until.IsCompleted)
         {
-            peak = Math.Max(peak, Memory(process));
-            await pace.WaitForNextTickAsync();
+            peak = Math.Max(peak, ResidentKilobytes(process));
+            await timer.WaitForNextTickAsync();
         }
 
         return peak;
@@ -78,7 +78,7 @@ internal static class AbuseScenario
         var client = new PlacementService.PlacementServiceClient(channel);
         var times = new List<double>();
         var failed = 0;
-        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(10));
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(10));
         while (!until.IsCompleted)
         {
             var start = Stopwatch.GetTimestamp();
@@ -92,7 +92,7 @@ internal static class AbuseScenario
             }
 
             times.Add(Stopwatch.GetElapsedTime(start).TotalMilliseconds);
-            await pace.WaitForNextTickAsync();
+            await timer.WaitForNextTickAsync();
         }
 
         times.Sort();
@@ -100,7 +100,7 @@ internal static class AbuseScenario
     }
 
     // Kilobytes.
-    private static long Memory(int process) => long.Parse(
+    private static long ResidentKilobytes(int process) => long.Parse(
         File.ReadLines($"/proc/{process}/status").First(line => line.StartsWith("VmRSS:", StringComparison.Ordinal))["VmRSS:".Length..^2],
         CultureInfo.InvariantCulture);
 }

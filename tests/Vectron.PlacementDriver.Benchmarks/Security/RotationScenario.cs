@@ -21,19 +21,19 @@ internal static class RotationScenario
     {
         await using var cluster = SecureCluster.Start();
         await Task.WhenAll(cluster.Nodes.Select(node => node.WaitUntilReadyAsync()));
-        var seen = new ConcurrentDictionary<(int Client, ulong Node), string>();
+        var seenSerials = new ConcurrentDictionary<(int Client, ulong Node), string>();
         var (calls, failures) = (0, new ConcurrentQueue<string>());
-        using var end = new CancellationTokenSource();
+        using var stop = new CancellationTokenSource();
         var clients = Enumerable.Range(0, Clients).SelectMany(client => cluster.Nodes.Select(node => Task.Run(async () =>
         {
             using var certificate = cluster.Authority.Sign("vectron://7/gateway/edge");
             using var channel = GrpcChannel.ForAddress($"https://{node.Addresses.Grpc}", new GrpcChannelOptions
             {
-                HttpHandler = cluster.Authority.Handler(certificate, presented => seen[(client, node.NodeId)] = presented.SerialNumber),
+                HttpHandler = cluster.Authority.Handler(certificate, presented => seenSerials[(client, node.NodeId)] = presented.SerialNumber),
                 DisposeHttpClient = true,
             });
             var placement = new PlacementService.PlacementServiceClient(channel);
-            while (!end.IsCancellationRequested)
+            while (!stop.IsCancellationRequested)
             {
                 try
                 {
@@ -56,16 +56,16 @@ internal static class RotationScenario
             var (path, _) = cluster.Authority.Issue($"node-{node.NodeId}", $"vectron://7/peer/{node.NodeId}");
             using var issued = X509CertificateLoader.LoadCertificateFromFile(path);
             var start = Stopwatch.GetTimestamp();
-            using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(10));
-            while (!Enumerable.Range(0, Clients).All(client => seen.GetValueOrDefault((client, node.NodeId)) == issued.SerialNumber))
+            using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(10));
+            while (!Enumerable.Range(0, Clients).All(client => seenSerials.GetValueOrDefault((client, node.NodeId)) == issued.SerialNumber))
             {
-                await pace.WaitForNextTickAsync();
+                await timer.WaitForNextTickAsync();
             }
 
             times.Add(Stopwatch.GetElapsedTime(start).TotalSeconds);
         }
 
-        await end.CancelAsync();
+        await stop.CancelAsync();
         await Task.WhenAll(clients);
         foreach (var failure in failures.Distinct().Take(5))
         {

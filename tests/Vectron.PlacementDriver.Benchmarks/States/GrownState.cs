@@ -24,12 +24,12 @@ internal sealed class GrownState
     private const int ReplicationFactor = 3;
     private const int MaxShardsPerCollection = 1_000;
     private const int Dimension = 128;
-    private const long FirstMoment = 1_700_000_000_000;
+    private const long StartUnixMs = 1_700_000_000_000;
 
-    private static GrownState? last;
+    private static GrownState? cached;
 
     private long index = 1;
-    private long now = FirstMoment;
+    private long now = StartUnixMs;
     private KeyRange[]? ranges;
 
     private GrownState(int workers, Action<string>? progress)
@@ -42,14 +42,14 @@ internal sealed class GrownState
             Enumerable.Range(0, count).Select(i => MakeShard(i, perCollection)).Select(shard => KeyValuePair.Create(shard.Id, shard)));
         var hosted = shards.Values.SelectMany(shard => shard.Replicas.Select(worker => (worker, shard.Id)))
             .ToLookup(replica => replica.worker, replica => replica.Id);
-        var all = new IdDictionary<Worker>().SetItems(
+        var allWorkers = new IdDictionary<Worker>().SetItems(
             Enumerable.Range(1, workers).Select(id => KeyValuePair.Create((ulong)id, MakeWorker((ulong)id, hosted[(ulong)id]))));
         Machine.Restore(PlacementSnapshot.Empty with
         {
             AppliedIndex = index,
             FeatureLevel = FeatureLevels.Newest,
             Revision = 1,
-            ClockUnixMs = FirstMoment,
+            ClockUnixMs = StartUnixMs,
             Identity = new ClusterIdentity(1, new string('a', 32)),
             Settings = ClusterSettings.Default with
             {
@@ -58,8 +58,8 @@ internal sealed class GrownState
                 ShardsPerCollection = Math.Min(perCollection, ClusterSettings.Default.ShardsPerCollection),
                 ReplicationFactor = ReplicationFactor,
             },
-            Workers = all,
-            WorkerIdsByRaftAddress = all.Values.ToImmutableSortedDictionary(
+            Workers = allWorkers,
+            WorkerIdsByRaftAddress = allWorkers.Values.ToImmutableSortedDictionary(
                 worker => worker.RaftAddress, worker => worker.Id, StringComparer.Ordinal),
             Shards = shards,
             Collections = shards.Values.GroupBy(shard => shard.Collection).Select(MakeCollection).ToImmutableSortedDictionary(
@@ -77,13 +77,13 @@ internal sealed class GrownState
     /// <param name="progress">Receives progress messages.</param>
     public static GrownState Of(int workers, Action<string>? progress = null)
     {
-        if (last?.Workers != workers)
+        if (cached?.Workers != workers)
         {
-            last = null;
-            last = new GrownState(workers, progress);
+            cached = null;
+            cached = new GrownState(workers, progress);
         }
 
-        return last;
+        return cached;
     }
 
     /// <summary>The state machine.</summary>
@@ -130,8 +130,8 @@ internal sealed class GrownState
             Resources = registration.Resources,
             State = WorkerState.Ready,
             Healthy = true,
-            RegisteredUnixMs = FirstMoment,
-            LastHeartbeatUnixMs = FirstMoment,
+            RegisteredUnixMs = StartUnixMs,
+            LastHeartbeatUnixMs = StartUnixMs,
             Shards = [.. shards],
             AssignmentsRevision = 1,
         };
@@ -166,7 +166,7 @@ internal sealed class GrownState
         Distance = Distance.Cosine,
         ReplicationFactor = ReplicationFactor,
         Routes = RouteTable.Create(shards.Select(shard => (shard.Id, shard.Range))),
-        CreatedUnixMs = FirstMoment,
+        CreatedUnixMs = StartUnixMs,
     };
 
     private KeyRange[] Ranges(int count) => ranges ??= KeyRange.SplitWhole(count);

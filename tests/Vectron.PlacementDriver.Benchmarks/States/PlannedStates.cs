@@ -20,9 +20,9 @@ internal sealed class PlannedStates
 
         // Otherwise no replica could be proven complete, and nothing would move.
         Balanced = Balanced with { Settings = Balanced.Settings with { TrustReplicas = 1 } };
-        OneDead = MovePlan.Suppose(Balanced, [], Spread(1));
-        HundredDead = MovePlan.Suppose(Balanced, [], Spread(100));
-        HundredDraining = MovePlan.Suppose(Balanced, Spread(100), []);
+        OneDead = MovePlan.Suppose(Balanced, [], ScatteredWorkerIds(1));
+        HundredDead = MovePlan.Suppose(Balanced, [], ScatteredWorkerIds(100));
+        HundredDraining = MovePlan.Suppose(Balanced, ScatteredWorkerIds(100), []);
         DisksFull = Balanced with
         {
             Workers = Balanced.Workers.SetItems(Balanced.Workers.Values.Select(worker => KeyValuePair.Create(worker.Id, worker with
@@ -50,8 +50,8 @@ internal sealed class PlannedStates
         };
         ZoneAddedWithoutProof = ZoneAdded with { Settings = ZoneAdded.Settings with { TrustReplicas = null } };
         TinyZoneAdded = ZoneAdded with { Workers = ZoneAdded.Workers.Keys.Skip(workers + 1).Aggregate(ZoneAdded.Workers, (all, id) => all.Remove(id)) };
-        Weighed = Weigh(_ => 1_000_000);
-        HundredHeavy = Weigh(shard => shard % 100 == 0 ? 10_000_000 : 1_000_000);
+        Weighed = WithShardLoads(_ => 1_000_000);
+        HundredHeavy = WithShardLoads(shard => shard % 100 == 0 ? 10_000_000 : 1_000_000);
     }
 
     /// <summary>Nothing has to move.</summary>
@@ -88,9 +88,9 @@ internal sealed class PlannedStates
     public PlacementSnapshot HundredHeavy { get; }
 
     // Changes workers that are spread over the cluster, so that hardly any shard loses two replicas.
-    private ulong[] Spread(int count) => [.. Enumerable.Range(0, count).Select(i => (ulong)((i * (workers / count)) + 1))];
+    private ulong[] ScatteredWorkerIds(int count) => [.. Enumerable.Range(0, count).Select(i => (ulong)((i * (workers / count)) + 1))];
 
-    private PlacementSnapshot Weigh(Func<ulong, long> vectorsOf) => Balanced with
+    private PlacementSnapshot WithShardLoads(Func<ulong, long> vectorsOf) => Balanced with
     {
         Workers = Balanced.Workers.SetItems(Balanced.Workers.Values.Select(worker => KeyValuePair.Create(worker.Id, worker with
         {

@@ -33,11 +33,11 @@ public sealed class RoutingTableBuilderTests
         Take(WatchStep.Picture, 1, Cluster());
 
         // A routes watch drops the shards of a deleted collection immediately.
-        var gone = Take(WatchStep.Changes, 2, new StateView { RemovedCollections = { "docs" }, RemovedShardIds = { 1 } });
-        var again = Take(WatchStep.Changes, 3, new StateView { Collections = { new CollectionView { Name = "docs" } }, Shards = { Shard(9, 3) } });
+        var afterDelete = Take(WatchStep.Changes, 2, new StateView { RemovedCollections = { "docs" }, RemovedShardIds = { 1 } });
+        var afterRecreate = Take(WatchStep.Changes, 3, new StateView { Collections = { new CollectionView { Name = "docs" } }, Shards = { Shard(9, 3) } });
 
-        gone.TryFind("docs", "v", out _).Should().BeFalse();
-        again.TryFind("docs", "v", out var shard).Should().BeTrue();
+        afterDelete.TryFind("docs", "v", out _).Should().BeFalse();
+        afterRecreate.TryFind("docs", "v", out var shard).Should().BeTrue();
         shard!.Id.Should().Be(9);
     }
 

@@ -51,7 +51,7 @@ public sealed class WatchPlaceTests
     }
 
     [Fact]
-    public void BreakOff_DuringASnapshot_RequestsANewSnapshot()
+    public void DiscardPartialSnapshot_DuringASnapshot_RequestsANewSnapshot()
     {
         var place = AtRevisionFive();
         place.Take(Picture(8, first: true, last: false)).Should().BeTrue();
@@ -62,7 +62,7 @@ public sealed class WatchPlaceTests
     }
 
     [Fact]
-    public void BreakOff_BetweenMessages_KeepsTheRevision()
+    public void DiscardPartialSnapshot_BetweenMessages_KeepsTheRevision()
     {
         var place = AtRevisionFive();
 

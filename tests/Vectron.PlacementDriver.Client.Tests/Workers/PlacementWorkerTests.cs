@@ -14,9 +14,9 @@ public sealed class PlacementWorkerTests
         "initial_members":{"2":"a:1","3":"b:1"},"bootstrap":true,"unknown":1}]
         """;
 
-    private readonly ConcurrentQueue<ImmutableArray<ShardAssignment>> applied = [];
-    private readonly ConcurrentQueue<string> refused = [];
-    private readonly ConcurrentQueue<string> beats = [];
+    private readonly ConcurrentQueue<ImmutableArray<ShardAssignment>> appliedLists = [];
+    private readonly ConcurrentQueue<string> refusals = [];
+    private readonly ConcurrentQueue<string> heartbeatWorkerIds = [];
 
     [Fact]
     public async Task Run_AppliesEachNewListOnceAndSkipsEmptyOrOlderOnes()
@@ -32,7 +32,7 @@ public sealed class PlacementWorkerTests
         ]);
         await using var node = await FakeDriverNode.StartAsync(request => Answer(request, answers));
         await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [node.Address] });
-        using var end = new CancellationTokenSource();
+        using var cancellation = new CancellationTokenSource();
         var worker = new PlacementWorker(
             client,
             new WorkerCallbacks
@@ -41,18 +41,18 @@ public sealed class PlacementWorkerTests
                 Report = () => new HeartbeatRequest { VectorCount = 5 },
                 Apply = (list, _) =>
                 {
-                    applied.Enqueue(list);
-                    return applied.Count == 2 ? end.CancelAsync() : Task.CompletedTask;
+                    appliedLists.Enqueue(list);
+                    return appliedLists.Count == 2 ? cancellation.CancelAsync() : Task.CompletedTask;
                 },
-                Refused = refused.Enqueue,
+                Refused = refusals.Enqueue,
             },
             TimeSpan.FromMilliseconds(1));
 
-        await FluentActions.Awaiting(() => worker.RunAsync(end.Token)).Should().ThrowAsync<OperationCanceledException>();
+        await FluentActions.Awaiting(() => worker.RunAsync(cancellation.Token)).Should().ThrowAsync<OperationCanceledException>();
 
         worker.WorkerId.Should().Be(7);
-        applied.Select(list => list.Single().Epoch).Should().Equal(4, 5);
-        applied.First().Single().Should().BeEquivalentTo(new ShardAssignment(
+        appliedLists.Select(list => list.Single().Epoch).Should().Equal(4, 5);
+        appliedLists.First().Single().Should().BeEquivalentTo(new ShardAssignment(
             2,
             "docs",
             new Routing.KeyRange(1152921504606846976, ulong.MaxValue),
@@ -63,8 +63,8 @@ public sealed class PlacementWorkerTests
             3,
             ImmutableSortedDictionary<ulong, string>.Empty.Add(2, "a:1").Add(3, "b:1"),
             Bootstrap: true));
-        refused.Should().Equal("worker '7' is unknown");
-        beats.Should().OnlyContain(beat => beat == "7");
+        refusals.Should().Equal("worker '7' is unknown");
+        heartbeatWorkerIds.Should().OnlyContain(workerId => workerId == "7");
     }
 
     private IMessage Answer(IMessage request, Queue<HeartbeatResponse> answers)
@@ -74,7 +74,7 @@ public sealed class PlacementWorkerTests
             return new RegisterWorkerResponse { WorkerId = "7", Success = true };
         }
 
-        beats.Enqueue(((HeartbeatRequest)request).WorkerId);
+        heartbeatWorkerIds.Enqueue(((HeartbeatRequest)request).WorkerId);
         return answers.Count > 1 ? answers.Dequeue() : answers.Peek();
     }
 }

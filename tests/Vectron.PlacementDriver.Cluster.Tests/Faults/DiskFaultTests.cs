@@ -18,8 +18,8 @@ public sealed class DiskFaultTests(ITestOutputHelper output)
     [MemberData(nameof(Faults))]
     public async Task Leader_WhoseDiskRefusesWrites_ExitsAndLosesNothing(string name)
     {
-        var whyNot = await LoopDisk.WhyNotAsync();
-        Skip.If(whyNot is not null, whyNot);
+        var skipReason = await LoopDisk.GetSkipReasonAsync();
+        Skip.If(skipReason is not null, skipReason);
         var fault = FaultCatalog.All.Single(fault => fault.Name == name);
         await using var ground = await FaultGround.CreateWithDisksAsync();
         _ = await FaultGround.CanWriteAsync(ground.Nodes[0], 1);
@@ -28,9 +28,9 @@ public sealed class DiskFaultTests(ITestOutputHelper output)
         var before = await MustWriteAsync(leader, 0);
 
         await fault.StartAsync(ground, new Random(1));
-        var harmed = Stopwatch.GetTimestamp();
+        var faultTime = Stopwatch.GetTimestamp();
         var acknowledged = new List<string> { before };
-        for (var i = 1; leader.Process.IsRunning && Stopwatch.GetElapsedTime(harmed) < Eventually.Limit; i++)
+        for (var i = 1; leader.Process.IsRunning && Stopwatch.GetElapsedTime(faultTime) < Eventually.Limit; i++)
         {
             if (await WriteAsync(leader, i) is { } address)
             {
@@ -38,7 +38,7 @@ public sealed class DiskFaultTests(ITestOutputHelper output)
             }
         }
 
-        var ended = Stopwatch.GetElapsedTime(harmed);
+        var timeToExit = Stopwatch.GetElapsedTime(faultTime);
         leader.Process.IsRunning.Should().BeFalse("a node that cannot write must exit; it printed\n" + leader.Process.Output);
         await Eventually.TrueAsync(() => FaultGround.CanWriteAsync(others[0], 2), () => "the other nodes should keep serving");
         foreach (var other in others)
@@ -47,7 +47,7 @@ public sealed class DiskFaultTests(ITestOutputHelper output)
             workers.Workers.Select(worker => worker.RaftAddress).Should().Contain(acknowledged, "acknowledged writes must never be lost");
         }
 
-        output.WriteLine($"{name}: the leader ended after {ended.TotalMilliseconds:F0} ms with {await leader.Process.WaitForExitAsync()}, {acknowledged.Count - 1} writes acknowledged after the fault, none lost");
+        output.WriteLine($"{name}: the leader exited after {timeToExit.TotalMilliseconds:F0} ms with code {await leader.Process.WaitForExitAsync()}, {acknowledged.Count - 1} writes acknowledged after the fault, none lost");
         await fault.HealAsync(ground);
         await ground.RestoreAsync();
     }
@@ -57,8 +57,8 @@ public sealed class DiskFaultTests(ITestOutputHelper output)
     [InlineData(false)]
     public async Task Node_WhoseDiskFills_ExitsAndRecoversOnceSpaceIsFreed(bool leads)
     {
-        var whyNot = await LoopDisk.WhyNotAsync();
-        Skip.If(whyNot is not null, whyNot);
+        var skipReason = await LoopDisk.GetSkipReasonAsync();
+        Skip.If(skipReason is not null, skipReason);
         await using var ground = await FaultGround.CreateWithDisksAsync();
         _ = await FaultGround.CanWriteAsync(ground.Nodes[0], 1);
         var victim = leads ? await ground.LeaderAsync() : await ground.FollowerAsync(new Random(1));
@@ -72,28 +72,28 @@ public sealed class DiskFaultTests(ITestOutputHelper output)
         for (var number = 0; victim.Process.IsRunning && victim.Disk.Room > 1 << 20; number += 2)
         {
             victim.Disk.FillMore();
-            await KeepAsync(victim, number);
-            await KeepAsync(other, number + 1);
+            await WriteAndRecordAsync(victim, number);
+            await WriteAndRecordAsync(other, number + 1);
         }
 
         await Eventually.TrueAsync(
             async () =>
             {
-                await KeepAsync(other, 500);
+                await WriteAndRecordAsync(other, 500);
                 return !victim.Process.IsRunning;
             },
             () => "a node with a full disk must exit; it printed\n" + victim.Process.Output);
         (await victim.Process.WaitForExitAsync()).Should().Be(DiskFault.Broken, victim.Process.Output);
         victim.Process.Output.Should().Contain("is full:").And.Contain("Free some space and start again");
-        output.WriteLine($"ended with {victim.Disk.Room} bytes left and {acknowledged.Count} writes acknowledged");
+        output.WriteLine($"the node exited with {victim.Disk.Room} bytes left and {acknowledged.Count} writes acknowledged");
 
         // Until space is freed, a restart fails too and changes nothing.
         victim.Process.Start();
         (await victim.Process.WaitForExitAsync()).Should().Be(3, victim.Process.Output);
-        await Eventually.TrueAsync(() => KeepAsync(other, 600), () => "the other nodes should keep serving");
+        await Eventually.TrueAsync(() => WriteAndRecordAsync(other, 600), () => "the other nodes should keep serving");
         for (var number = 601; number < 620; number++)
         {
-            await KeepAsync(other, number);
+            await WriteAndRecordAsync(other, number);
         }
 
         victim.Disk.Free();
@@ -106,7 +106,7 @@ public sealed class DiskFaultTests(ITestOutputHelper output)
 
         _ = await MustWriteAsync(victim, 700);
 
-        async Task<bool> KeepAsync(GroundNode node, int number)
+        async Task<bool> WriteAndRecordAsync(GroundNode node, int number)
         {
             var address = await WriteAsync(node, number);
             acknowledged.AddRange(address is null ? [] : [address]);
@@ -117,8 +117,8 @@ public sealed class DiskFaultTests(ITestOutputHelper output)
     [SkippableFact]
     public async Task Leader_WhoseDiskStalls_IsReplacedAndLosesNothing()
     {
-        var whyNot = await LoopDisk.WhyNotAsync();
-        Skip.If(whyNot is not null, whyNot);
+        var skipReason = await LoopDisk.GetSkipReasonAsync();
+        Skip.If(skipReason is not null, skipReason);
         var fault = FaultCatalog.All.Single(fault => fault.Name == "StalledDisk");
         await using var ground = await FaultGround.CreateWithDisksAsync();
         _ = await FaultGround.CanWriteAsync(ground.Nodes[0], 1);
@@ -126,10 +126,10 @@ public sealed class DiskFaultTests(ITestOutputHelper output)
         var acknowledged = new List<string> { await MustWriteAsync(leader, 0) };
 
         await fault.StartAsync(ground, new Random(1));
-        var stalled = Stopwatch.GetTimestamp();
+        var stallTime = Stopwatch.GetTimestamp();
         var other = ground.Nodes.First(node => node != leader);
         await Eventually.TrueAsync(() => FaultGround.CanWriteAsync(other, 2), () => "the other nodes should elect a leader");
-        output.WriteLine($"written elsewhere {Stopwatch.GetElapsedTime(stalled).TotalMilliseconds:F0} ms after the leader's disk stalled");
+        output.WriteLine($"another node accepted a write {Stopwatch.GetElapsedTime(stallTime).TotalMilliseconds:F0} ms after the leader's disk stalled");
         acknowledged.Add(await MustWriteAsync(other, 1));
         await fault.HealAsync(ground);
         await ground.RestoreAsync();

@@ -6,7 +6,7 @@ internal abstract class DiskFault : Fault
     /// <summary>The exit code of a node whose log has failed.</summary>
     public const int Broken = 70;
 
-    private const int Refused = 3;
+    private const int DirectoryRefusedExitCode = 3;
 
     private GroundNode? victim;
 
@@ -28,7 +28,7 @@ internal abstract class DiskFault : Fault
     /// Stops the node, repairs its file system and restarts it. If the node then refuses its data directory, this
     /// method replaces the node, as an operator would.
     /// </summary>
-    protected static async Task MendAsync(GroundNode victim, FaultGround ground)
+    protected static async Task RepairAndRestartAsync(GroundNode victim, FaultGround ground)
     {
         if (victim.Process.IsRunning)
         {
@@ -39,10 +39,10 @@ internal abstract class DiskFault : Fault
         victim.Process.Start();
         await Eventually.TrueAsync(
             async () => !victim.Process.IsRunning || (await victim.Process.StateAsync()).GetProperty("waitingFor").GetString() == "",
-            () => "the node should serve or refuse");
+            () => "the node should serve or exit");
         if (!victim.Process.IsRunning)
         {
-            (await victim.Process.WaitForExitAsync()).Should().Be(Refused, victim.Process.Output);
+            (await victim.Process.WaitForExitAsync()).Should().Be(DirectoryRefusedExitCode, victim.Process.Output);
             await ground.ReplaceAsync(victim);
         }
     }
@@ -102,11 +102,11 @@ internal sealed class FailingDisk : DiskFault
 
     protected override Task HarmAsync(LoopDisk disk)
     {
-        disk.BreakBelow();
+        disk.FillBackingStore();
         return Task.CompletedTask;
     }
 
-    protected override Task HealAsync(GroundNode victim, FaultGround ground) => MendAsync(victim, ground);
+    protected override Task HealAsync(GroundNode victim, FaultGround ground) => RepairAndRestartAsync(victim, ground);
 }
 
 internal sealed class ReadOnlyDisk : DiskFault
@@ -115,5 +115,5 @@ internal sealed class ReadOnlyDisk : DiskFault
 
     protected override Task HarmAsync(LoopDisk disk) => disk.TurnReadOnlyAsync();
 
-    protected override Task HealAsync(GroundNode victim, FaultGround ground) => MendAsync(victim, ground);
+    protected override Task HealAsync(GroundNode victim, FaultGround ground) => RepairAndRestartAsync(victim, ground);
 }

@@ -12,42 +12,42 @@ namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 [Trait("Category", "Long")]
 public sealed class FailoverTimeTests(ITestOutputHelper output)
 {
-    private const int ShortRun = 2;
+    private const int DefaultKills = 2;
 
     [Fact]
-    public async Task Kills_OfTheLeader_AreFollowedByAWrite()
+    public async Task Writes_AfterEachLeaderKill_Resume()
     {
-        var (kills, seconds) = (RunSettings.Number("VECTRON_KILLS", ShortRun), RunSettings.Number("VECTRON_SECONDS", 3_600));
+        var (kills, seconds) = (RunSettings.Number("VECTRON_KILLS", DefaultKills), RunSettings.Number("VECTRON_SECONDS", 3_600));
         await using var cluster = await ProcessCluster.StartAsync(3);
         await cluster.EnrollWorkerAsync();
         var gaps = new List<double>();
-        var began = Stopwatch.GetTimestamp();
-        while (gaps.Count < kills && Stopwatch.GetElapsedTime(began).TotalSeconds < seconds)
+        var startedAt = Stopwatch.GetTimestamp();
+        while (gaps.Count < kills && Stopwatch.GetElapsedTime(startedAt).TotalSeconds < seconds)
         {
             var leader = await cluster.LeaderAsync();
             var other = cluster.Nodes.First(node => node != leader);
-            (await BeatAsync(other)).Should().BeTrue("all nodes are running");
+            (await SendHeartbeatAsync(other)).Should().BeTrue("all nodes are running");
 
-            var killed = Stopwatch.GetTimestamp();
+            var killedAt = Stopwatch.GetTimestamp();
             leader.Signal(Signals.Kill);
-            await Eventually.TrueAsync(() => BeatAsync(other), () => "a write should succeed after the leader was killed");
-            gaps.Add(Stopwatch.GetElapsedTime(killed).TotalMilliseconds);
+            await Eventually.TrueAsync(() => SendHeartbeatAsync(other), () => "a write should succeed after the leader was killed");
+            gaps.Add(Stopwatch.GetElapsedTime(killedAt).TotalMilliseconds);
 
             _ = await leader.WaitForExitAsync();
             leader.Start();
             await cluster.WaitUntilReadyAsync();
         }
 
-        RunSettings.Keep(new { GapsMs = gaps, Stopwatch.GetElapsedTime(began).TotalSeconds });
+        RunSettings.Keep(new { GapsMs = gaps, Stopwatch.GetElapsedTime(startedAt).TotalSeconds });
         gaps.Sort();
         output.WriteLine(
-            $"{gaps.Count} kills in {Stopwatch.GetElapsedTime(began).TotalSeconds:F0} s, first write after: median {gaps[gaps.Count / 2]:F0} ms, " +
+            $"{gaps.Count} kills in {Stopwatch.GetElapsedTime(startedAt).TotalSeconds:F0} s, first write after: median {gaps[gaps.Count / 2]:F0} ms, " +
             $"99th percentile {gaps[(int)Math.Ceiling(gaps.Count * 0.99) - 1]:F0} ms, greatest {gaps[^1]:F0} ms");
         gaps.Should().HaveCountGreaterThan(0);
     }
 
     // The idempotency key forces the heartbeat through the log.
-    private static async Task<bool> BeatAsync(DriverProcess node)
+    private static async Task<bool> SendHeartbeatAsync(DriverProcess node)
     {
         try
         {

@@ -35,14 +35,14 @@ internal sealed class FaultGround : IAsyncDisposable
     public int Majority => (Nodes.Length / 2) + 1;
 
     /// <summary>The reason why two nodes are not a minority of this cluster; null if they are a minority.</summary>
-    public string? WhyTwoAreNoMinority => Majority > 2 ? null : "needs five nodes";
+    public string? TwoNodeFaultSkipReason => Majority > 2 ? null : "needs five nodes";
 
     /// <summary>Starts the nodes.</summary>
     /// <param name="asRoot">Whether to give each node its own network namespace and file system.</param>
     public static Task<FaultGround> CreateAsync(bool asRoot) => CreateAsync(asRoot, withDisks: asRoot);
 
     /// <summary>
-    /// Starts the nodes behind proxies, each on its own file system. Check <see cref="LoopDisk.WhyNotAsync"/> first.
+    /// Starts the nodes behind proxies, each on its own file system. Check <see cref="LoopDisk.GetSkipReasonAsync"/> first.
     /// </summary>
     public static Task<FaultGround> CreateWithDisksAsync() => CreateAsync(withNamespaces: false, withDisks: true);
 
@@ -114,18 +114,18 @@ internal sealed class FaultGround : IAsyncDisposable
     public async Task ReplaceAsync(GroundNode node)
     {
         Directory.Delete(node.DataDirectory, recursive: true);
-        var before = node.Process.Output.Length;
+        var outputLength = node.Process.Output.Length;
         node.Process.Start();
-        var told = new Regex($"readmit node {node.Number} with incarnation ([0-9a-f]{{32}})");
+        var readmitHint = new Regex($"readmit node {node.Number} with incarnation ([0-9a-f]{{32}})");
         await Eventually.TrueAsync(
-            () => Task.FromResult(told.IsMatch(node.Process.Output[before..])),
-            () => $"the wiped node should say how to readmit it; it printed:\n{node.Process.Output[before..]}");
-        var incarnation = told.Matches(node.Process.Output[before..])[^1].Groups[1].Value;
+            () => Task.FromResult(readmitHint.IsMatch(node.Process.Output[outputLength..])),
+            () => $"the wiped node should say how to readmit it; it printed:\n{node.Process.Output[outputLength..]}");
+        var incarnation = readmitHint.Matches(node.Process.Output[outputLength..])[^1].Groups[1].Value;
         await Eventually.TrueAsync(
             async () =>
             {
-                var through = Nodes.First(other => other != node);
-                return (await ReadmissionTests.ReadmitAsync(through.Process, node.Process.NodeId, incarnation)).Code == 0;
+                var otherNode = Nodes.First(other => other != node);
+                return (await ReadmissionTests.ReadmitAsync(otherNode.Process, node.Process.NodeId, incarnation)).Code == 0;
             },
             () => "the wiped node should be readmitted");
     }

@@ -23,7 +23,7 @@ internal sealed class HistoryClients : IAsyncDisposable
     /// <summary>The prefix of history keys for settings.</summary>
     public const string SettingPrefix = "setting ";
 
-    private static readonly TimeSpan CallLimit = TimeSpan.FromSeconds(1.5);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(1.5);
     private static readonly int PauseMs = RunSettings.Number("VECTRON_PAUSE_MS", 0);
     private static readonly string[] Letters = ["a", "b", "c", "d"];
 
@@ -117,8 +117,8 @@ internal sealed class HistoryClients : IAsyncDisposable
                     < 13 => RouteAsync(node, client, family, name),
                     < 16 => ListAsync(node, client, family),
                     < 17 => RegisterAsync(node, client, worker, $"127.0.0.1:{random.Next(30_000, 30_100)}"),
-                    < 18 => ShowAsync(node, client, worker),
-                    < 20 => BeatAsync(node, client),
+                    < 18 => ShowWorkerAsync(node, client, worker),
+                    < 20 => SendHeartbeatAsync(node, client),
                     < 21 => random.Next(2) == 0 ? RegisterRerankerAsync(node, client, worker) : ShowRerankerAsync(node, client, worker),
                     _ => random.Next(2) == 0
                         ? SetAsync(process, client, Settings[random.Next(Settings.Length)], random.Next(100_000, 200_000))
@@ -128,13 +128,13 @@ internal sealed class HistoryClients : IAsyncDisposable
             catch (RpcException)
             {
                 // Pause before a retry, so that the client does not spin while its node is down.
-                using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(15));
-                await pace.WaitForNextTickAsync();
+                using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(15));
+                await timer.WaitForNextTickAsync();
             }
         }
     }
 
-    private static CallOptions Options => new(deadline: DateTime.UtcNow + CallLimit);
+    private static CallOptions Options => new(deadline: DateTime.UtcNow + CallTimeout);
 
     private Task CreateAsync(PlacementService.PlacementServiceClient node, int client, string family, string name) => WriteAsync(
         History, client, family, "create", name,
@@ -184,7 +184,7 @@ internal sealed class HistoryClients : IAsyncDisposable
         History, client, raft, "register", grpc,
         async options => (await node.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = grpc, RaftAddress = raft }, options)).WorkerId);
 
-    private Task ShowAsync(PlacementService.PlacementServiceClient node, int client, string raft) => ReadAsync(
+    private Task ShowWorkerAsync(PlacementService.PlacementServiceClient node, int client, string raft) => ReadAsync(
         History.Begin(client, raft, "show", string.Empty),
         async () =>
         {
@@ -220,7 +220,7 @@ internal sealed class HistoryClients : IAsyncDisposable
             .Settings.Single(each => each.Name == setting).Value.ToString(CultureInfo.InvariantCulture));
 
     // The first worker holds all shards. Its heartbeats report no running shards, which lets deletions complete.
-    private Task BeatAsync(PlacementService.PlacementServiceClient node, int client) => WriteAsync(
+    private Task SendHeartbeatAsync(PlacementService.PlacementServiceClient node, int client) => WriteAsync(
         Epochs, client, "epoch", "beat", string.Empty,
         async options =>
         {
@@ -231,25 +231,25 @@ internal sealed class HistoryClients : IAsyncDisposable
 
     // The idempotency key identifies the write in the log. The key starts with the kind of write.
     private async Task WriteAsync(
-        HistoryRecorder recorder, int client, string part, string what, string argument, Func<CallOptions, Task<string>> work,
-        StatusCode? refusal = null, string refused = "")
+        HistoryRecorder recorder, int client, string part, string callName, string argument, Func<CallOptions, Task<string>> send,
+        StatusCode? refusal = null, string refusalAnswer = "")
     {
-        var key = string.Create(CultureInfo.InvariantCulture, $"{what}/{run}/{Interlocked.Increment(ref lastKey)}");
-        var call = recorder.Begin(client, part, what, argument, key);
+        var key = string.Create(CultureInfo.InvariantCulture, $"{callName}/{run}/{Interlocked.Increment(ref lastKey)}");
+        var call = recorder.Begin(client, part, callName, argument, key);
         try
         {
-            call.Ok(await work(Options.WithHeaders(new Metadata { { "idempotency-key", key } })));
+            call.Ok(await send(Options.WithHeaders(new Metadata { { "idempotency-key", key } })));
             Count();
             Volatile.Write(ref lastWrite, System.Diagnostics.Stopwatch.GetTimestamp());
         }
-        catch (RpcException failed) when (failed.StatusCode == refusal)
+        catch (RpcException error) when (error.StatusCode == refusal)
         {
-            call.Ok(refused);
+            call.Ok(refusalAnswer);
             Count();
         }
-        catch (RpcException failed)
+        catch (RpcException error)
         {
-            if (WroteNothing(failed))
+            if (WroteNothing(error))
             {
                 call.Failed();
             }
@@ -258,16 +258,16 @@ internal sealed class HistoryClients : IAsyncDisposable
         }
     }
 
-    private async Task ReadAsync(RecordedCall call, Func<Task<string>> work, StatusCode? refusal = null, string refused = "")
+    private async Task ReadAsync(RecordedCall call, Func<Task<string>> send, StatusCode? refusal = null, string refusalAnswer = "")
     {
         try
         {
-            call.Ok(await work());
+            call.Ok(await send());
             Count();
         }
-        catch (RpcException failed) when (failed.StatusCode == refusal)
+        catch (RpcException error) when (error.StatusCode == refusal)
         {
-            call.Ok(refused);
+            call.Ok(refusalAnswer);
             Count();
         }
         catch (RpcException)
@@ -281,10 +281,10 @@ internal sealed class HistoryClients : IAsyncDisposable
 
     // docs/api.md promises that nothing was written if the node's error does not report an unknown outcome, or if the
     // call was never sent. The history check verifies that promise.
-    private static bool WroteNothing(RpcException failed) =>
-        (failed.StatusCode != StatusCode.DeadlineExceeded
-            && failed.Trailers.GetValue("vectron-role") is not null
-            && failed.Trailers.GetValue("vectron-outcome") is null)
-        || failed.Status.DebugException is SocketException { SocketErrorCode: SocketError.ConnectionRefused or SocketError.HostUnreachable }
-        || failed.Status.DebugException is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError };
+    private static bool WroteNothing(RpcException error) =>
+        (error.StatusCode != StatusCode.DeadlineExceeded
+            && error.Trailers.GetValue("vectron-role") is not null
+            && error.Trailers.GetValue("vectron-outcome") is null)
+        || error.Status.DebugException is SocketException { SocketErrorCode: SocketError.ConnectionRefused or SocketError.HostUnreachable }
+        || error.Status.DebugException is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError };
 }

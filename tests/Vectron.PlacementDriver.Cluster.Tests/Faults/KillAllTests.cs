@@ -13,20 +13,20 @@ namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 [Trait("Category", "Long")]
 public sealed class KillAllTests(ITestOutputHelper output)
 {
-    private const int ShortRun = 3;
-    private const int WritersAtOnce = 4;
+    private const int DefaultCycles = 3;
+    private const int ConcurrentWriters = 4;
 
     [Fact]
-    public async Task Cycles_OfKillingAllAndStartingAMajority_LoseNothing()
+    public async Task KillAllAndRestartAMajority_Repeatedly_LosesNothing()
     {
-        var (cycles, seconds) = (RunSettings.Number("VECTRON_CYCLES", ShortRun), RunSettings.Number("VECTRON_SECONDS", 3_600));
+        var (cycles, seconds) = (RunSettings.Number("VECTRON_CYCLES", DefaultCycles), RunSettings.Number("VECTRON_SECONDS", 3_600));
         var random = new Random(RunSettings.Number("VECTRON_SEED", 1));
         await using var cluster = await ProcessCluster.StartAsync(RunSettings.Nodes, "-shards-per-collection", "1", "-unhealthy-after", "1h");
         await cluster.EnrollWorkerAsync();
         var acknowledged = new HashSet<string>(StringComparer.Ordinal);
-        var began = Stopwatch.GetTimestamp();
+        var startedAt = Stopwatch.GetTimestamp();
         var done = 0;
-        for (; done < cycles && Stopwatch.GetElapsedTime(began).TotalSeconds < seconds; done++)
+        for (; done < cycles && Stopwatch.GetElapsedTime(startedAt).TotalSeconds < seconds; done++)
         {
             var running = cluster.Nodes.Where(node => node.IsRunning).ToArray();
             await WriteUntilFirstAnswerAsync(running[random.Next(running.Length)], $"c{done}", acknowledged);
@@ -48,8 +48,8 @@ public sealed class KillAllTests(ITestOutputHelper output)
             }
         }
 
-        RunSettings.Keep(new { Cycles = done, Acknowledged = acknowledged.Count, Stopwatch.GetElapsedTime(began).TotalSeconds });
-        output.WriteLine($"{done} cycles in {Stopwatch.GetElapsedTime(began).TotalSeconds:F0} s, {acknowledged.Count} acknowledged writes, 0 lost");
+        RunSettings.Keep(new { Cycles = done, Acknowledged = acknowledged.Count, Stopwatch.GetElapsedTime(startedAt).TotalSeconds });
+        output.WriteLine($"{done} cycles in {Stopwatch.GetElapsedTime(startedAt).TotalSeconds:F0} s, {acknowledged.Count} acknowledged writes, 0 lost");
     }
 
     // Send several writes at once, so that batches are in flight when the first answer arrives.
@@ -57,7 +57,7 @@ public sealed class KillAllTests(ITestOutputHelper output)
     {
         while (true)
         {
-            var writes = Enumerable.Range(0, WritersAtOnce).Select(async i =>
+            var writes = Enumerable.Range(0, ConcurrentWriters).Select(async i =>
             {
                 var name = $"{prefix}-{i}";
                 await node.Client.CreateCollectionAsync(

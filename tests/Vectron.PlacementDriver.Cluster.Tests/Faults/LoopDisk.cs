@@ -17,7 +17,7 @@ internal sealed class LoopDisk : IAsyncDisposable
     }
 
     /// <summary>Mounts a trial disk and returns why that failed, or null if loop disks work here.</summary>
-    public static async Task<string?> WhyNotAsync()
+    public static async Task<string?> GetSkipReasonAsync()
     {
         if (Shell.WhyNot("mkfs.ext4", "fsfreeze") is { } missing)
         {
@@ -46,7 +46,7 @@ internal sealed class LoopDisk : IAsyncDisposable
 
     private string Filler => Path.Combine(Folder, "filler");
 
-    private string FillerBelow => Path.Combine(below, "filler");
+    private string BackingFiller => Path.Combine(below, "filler");
 
     public static async Task<LoopDisk> MountAsync(string folder)
     {
@@ -92,9 +92,9 @@ internal sealed class LoopDisk : IAsyncDisposable
     /// <summary>
     /// Fills the tmpfs below the image, so that writes to new blocks fail with EIO when the kernel flushes them.
     /// </summary>
-    public void BreakBelow()
+    public void FillBackingStore()
     {
-        using var file = File.Create(FillerBelow);
+        using var file = File.Create(BackingFiller);
         var block = new byte[1 << 16];
         try
         {
@@ -113,7 +113,7 @@ internal sealed class LoopDisk : IAsyncDisposable
     /// <summary>Repairs the file system. Its node must have exited.</summary>
     public async Task RepairAsync()
     {
-        File.Delete(FillerBelow);
+        File.Delete(BackingFiller);
         await UnmountAsync(Folder);
         await CopyAsync();
         await TakeCopyAsync();

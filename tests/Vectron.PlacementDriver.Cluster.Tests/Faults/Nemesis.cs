@@ -8,12 +8,12 @@ namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 /// Injects faults one at a time, in a seeded random order, while clients record their calls. At the end, it checks the
 /// recorded history against the committed log.
 /// </summary>
-internal sealed class Nemesis(FaultGround ground, int seed, string run, Action<string> tell)
+internal sealed class Nemesis(FaultGround ground, int seed, string run, Action<string> writeLine)
 {
     /// <summary>After a fault is healed, a write must succeed within this time.</summary>
     private static readonly TimeSpan WritableWithin = TimeSpan.FromSeconds(60);
 
-    private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(1.5);
+    private static readonly TimeSpan BaselineDuration = TimeSpan.FromSeconds(1.5);
 
     /// <summary>Runs the faults and checks everything.</summary>
     /// <param name="faults">The faults to inject.</param>
@@ -26,7 +26,7 @@ internal sealed class Nemesis(FaultGround ground, int seed, string run, Action<s
         var rounds = ImmutableArray.CreateBuilder<Round>();
         foreach (var fault in faults.OrderBy(_ => random.Next()).ToArray())
         {
-            rounds.Add(await DoAsync(fault, clients, random));
+            rounds.Add(await RunFaultAsync(fault, clients, random));
         }
 
         await clients.StopAsync();
@@ -54,16 +54,16 @@ internal sealed class Nemesis(FaultGround ground, int seed, string run, Action<s
         });
     }
 
-    private async Task<Round> DoAsync(Fault fault, HistoryClients clients, Random random)
+    private async Task<Round> RunFaultAsync(Fault fault, HistoryClients clients, Random random)
     {
-        var before = await RateAsync(clients, Quiet);
+        var before = await MeasureRateAsync(clients, BaselineDuration);
         var length = TimeSpan.FromMilliseconds(random.Next(1_000, 4_000));
-        tell($"seed {seed}: {fault.Name}: {fault.Sentence}, for {length.TotalSeconds:F1} s; {before:F0} answers a second before");
+        writeLine($"seed {seed}: {fault.Name}: {fault.Sentence}, for {length.TotalSeconds:F1} s; {before:F0} answers/s before the fault");
         double during;
         try
         {
             await fault.StartAsync(ground, random);
-            during = await RateAsync(clients, length);
+            during = await MeasureRateAsync(clients, length);
         }
         finally
         {
@@ -71,34 +71,34 @@ internal sealed class Nemesis(FaultGround ground, int seed, string run, Action<s
             await fault.HealAsync(ground);
         }
 
-        var healed = Stopwatch.GetTimestamp();
+        var healedAt = Stopwatch.GetTimestamp();
         foreach (var node in ground.Nodes.Where(node => !node.Process.IsRunning))
         {
             node.Process.Start();
         }
 
         await Eventually.TrueAsync(
-            () => Task.FromResult(clients.LastWrite > healed),
+            () => Task.FromResult(clients.LastWrite > healedAt),
             () => $"a write should succeed within {WritableWithin} of the end of {fault.Name} (seed {seed})");
-        var writable = Stopwatch.GetElapsedTime(healed, clients.LastWrite);
+        var writable = Stopwatch.GetElapsedTime(healedAt, clients.LastWrite);
         await ground.WaitUntilReadyAsync();
         clients.IsHealing = false;
         return new Round(fault.Name, length.TotalSeconds, before, during, writable.TotalMilliseconds);
     }
 
-    private static async Task<double> RateAsync(HistoryClients clients, TimeSpan time)
+    private static async Task<double> MeasureRateAsync(HistoryClients clients, TimeSpan time)
     {
-        var (answered, began) = (clients.Answered, Stopwatch.GetTimestamp());
+        var (answered, startedAt) = (clients.Answered, Stopwatch.GetTimestamp());
         using var timer = new PeriodicTimer(time);
         await timer.WaitForNextTickAsync();
-        return (clients.Answered - answered) / Stopwatch.GetElapsedTime(began).TotalSeconds;
+        return (clients.Answered - answered) / Stopwatch.GetElapsedTime(startedAt).TotalSeconds;
     }
 
     private async Task<RunReport> CheckAsync(HistoryClients clients, ImmutableArray<Round> rounds, string folder)
     {
-        var (equal, log) = await ReadLogAsync();
+        var (areStatesEqual, log) = await ReadLogAsync();
         var (history, settledCalls, contradictions) = log.Settle(clients.History.Operations);
-        var (beats, settledBeats, contradictedBeats) = log.Settle(clients.Epochs.Operations);
+        var (heartbeats, settledHeartbeats, heartbeatContradictions) = log.Settle(clients.Epochs.Operations);
         var parts = history.ToLookup(operation => operation.Key switch
         {
             var key when key.StartsWith(HistoryClients.SettingPrefix, StringComparison.Ordinal) => "setting",
@@ -113,14 +113,14 @@ internal sealed class Nemesis(FaultGround ground, int seed, string run, Action<s
         {
             var path = Path.Combine(folder, $"violation-{run}-{i}.svg");
             await File.WriteAllTextAsync(path, TimelineSvg.Draw(violation));
-            tell($"{violation}\n  drawn in {path}");
+            writeLine($"{violation}\n  drawn in {path}");
         }
 
         var epochs = MonotoneCheck.Run(clients.Epochs.Operations)
-            .Select(pair => $"the assignments epoch went back: {pair.Earlier} and later {pair.Lower}");
-        foreach (var contradiction in contradictions.Concat(contradictedBeats))
+            .Select(pair => $"the assignments epoch decreased from {pair.Earlier} to {pair.Lower}");
+        foreach (var contradiction in contradictions.Concat(heartbeatContradictions))
         {
-            tell(contradiction);
+            writeLine(contradiction);
         }
 
         var usable = clients.History.Operations.Concat(clients.Epochs.Operations).Where(operation => operation.Outcome != Outcome.Failed).ToArray();
@@ -130,35 +130,35 @@ internal sealed class Nemesis(FaultGround ground, int seed, string run, Action<s
             rounds,
             usable.Length,
             usable.Count(operation => operation.Outcome == Outcome.Unknown),
-            settledCalls + settledBeats,
+            settledCalls + settledHeartbeats,
             history.Select(operation => operation.Key).Distinct().Count(),
             [.. names.Undecided, .. workers.Undecided, .. settings.Undecided],
-            [.. violations.Select(violation => violation.ToString()), .. epochs, .. contradictions, .. contradictedBeats],
-            equal);
+            [.. violations.Select(violation => violation.ToString()), .. epochs, .. contradictions, .. heartbeatContradictions],
+            areStatesEqual);
     }
 
     // Reads the log up to an index that all nodes applied after the last call. That part of the log covers everything
     // that clients can have seen.
     private async Task<(bool StatesAreEqual, CommittedLog Log)> ReadLogAsync()
     {
-        var equal = await StatesAreEqualAsync();
+        var areStatesEqual = await StatesAreEqualAsync();
         var node = ground.Nodes[seed % ground.Nodes.Length];
         var index = (await node.Process.StateAsync()).GetProperty("appliedIndex").GetInt64();
         await Task.WhenAll(ground.Nodes.Select(each => each.Process.KillAsync()));
-        return (equal, await CommittedLog.ReadAsync(node.DataDirectory, index, HistoryClients.AnswerOf));
+        return (areStatesEqual, await CommittedLog.ReadAsync(node.DataDirectory, index, HistoryClients.AnswerOf));
     }
 
     private async Task<bool> StatesAreEqualAsync()
     {
-        var equal = false;
+        var areStatesEqual = false;
         await Eventually.TrueAsync(
             async () =>
             {
                 var states = await Task.WhenAll(ground.Nodes.Select(node => node.Process.StateAsync()));
-                equal = states.Select(state => state.GetProperty("stateHash").GetString()).Distinct().Count() == 1;
+                areStatesEqual = states.Select(state => state.GetProperty("stateHash").GetString()).Distinct().Count() == 1;
                 return states.Select(state => state.GetProperty("stateIndex").GetInt64()).Distinct().Count() == 1;
             },
             () => "all nodes should apply the same entries");
-        return equal;
+        return areStatesEqual;
     }
 }

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 /// </summary>
 public sealed class NemesisTests(ITestOutputHelper output)
 {
-    private const int FaultsOfAShortRun = 4;
+    private const int DefaultFaultCount = 4;
 
     private static int Seed => RunSettings.Number("VECTRON_SEED", 1);
 
@@ -21,13 +21,13 @@ public sealed class NemesisTests(ITestOutputHelper output)
     [Trait("Category", "Long")]
     public async Task Faults_InNamespacesWithDisks_LeaveEveryHistoryLinearizable()
     {
-        var missing = await TestNetwork.WhyNotAsync() ?? await LoopDisk.WhyNotAsync();
-        Skip.If(missing is not null, missing);
+        var skipReason = await TestNetwork.GetSkipReasonAsync() ?? await LoopDisk.GetSkipReasonAsync();
+        Skip.If(skipReason is not null, skipReason);
         await RunAsync(asRoot: true);
     }
 
     [Fact]
-    public void Catalog_OfFaults_HasUniqueDescriptions()
+    public void FaultCatalog_HasUniqueDescriptions()
     {
         FaultCatalog.All.Should().HaveCountGreaterThanOrEqualTo(24);
         FaultCatalog.All.Select(fault => fault.Sentence).Should().OnlyHaveUniqueItems().And.NotContain(string.Empty);
@@ -41,7 +41,7 @@ public sealed class NemesisTests(ITestOutputHelper output)
         var random = new Random(Seed);
         var kinds = possible.Where(fault => wanted?.Contains(fault.Name) ?? true).OrderBy(_ => random.Next()).ToArray();
         Skip.If(kinds.Length == 0, "none of the faults in VECTRON_ONLY is possible here");
-        var chosen = Enumerable.Range(0, RunSettings.Number("VECTRON_FAULTS", FaultsOfAShortRun)).Select(i => kinds[i % kinds.Length]).ToArray();
+        var chosen = Enumerable.Range(0, RunSettings.Number("VECTRON_FAULTS", DefaultFaultCount)).Select(i => kinds[i % kinds.Length]).ToArray();
         output.WriteLine($"not possible here: {string.Join(", ", FaultCatalog.All.Where(fault => fault.WhyNot(ground) is not null).Select(fault => fault.Name))}");
         var folder = Environment.GetEnvironmentVariable("VECTRON_REPORT") is { Length: > 0 } file ? Path.GetDirectoryName(Path.GetFullPath(file))! : Path.GetTempPath();
 
@@ -53,7 +53,7 @@ public sealed class NemesisTests(ITestOutputHelper output)
             report.Undecided.Should().BeEmpty();
             report.StatesEqual.Should().BeTrue("equal entries must give equal states");
         }
-        catch (Exception) when (KeepLogs(ground, folder))
+        catch (Exception) when (SaveLogs(ground, folder))
         {
             throw;
         }
@@ -61,7 +61,7 @@ public sealed class NemesisTests(ITestOutputHelper output)
 
     private void Keep(RunReport report)
     {
-        output.WriteLine($"{report.Checked} calls checked, {report.Unknown} of unknown outcome of which the log settled {report.Settled}, {report.Keys} keys, {report.Violations.Length} violations");
+        output.WriteLine($"{report.Checked} calls checked, {report.Unknown} with an unknown outcome ({report.Settled} resolved by the log), {report.Keys} keys, {report.Violations.Length} violations");
         foreach (var round in report.Rounds)
         {
             output.WriteLine($"{round.Fault}: {round.Seconds:F1} s, {round.RateBefore:F0}/s before, {round.RateDuring:F0}/s during, writable {round.WritableAfterMs:F0} ms after");
@@ -71,13 +71,13 @@ public sealed class NemesisTests(ITestOutputHelper output)
     }
 
     // Saves the nodes' output. Returns false, so that the exception filter does not catch the failure.
-    private bool KeepLogs(FaultGround ground, string folder)
+    private bool SaveLogs(FaultGround ground, string folder)
     {
         foreach (var node in ground.Nodes)
         {
             var path = Path.Combine(folder, $"failed-s{Seed}-{(ground.Network is null ? "proxies" : "namespaces")}-node{node.Number}.log");
             File.WriteAllText(path, node.Process.Output);
-            output.WriteLine($"node {node.Number} said: {path}");
+            output.WriteLine($"output of node {node.Number}: {path}");
         }
 
         return false;

@@ -30,7 +30,7 @@ internal sealed class IsolatedMinority : NetworkFault
 {
     public override string Sentence => "the leader and one follower are partitioned from the rest";
 
-    public override string? WhyNot(FaultGround ground) => base.WhyNot(ground) ?? ground.WhyTwoAreNoMinority;
+    public override string? WhyNot(FaultGround ground) => base.WhyNot(ground) ?? ground.TwoNodeFaultSkipReason;
 
     protected override Task StartAsync(TestNetwork network, int leader, int[] followers, Random random) =>
         network.CutAsync([leader, followers[0]], followers[1..]);

@@ -17,7 +17,7 @@ internal sealed class KillFollower : Fault
 
 internal sealed class KillMajority : Fault
 {
-    public override string Sentence => "a majority is killed, the leader among them";
+    public override string Sentence => "a majority is killed, including the leader";
 
     public override async Task StartAsync(FaultGround ground, Random random) =>
         await Task.WhenAll((await ground.LeaderAndFollowersAsync(ground.Majority, random)).Select(node => node.Process.KillAsync()));
@@ -27,7 +27,7 @@ internal sealed class KillMinority : Fault
 {
     public override string Sentence => "the leader and one follower are killed";
 
-    public override string? WhyNot(FaultGround ground) => ground.WhyTwoAreNoMinority;
+    public override string? WhyNot(FaultGround ground) => ground.TwoNodeFaultSkipReason;
 
     public override async Task StartAsync(FaultGround ground, Random random) =>
         await Task.WhenAll((await ground.LeaderAndFollowersAsync(2, random)).Select(node => node.Process.KillAsync()));
@@ -68,7 +68,7 @@ internal sealed class KillWhileStarting : Fault
 
 internal sealed class RestartLeader : Fault
 {
-    public override string Sentence => "the leader is asked to stop, hands over, and comes back";
+    public override string Sentence => "the leader stops gracefully, transfers leadership and restarts";
 
     public override async Task StartAsync(FaultGround ground, Random random)
     {

@@ -3,7 +3,7 @@ namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 /// <summary>A network fault that is injected by the proxies in front of the nodes.</summary>
 internal abstract class ProxyFault : Fault
 {
-    public override string? WhyNot(FaultGround ground) => ground.Network is null ? null : "needs proxies, which the namespaces replace";
+    public override string? WhyNot(FaultGround ground) => ground.Network is null ? null : "needs proxies, but this cluster uses network namespaces";
 
     public override Task HealAsync(FaultGround ground)
     {
@@ -105,7 +105,7 @@ internal sealed class DeafLeader : ProxyFault
     public override string Sentence => "requests to the leader are dropped, but its own requests arrive";
 
     public override async Task StartAsync(FaultGround ground, Random random) =>
-        (await ground.LeaderAsync()).Proxy!.SwallowsRequests = true;
+        (await ground.LeaderAsync()).Proxy!.DropsRequests = true;
 }
 
 internal sealed class DeafFollower : ProxyFault
@@ -113,7 +113,7 @@ internal sealed class DeafFollower : ProxyFault
     public override string Sentence => "requests to a follower are dropped";
 
     public override async Task StartAsync(FaultGround ground, Random random) =>
-        (await ground.FollowerAsync(random)).Proxy!.SwallowsRequests = true;
+        (await ground.FollowerAsync(random)).Proxy!.DropsRequests = true;
 }
 
 internal sealed class LostAnswers : ProxyFault
@@ -125,7 +125,7 @@ internal sealed class LostAnswers : ProxyFault
         var leader = await ground.LeaderAsync();
         foreach (var node in ground.Nodes.Where(node => node != leader))
         {
-            node.Proxy!.SwallowsAnswers = true;
+            node.Proxy!.DropsAnswers = true;
         }
     }
 }

@@ -10,8 +10,8 @@ internal static class RunSettings
     public static int Nodes => Number("VECTRON_NODES", 3);
 
     /// <summary>Returns a variable's numeric value, or the default if it is not set.</summary>
-    public static int Number(string variable, int otherwise) =>
-        int.TryParse(Environment.GetEnvironmentVariable(variable), CultureInfo.InvariantCulture, out var number) ? number : otherwise;
+    public static int Number(string variable, int defaultValue) =>
+        int.TryParse(Environment.GetEnvironmentVariable(variable), CultureInfo.InvariantCulture, out var number) ? number : defaultValue;
 
     /// <summary>Appends a result as one line of JSON to the file in VECTRON_REPORT, if that is set.</summary>
     public static void Keep<T>(T result)

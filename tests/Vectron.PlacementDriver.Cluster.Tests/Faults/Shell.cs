@@ -20,7 +20,7 @@ internal static class Shell
         var (code, output) = await TryAsync(command);
         if (code != 0)
         {
-            throw new InvalidOperationException($"'{command}' ended with {code}: {output}");
+            throw new InvalidOperationException($"'{command}' exited with code {code}: {output}");
         }
     }
 

@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 /// </summary>
 internal sealed class TcpProxy : IDisposable
 {
-    private const int MaxOnTheWay = 256;
+    private const int MaxChunksInFlight = 256;
 
     private readonly TcpListener listener;
     private readonly int target;
@@ -33,10 +33,10 @@ internal sealed class TcpProxy : IDisposable
     public int BytesPerSecond { get; set; }
 
     /// <summary>Drops the data that is sent to the node.</summary>
-    public bool SwallowsRequests { get; set; }
+    public bool DropsRequests { get; set; }
 
     /// <summary>Drops the node's answers.</summary>
-    public bool SwallowsAnswers { get; set; }
+    public bool DropsAnswers { get; set; }
 
     /// <summary>Closes each new connection at once.</summary>
     public bool Refuses { get; set; }
@@ -55,9 +55,9 @@ internal sealed class TcpProxy : IDisposable
     /// </summary>
     public void Heal()
     {
-        var hasHoles = SwallowsRequests || SwallowsAnswers;
-        (Delay, BytesPerSecond, SwallowsRequests, SwallowsAnswers, Refuses) = (TimeSpan.Zero, 0, false, false, false);
-        if (hasHoles)
+        var hasDroppedData = DropsRequests || DropsAnswers;
+        (Delay, BytesPerSecond, DropsRequests, DropsAnswers, Refuses) = (TimeSpan.Zero, 0, false, false, false);
+        if (hasDroppedData)
         {
             BreakConnections();
         }
@@ -100,9 +100,9 @@ internal sealed class TcpProxy : IDisposable
 
             connections[client] = connections[node] = true;
             await node.ConnectAsync(IPAddress.Loopback, target, stopping.Token);
-            var to = PumpAsync(client.GetStream(), node.GetStream(), () => SwallowsRequests);
-            var back = PumpAsync(node.GetStream(), client.GetStream(), () => SwallowsAnswers);
-            await Task.WhenAny(to, back);
+            var to = PumpAsync(client.GetStream(), node.GetStream(), () => DropsRequests);
+            var responses = PumpAsync(node.GetStream(), client.GetStream(), () => DropsAnswers);
+            await Task.WhenAny(to, responses);
         }
         catch (Exception e) when (e is IOException or SocketException or OperationCanceledException or ObjectDisposedException or InvalidOperationException)
         {
@@ -117,16 +117,16 @@ internal sealed class TcpProxy : IDisposable
     }
 
     // Delayed data does not block the data behind it, so latency does not reduce bandwidth.
-    private async Task PumpAsync(NetworkStream from, NetworkStream to, Func<bool> swallows)
+    private async Task PumpAsync(NetworkStream from, NetworkStream to, Func<bool> shouldDrop)
     {
-        var cable = Channel.CreateBounded<(byte[] Bytes, long Sent, TimeSpan Delay)>(MaxOnTheWay);
-        var delivering = DeliverAsync(cable, to, swallows);
+        var inFlight = Channel.CreateBounded<(byte[] Bytes, long Sent, TimeSpan Delay)>(MaxChunksInFlight);
+        var delivering = DeliverAsync(inFlight, to, shouldDrop);
         var buffer = new byte[1 << 14];
         try
         {
             for (int read; (read = await from.ReadAsync(buffer, stopping.Token)) > 0;)
             {
-                await cable.Writer.WriteAsync((buffer[..read], Stopwatch.GetTimestamp(), Delay), stopping.Token);
+                await inFlight.Writer.WriteAsync((buffer[..read], Stopwatch.GetTimestamp(), Delay), stopping.Token);
             }
         }
         catch (Exception e) when (e is IOException or OperationCanceledException or ObjectDisposedException or ChannelClosedException)
@@ -134,15 +134,15 @@ internal sealed class TcpProxy : IDisposable
             // One side or the test closed the connection.
         }
 
-        cable.Writer.TryComplete();
+        inFlight.Writer.TryComplete();
         await delivering;
     }
 
-    private async Task DeliverAsync(Channel<(byte[] Bytes, long Sent, TimeSpan Delay)> cable, NetworkStream to, Func<bool> swallows)
+    private async Task DeliverAsync(Channel<(byte[] Bytes, long Sent, TimeSpan Delay)> inFlight, NetworkStream to, Func<bool> shouldDrop)
     {
         try
         {
-            await foreach (var (bytes, sent, delay) in cable.Reader.ReadAllAsync(stopping.Token))
+            await foreach (var (bytes, sent, delay) in inFlight.Reader.ReadAllAsync(stopping.Token))
             {
                 var wait = delay - Stopwatch.GetElapsedTime(sent);
                 if (wait > TimeSpan.Zero)
@@ -155,7 +155,7 @@ internal sealed class TcpProxy : IDisposable
                     await Task.Delay(TimeSpan.FromSeconds((double)bytes.Length / BytesPerSecond), stopping.Token);
                 }
 
-                if (!swallows())
+                if (!shouldDrop())
                 {
                     await to.WriteAsync(bytes, stopping.Token);
                 }
@@ -167,7 +167,7 @@ internal sealed class TcpProxy : IDisposable
         }
         finally
         {
-            cable.Writer.TryComplete();
+            inFlight.Writer.TryComplete();
             to.Dispose();
         }
     }

@@ -15,7 +15,7 @@ internal sealed class TestNetwork : IAsyncDisposable
     }
 
     /// <summary>Builds a trial network and returns why that failed, or null if namespaces work here.</summary>
-    public static async Task<string?> WhyNotAsync()
+    public static async Task<string?> GetSkipReasonAsync()
     {
         if (Shell.WhyNot("ip", "nsenter", "nft") is { } missing)
         {
@@ -85,10 +85,10 @@ internal sealed class TestNetwork : IAsyncDisposable
     }
 
     /// <summary>Partitions two groups of nodes from each other.</summary>
-    public async Task CutAsync(int[] some, int[] others)
+    public async Task CutAsync(int[] group, int[] otherGroup)
     {
-        await DropAsync(some, others);
-        await DropAsync(others, some);
+        await DropAsync(group, otherGroup);
+        await DropAsync(otherGroup, group);
     }
 
     /// <summary>Limits the bandwidth from a node to its peers.</summary>
@@ -118,26 +118,26 @@ internal sealed class TestNetwork : IAsyncDisposable
 
     private async Task BuildAsync()
     {
-        var middle = $"{prefix}-sw";
-        await Shell.RunAsync($"ip netns add {middle}");
-        await Shell.RunAsync($"ip -n {middle} link add br0 type bridge");
-        await Shell.RunAsync($"ip -n {middle} link set br0 up");
+        var bridgeNamespace = $"{prefix}-sw";
+        await Shell.RunAsync($"ip netns add {bridgeNamespace}");
+        await Shell.RunAsync($"ip -n {bridgeNamespace} link add br0 type bridge");
+        await Shell.RunAsync($"ip -n {bridgeNamespace} link set br0 up");
         for (var node = 1; node <= RunSettings.Nodes; node++)
         {
-            var space = NamespaceOf(node);
-            await Shell.RunAsync($"ip netns add {space}");
-            await Shell.RunAsync($"ip -n {space} link set lo up");
-            await Shell.RunAsync($"ip link add peer netns {space} type veth peer name p{node} netns {middle}");
-            await Shell.RunAsync($"ip -n {middle} link set p{node} master br0 up");
-            await Shell.RunAsync($"ip -n {space} addr add {PeerAddress(node)}/24 dev peer");
-            await Shell.RunAsync($"ip -n {space} link set peer up");
-            await Shell.RunAsync($"ip link add client netns {space} type veth peer name {prefix}c{node}");
-            await Shell.RunAsync($"ip -n {space} addr add {ClientAddress(node)}/30 dev client");
-            await Shell.RunAsync($"ip -n {space} link set client up");
+            var nodeNamespace = NamespaceOf(node);
+            await Shell.RunAsync($"ip netns add {nodeNamespace}");
+            await Shell.RunAsync($"ip -n {nodeNamespace} link set lo up");
+            await Shell.RunAsync($"ip link add peer netns {nodeNamespace} type veth peer name p{node} netns {bridgeNamespace}");
+            await Shell.RunAsync($"ip -n {bridgeNamespace} link set p{node} master br0 up");
+            await Shell.RunAsync($"ip -n {nodeNamespace} addr add {PeerAddress(node)}/24 dev peer");
+            await Shell.RunAsync($"ip -n {nodeNamespace} link set peer up");
+            await Shell.RunAsync($"ip link add client netns {nodeNamespace} type veth peer name {prefix}c{node}");
+            await Shell.RunAsync($"ip -n {nodeNamespace} addr add {ClientAddress(node)}/30 dev client");
+            await Shell.RunAsync($"ip -n {nodeNamespace} link set client up");
             await Shell.RunAsync($"ip addr add 10.213.{node}.1/30 dev {prefix}c{node}");
             await Shell.RunAsync($"ip link set {prefix}c{node} up");
-            await Shell.RunAsync($"ip netns exec {space} nft add table inet vectron");
-            await Shell.RunAsync($"ip netns exec {space} nft add chain inet vectron input {{ type filter hook input priority 0 ; }}");
+            await Shell.RunAsync($"ip netns exec {nodeNamespace} nft add table inet vectron");
+            await Shell.RunAsync($"ip netns exec {nodeNamespace} nft add chain inet vectron input {{ type filter hook input priority 0 ; }}");
         }
     }
 }

@@ -16,7 +16,7 @@ public sealed class CommittedLogTests
     /// <summary>Each row has a description, a history, and the log as "key outcome" lines.</summary>
     public static TheoryData<string, Operation[], string[]> Good => new()
     {
-        { "nothing", [], [] },
+        { "an empty history", [], [] },
         { "the answers match the log", [Ok(1, 2, "create", "a", "created").Keyed("k1"), Ok(3, 4, "create", "a", "exists").Keyed("k2")], ["k1 created", "k2 exists"] },
         { "an unknown write was committed", [Unknown(1, "create", "a").Keyed("k1"), Ok(3, 4, "get", "a", "present", 2)], ["k1 created"] },
         { "an unknown write was committed after the read", [Unknown(1, "create", "a").Keyed("k1"), Ok(3, 4, "get", "a", "absent", 2)], ["k1 created"] },
@@ -30,13 +30,13 @@ public sealed class CommittedLogTests
     /// <summary>The last column is true if the violation can only be found with the log.</summary>
     public static TheoryData<string, Operation[], string[], bool> Bad => new()
     {
-        { "stale after an unknown write that happened", [
+        { "a read misses an unknown write that was committed", [
             Unknown(1, "create", "a").Keyed("k1"), Ok(3, 4, "create", "b", "created", 2).Keyed("k2"), Ok(5, 6, "get", "a", "absent", 2)],
             ["k1 created", "k2 created"], true },
-        { "seen though the log does not hold it", [Unknown(1, "create", "a").Keyed("k1"), Ok(3, 4, "get", "a", "present", 2)], [], true },
-        { "seen though the log refused it", [Unknown(1, "create", "a").Keyed("k1"), Ok(3, 4, "get", "a", "present", 2)], ["k1 refused"], true },
-        { "acknowledged and not in the log", [Ok(1, 2, "create", "a", "created").Keyed("k1")], [], true },
-        { "acknowledged and refused in the log", [Ok(1, 2, "create", "a", "created").Keyed("k1")], ["k1 refused"], true },
+        { "a read sees a write that is not in the log", [Unknown(1, "create", "a").Keyed("k1"), Ok(3, 4, "get", "a", "present", 2)], [], true },
+        { "a read sees a write that was refused", [Unknown(1, "create", "a").Keyed("k1"), Ok(3, 4, "get", "a", "present", 2)], ["k1 refused"], true },
+        { "an acknowledged write is not in the log", [Ok(1, 2, "create", "a", "created").Keyed("k1")], [], true },
+        { "an acknowledged write is logged as refused", [Ok(1, 2, "create", "a", "created").Keyed("k1")], ["k1 refused"], true },
         { "a write reported as failed is in the log", [Failed(1, 2, "create", "a").Keyed("k1")], ["k1 created"], true },
         { "the answer differs from the logged outcome", [Unknown(1, "create", "a", 2).Keyed("k1"), Ok(1, 5, "create", "a", "created").Keyed("k2")], ["k1 created", "k2 exists"], true },
         { "sequential writes are logged in reverse order", [Ok(1, 2, "create", "a", "created").Keyed("k1"), Ok(3, 4, "create", "b", "created").Keyed("k2")], ["k2 created", "k1 created"], true },
@@ -46,19 +46,19 @@ public sealed class CommittedLogTests
 
     [Theory]
     [MemberData(nameof(Good))]
-    public void Settle_HistoryConsistentWithTheLog_FindsNoViolation(string what, Operation[] history, string[] log) =>
-        Check(history, log).Should().BeEmpty(what);
+    public void Settle_HistoryConsistentWithTheLog_FindsNoViolation(string description, Operation[] history, string[] log) =>
+        Check(history, log).Should().BeEmpty(description);
 
     [Theory]
     [MemberData(nameof(Bad))]
-    public void Settle_HistoryThatContradictsTheLog_FindsAViolation(string what, Operation[] history, string[] log, bool onlyByTheLog)
+    public void Settle_HistoryThatContradictsTheLog_FindsAViolation(string description, Operation[] history, string[] log, bool needsTheLog)
     {
-        Check(history, log).Should().NotBeEmpty(what);
-        (Names.Run(history).Violations.IsEmpty).Should().Be(onlyByTheLog, what);
+        Check(history, log).Should().NotBeEmpty(description);
+        (Names.Run(history).Violations.IsEmpty).Should().Be(needsTheLog, description);
     }
 
     [Fact]
-    public void Settle_ManyUnknownWritesOfOneName_LeaveNothingUndecided()
+    public void Settle_ManyUnknownWrites_LeavesNothingUndecided()
     {
         // The search cannot tell these writes apart. With their log positions, only one order remains.
         Operation[] history = [

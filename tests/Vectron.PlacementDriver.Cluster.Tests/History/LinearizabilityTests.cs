@@ -10,8 +10,8 @@ public sealed class LinearizabilityTests
 
     public static TheoryData<string, Operation[]> Good => new()
     {
-        { "nothing", [] },
-        { "one after the other", [Ok(1, 2, "create", "a", "created"), Ok(3, 4, "get", "a", "present"), Ok(5, 6, "delete", "a", "deleted"), Ok(7, 8, "get", "a", "absent")] },
+        { "an empty history", [] },
+        { "sequential calls", [Ok(1, 2, "create", "a", "created"), Ok(3, 4, "get", "a", "present"), Ok(5, 6, "delete", "a", "deleted"), Ok(7, 8, "get", "a", "absent")] },
         { "a concurrent read may see a write", [Ok(1, 9, "create", "a", "created"), Ok(2, 3, "get", "a", "present", 2)] },
         { "a concurrent read may miss a write", [Ok(1, 9, "create", "a", "created"), Ok(2, 3, "get", "a", "absent", 2)] },
         { "one of two concurrent creates wins", [Ok(1, 5, "create", "a", "exists"), Ok(2, 6, "create", "a", "created", 2)] },
@@ -26,12 +26,12 @@ public sealed class LinearizabilityTests
     {
         { "a stale read", [Ok(1, 2, "create", "a", "created"), Ok(3, 4, "get", "a", "absent", 2)] },
         { "a lost write", [Ok(1, 2, "create", "a", "created"), Ok(3, 4, "create", "a", "created", 2)] },
-        { "a read of what nobody wrote", [Ok(1, 2, "get", "a", "present")] },
-        { "a read that goes back", [Ok(1, 20, "create", "a", "created"), Ok(2, 3, "get", "a", "present", 2), Ok(4, 5, "get", "a", "absent", 2)] },
+        { "a read sees a name that was never created", [Ok(1, 2, "get", "a", "present")] },
+        { "a later read sees an older state", [Ok(1, 20, "create", "a", "created"), Ok(2, 3, "get", "a", "present", 2), Ok(4, 5, "get", "a", "absent", 2)] },
         { "an unknown write that was undone", [Unknown(1, "create", "a"), Ok(3, 4, "get", "a", "present", 2), Ok(5, 6, "get", "a", "absent", 2)] },
         { "a failed write that happened", [Failed(1, 2, "create", "a"), Ok(3, 4, "get", "a", "present")] },
         { "both creators win", [Ok(1, 5, "create", "a", "created"), Ok(2, 6, "create", "a", "created", 2)] },
-        { "a list torn between two writes", [Ok(1, 2, "create", "a", "created"), Ok(3, 4, "create", "b", "created"), Ok(5, 6, "list", "", "b", 2)] },
+        { "a list shows the second write but not the first", [Ok(1, 2, "create", "a", "created"), Ok(3, 4, "create", "b", "created"), Ok(5, 6, "list", "", "b", 2)] },
         { "two lists that see two writes in different orders", [
             Ok(1, 20, "create", "a", "created"), Ok(1, 20, "create", "b", "created", 2),
             Ok(2, 3, "list", "", "a", 3), Ok(2, 3, "list", "", "b", 4)] },
@@ -40,13 +40,13 @@ public sealed class LinearizabilityTests
 
     [Theory]
     [MemberData(nameof(Good))]
-    public void Check_ValidHistory_IsLinearizable(string what, Operation[] history) =>
-        Names.Check(history).Verdict.Should().Be(Verdict.Linearizable, what);
+    public void Check_ValidHistory_IsLinearizable(string description, Operation[] history) =>
+        Names.Check(history).Verdict.Should().Be(Verdict.Linearizable, description);
 
     [Theory]
     [MemberData(nameof(Bad))]
-    public void Check_InvalidHistory_IsAViolation(string what, Operation[] history) =>
-        Names.Check(history).Verdict.Should().Be(Verdict.Violated, what);
+    public void Check_InvalidHistory_IsAViolation(string description, Operation[] history) =>
+        Names.Check(history).Verdict.Should().Be(Verdict.Violated, description);
 
     [Fact]
     public void Check_RandomShortHistories_AgreesWithBruteForce()
@@ -55,8 +55,8 @@ public sealed class LinearizabilityTests
         var (good, bad) = (0, 0);
         for (var round = 0; round < 3_000; round++)
         {
-            var history = Enumerable.Range(0, 5).Select(_ => AnyCall(random)).ToArray();
-            var expected = CanBeExplained(history, new NameSetModel().Initial, [.. history.Where(call => call.Outcome != Outcome.Failed)]);
+            var history = Enumerable.Range(0, 5).Select(_ => RandomCall(random)).ToArray();
+            var expected = IsLinearizableByBruteForce(history, new NameSetModel().Initial, [.. history.Where(call => call.Outcome != Outcome.Failed)]);
 
             (Names.Check(history).Verdict == Verdict.Linearizable).Should().Be(expected, string.Join("; ", history.AsEnumerable()));
             (good, bad) = expected ? (good + 1, bad) : (good, bad + 1);
@@ -72,10 +72,10 @@ public sealed class LinearizabilityTests
         var (good, bad) = (0, 0);
         for (var round = 0; round < 3_000; round++)
         {
-            var places = Enumerable.Range(1, 5).OrderBy(_ => random.Next()).ToArray();
-            var history = Enumerable.Range(0, 5).Select(_ => AnyCall(random))
-                .Select((call, i) => call.Call is "create" or "delete" && random.Next(3) > 0 ? call.At(places[i]) : call).ToArray();
-            var expected = CanBeExplained(history, new NameSetModel().Initial, [.. history.Where(call => call.Outcome != Outcome.Failed)]);
+            var positions = Enumerable.Range(1, 5).OrderBy(_ => random.Next()).ToArray();
+            var history = Enumerable.Range(0, 5).Select(_ => RandomCall(random))
+                .Select((call, i) => call.Call is "create" or "delete" && random.Next(3) > 0 ? call.At(positions[i]) : call).ToArray();
+            var expected = IsLinearizableByBruteForce(history, new NameSetModel().Initial, [.. history.Where(call => call.Outcome != Outcome.Failed)]);
 
             (Names.Check(history).Verdict == Verdict.Linearizable).Should().Be(expected, string.Join("; ", history.AsEnumerable()));
             (good, bad) = expected ? (good + 1, bad) : (good, bad + 1);
@@ -93,7 +93,7 @@ public sealed class LinearizabilityTests
     }
 
     [Fact]
-    public void Check_ManyEqualCallsOfUnknownOutcome_AreDecided()
+    public void Check_ManyIdenticalCallsWithUnknownOutcomes_ReachesAVerdict()
     {
         var calls = Enumerable.Range(0, 200).Select(i => Unknown(i, i % 2 == 0 ? "create" : "delete", "a", i))
             .Append(Ok(300, 301, "list", "", "a", 500)).Append(Ok(302, 303, "list", "", "b", 500));
@@ -126,7 +126,7 @@ public sealed class LinearizabilityTests
         svg.Should().Contain("#c00");
     }
 
-    private static Operation AnyCall(Random random)
+    private static Operation RandomCall(Random random)
     {
         var begin = random.Next(12);
         var name = random.Next(2) == 0 ? "a" : "b";
@@ -147,9 +147,9 @@ public sealed class LinearizabilityTests
 
     // A brute-force reference. A call may come next if no remaining call ended before it began or has an earlier log
     // position. Calls with an unknown outcome may be left out, unless a call with a later position was used.
-    private static bool CanBeExplained(Operation[] history, string state, List<Operation> left) =>
-        left.TrueForAll(each => each.Outcome == Outcome.Unknown) || left.Exists(next =>
-            left.TrueForAll(other => other.End >= next.Begin && !(other.Position < next.Position))
-            && new NameSetModel().TryCarryOut(state, next, out var after)
-            && CanBeExplained(history, after, [.. left.Where(other => other.Id != next.Id)]));
+    private static bool IsLinearizableByBruteForce(Operation[] history, string state, List<Operation> remaining) =>
+        remaining.TrueForAll(each => each.Outcome == Outcome.Unknown) || remaining.Exists(next =>
+            remaining.TrueForAll(other => other.End >= next.Begin && !(other.Position < next.Position))
+            && new NameSetModel().TryApply(state, next, out var after)
+            && IsLinearizableByBruteForce(history, after, [.. remaining.Where(other => other.Id != next.Id)]));
 }

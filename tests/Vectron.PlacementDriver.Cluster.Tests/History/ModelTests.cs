@@ -10,30 +10,30 @@ public sealed class ModelTests
 
     public static TheoryData<string, Operation[]> Good => new()
     {
-        { "the id stays", [Ok(1, 2, "register", "x", "4"), Ok(3, 4, "register", "y", "4"), Ok(5, 6, "show", "", "4 y joining")] },
-        { "a beat makes it ready", [Ok(1, 2, "register", "x", "4"), Ok(3, 4, "beat", "", "ok"), Ok(5, 6, "show", "", "4 x ready")] },
-        { "an unknown registration gave some id", [Unknown(1, "register", "x"), Ok(3, 4, "show", "", "9 x joining", 2), Ok(5, 6, "register", "x", "9", 2)] },
-        { "an unknown beat", [Ok(1, 2, "register", "x", "4"), Unknown(3, "beat", ""), Ok(5, 6, "show", "", "4 x joining", 2), Ok(7, 8, "show", "", "4 x ready", 2)] },
+        { "a second registration keeps the id", [Ok(1, 2, "register", "x", "4"), Ok(3, 4, "register", "y", "4"), Ok(5, 6, "show", "", "4 y joining")] },
+        { "a heartbeat makes the worker ready", [Ok(1, 2, "register", "x", "4"), Ok(3, 4, "beat", "", "ok"), Ok(5, 6, "show", "", "4 x ready")] },
+        { "a registration with an unknown outcome may assign any id", [Unknown(1, "register", "x"), Ok(3, 4, "show", "", "9 x joining", 2), Ok(5, 6, "register", "x", "9", 2)] },
+        { "a heartbeat with an unknown outcome takes effect late", [Ok(1, 2, "register", "x", "4"), Unknown(3, "beat", ""), Ok(5, 6, "show", "", "4 x joining", 2), Ok(7, 8, "show", "", "4 x ready", 2)] },
     };
 
     public static TheoryData<string, Operation[]> Bad => new()
     {
-        { "another id", [Ok(1, 2, "register", "x", "4"), Ok(3, 4, "register", "x", "5")] },
-        { "an address that was replaced", [Ok(1, 2, "register", "x", "4"), Ok(3, 4, "register", "y", "4"), Ok(5, 6, "show", "", "4 x joining")] },
-        { "a beat that was forgotten", [Ok(1, 2, "register", "x", "4"), Ok(3, 4, "beat", "", "ok"), Ok(5, 6, "show", "", "4 x joining")] },
-        { "a worker that was forgotten", [Ok(1, 2, "register", "x", "4"), Ok(3, 4, "show", "", "absent")] },
+        { "a second registration returns a different id", [Ok(1, 2, "register", "x", "4"), Ok(3, 4, "register", "x", "5")] },
+        { "a read shows a replaced address", [Ok(1, 2, "register", "x", "4"), Ok(3, 4, "register", "y", "4"), Ok(5, 6, "show", "", "4 x joining")] },
+        { "a lost heartbeat", [Ok(1, 2, "register", "x", "4"), Ok(3, 4, "beat", "", "ok"), Ok(5, 6, "show", "", "4 x joining")] },
+        { "a lost registration", [Ok(1, 2, "register", "x", "4"), Ok(3, 4, "show", "", "absent")] },
         { "an id that changes between reads", [Unknown(1, "register", "x"), Ok(3, 4, "show", "", "9 x joining", 2), Ok(5, 6, "show", "", "8 x joining", 2)] },
     };
 
     [Theory]
     [MemberData(nameof(Good))]
-    public void Check_ValidRegistrationHistory_IsLinearizable(string what, Operation[] history) =>
-        Workers.Check(history).Verdict.Should().Be(Verdict.Linearizable, what);
+    public void Check_ValidRegistrationHistory_IsLinearizable(string description, Operation[] history) =>
+        Workers.Check(history).Verdict.Should().Be(Verdict.Linearizable, description);
 
     [Theory]
     [MemberData(nameof(Bad))]
-    public void Check_InvalidRegistrationHistory_IsAViolation(string what, Operation[] history) =>
-        Workers.Check(history).Verdict.Should().Be(Verdict.Violated, what);
+    public void Check_InvalidRegistrationHistory_IsAViolation(string description, Operation[] history) =>
+        Workers.Check(history).Verdict.Should().Be(Verdict.Violated, description);
 
     [Fact]
     public void Check_ValueReadAfterItWasReplaced_IsViolated()

@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Cluster.Tests.Monitoring;
 /// <summary>A fake OTLP collector that accepts gRPC exports and records the spans.</summary>
 internal sealed class CollectorStandIn : IAsyncDisposable
 {
-    private const int FrameHeader = 5;
+    private const int FrameHeaderSize = 5;
 
     private readonly WebApplication app;
     private int metricExports;
@@ -60,13 +60,13 @@ internal sealed class CollectorStandIn : IAsyncDisposable
         await context.Request.Body.CopyToAsync(body);
         var frame = body.ToArray();
         var length = BinaryPrimitives.ReadInt32BigEndian(frame.AsSpan(1));
-        return frame[FrameHeader..(FrameHeader + length)];
+        return frame[FrameHeaderSize..(FrameHeaderSize + length)];
     }
 
     private static async Task AnswerAsync(HttpContext context)
     {
         context.Response.ContentType = "application/grpc";
-        await context.Response.Body.WriteAsync(new byte[FrameHeader]);
+        await context.Response.Body.WriteAsync(new byte[FrameHeaderSize]);
         context.Response.AppendTrailer("grpc-status", "0");
     }
 

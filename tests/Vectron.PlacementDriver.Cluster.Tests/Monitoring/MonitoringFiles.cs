@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Cluster.Tests.Monitoring;
 internal static partial class MonitoringFiles
 {
     /// <summary>The folder that contains these files.</summary>
-    public static string Folder { get; } = Path.Combine(Root(), "src", "Vectron.PlacementDriver.Server", "Monitoring");
+    public static string Folder { get; } = Path.Combine(FindRepositoryRoot(), "src", "Vectron.PlacementDriver.Server", "Monitoring");
 
     /// <summary>The README that lists every metric.</summary>
     public static string List => File.ReadAllText(Path.Combine(Folder, "README.md"));
@@ -34,10 +34,10 @@ internal static partial class MonitoringFiles
         .Matches(File.ReadAllText(Path.Combine(Folder, "alerts.yml")))
         .Select(match => new MonitoringQuery(
             $"alert {match.Groups["name"].Value}",
-            Blank().Replace(match.Groups["expr"].Value.Replace(">-", "", StringComparison.Ordinal), " ").Trim(),
+            Whitespace().Replace(match.Groups["expr"].Value.Replace(">-", "", StringComparison.Ordinal), " ").Trim(),
             match.Groups["rest"].Value))];
 
-    private static string Root()
+    private static string FindRepositoryRoot()
     {
         for (var folder = new DirectoryInfo(AppContext.BaseDirectory); folder is not null; folder = folder.Parent)
         {
@@ -54,5 +54,5 @@ internal static partial class MonitoringFiles
     private static partial Regex Alert();
 
     [GeneratedRegex(@"\s+")]
-    private static partial Regex Blank();
+    private static partial Regex Whitespace();
 }

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Cluster.Tests.Monitoring;
 internal sealed partial record MonitoringQuery(string Where, string Expression, string Text)
 {
     // Labels that Prometheus or its functions add.
-    private static readonly HashSet<string> OfTheTarget = ["job", "instance", "le"];
+    private static readonly HashSet<string> BuiltInLabels = ["job", "instance", "le"];
 
     /// <summary>The expression with Grafana's variables replaced, so that Prometheus can parse it.</summary>
     public string Plain => Expression
@@ -17,7 +17,7 @@ internal sealed partial record MonitoringQuery(string Where, string Expression, 
     /// <summary>Lists the series and labels that the query uses but the nodes do not export.</summary>
     public IEnumerable<string> Missing(ExportedMetrics exported)
     {
-        var known = new HashSet<string>(OfTheTarget, StringComparer.Ordinal);
+        var known = new HashSet<string>(BuiltInLabels, StringComparer.Ordinal);
         foreach (Match selector in Selector().Matches(Expression))
         {
             var series = selector.Groups[1].Value;
@@ -27,7 +27,7 @@ internal sealed partial record MonitoringQuery(string Where, string Expression, 
                 continue;
             }
 
-            known.UnionWith(exported.LabelsOf(series) ?? OfTheTarget);
+            known.UnionWith(exported.LabelsOf(series) ?? BuiltInLabels);
             foreach (Match label in Matcher().Matches(selector.Groups[2].Value))
             {
                 if (!known.Contains(label.Groups[1].Value))
@@ -37,11 +37,11 @@ internal sealed partial record MonitoringQuery(string Where, string Expression, 
             }
         }
 
-        var shown = Grouping().Matches(Expression).SelectMany(match => match.Groups[1].Value.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
-            .Concat(Shown().Matches(Text).Select(match => match.Groups[1].Value));
-        foreach (var label in shown.Where(label => !known.Contains(label)))
+        var usedLabels = Grouping().Matches(Expression).SelectMany(match => match.Groups[1].Value.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
+            .Concat(LabelInText().Matches(Text).Select(match => match.Groups[1].Value));
+        foreach (var label in usedLabels.Where(label => !known.Contains(label)))
         {
-            yield return $"{Where}: nothing in it has a label {label}";
+            yield return $"{Where}: none of its series has the label {label}";
         }
     }
 
@@ -55,5 +55,5 @@ internal sealed partial record MonitoringQuery(string Where, string Expression, 
     private static partial Regex Grouping();
 
     [GeneratedRegex(@"\{\{\s*(?:\$labels\.)?(\w+)\s*\}\}")]
-    private static partial Regex Shown();
+    private static partial Regex LabelInText();
 }

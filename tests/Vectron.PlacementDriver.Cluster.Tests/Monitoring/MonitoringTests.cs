@@ -12,7 +12,7 @@ public sealed class MonitoringTests
     public async Task DashboardAlertsAndReadme_MatchTheMetricsOfThreeBusyNodes()
     {
         await using var cluster = await ProcessCluster.StartAsync(3, "-snapshot-interval", $"{SnapshotInterval}");
-        await WorkAsync(cluster);
+        await GenerateLoadAsync(cluster);
         var exported = await ScrapeAsync(cluster);
 
         MonitoringFiles.DashboardQueries().Should().HaveCountGreaterThan(40);
@@ -20,16 +20,16 @@ public sealed class MonitoringTests
         MonitoringFiles.DashboardQueries().Concat(MonitoringFiles.AlertQueries())
             .SelectMany(query => query.Missing(exported)).Should().BeEmpty();
 
-        var own = exported.Families.Where(family => family.Key.StartsWith("vectron_pd_", StringComparison.Ordinal)).ToList();
-        own.Where(family => family.Value.Length < 8).Should().BeEmpty("every metric needs a help text");
-        var list = MonitoringFiles.List;
-        own.Select(family => family.Key).Where(name => !list.Contains($"`{name}`", StringComparison.Ordinal))
+        var driverMetrics = exported.Families.Where(family => family.Key.StartsWith("vectron_pd_", StringComparison.Ordinal)).ToList();
+        driverMetrics.Where(family => family.Value.Length < 8).Should().BeEmpty("every metric needs a help text");
+        var readme = MonitoringFiles.List;
+        driverMetrics.Select(family => family.Key).Where(name => !readme.Contains($"`{name}`", StringComparison.Ordinal))
             .Should().BeEmpty("the README beside the dashboard lists every metric");
         exported.Families.Keys.Should().NotContain(name => name.StartsWith("entries_", StringComparison.Ordinal), "DotNext's metrics are not exported");
     }
 
     [Fact]
-    public void Alerts_EachHaveATestThatFiresThem()
+    public void EveryAlert_HasATestThatFiresIt()
     {
         var tests = File.ReadAllText(Path.Combine(MonitoringFiles.Folder, "alerts.test.yml"));
 
@@ -52,7 +52,7 @@ public sealed class MonitoringTests
             await File.WriteAllTextAsync(
                 Path.Combine(folder, "panels.yml"), $"groups:\n- name: panels\n  rules:\n{string.Join('\n', records)}\n");
 
-            foreach (var (place, arguments) in new (string, string[])[]
+            foreach (var (workingDirectory, arguments) in new (string, string[])[]
             {
                 (folder, ["check", "rules", "panels.yml"]),
                 (MonitoringFiles.Folder, ["check", "rules", "alerts.yml"]),
@@ -60,7 +60,7 @@ public sealed class MonitoringTests
                 (MonitoringFiles.Folder, ["test", "rules", "alerts.test.yml"]),
             })
             {
-                var (exitCode, output) = await Promtool.RunAsync(place, arguments);
+                var (exitCode, output) = await Promtool.RunAsync(workingDirectory, arguments);
                 exitCode.Should().Be(0, $"{string.Join(' ', arguments)} printed:\n{output}");
             }
         }
@@ -71,7 +71,7 @@ public sealed class MonitoringTests
     }
 
     // Sends writes and reads through every node, so that every metric has been recorded.
-    private static async Task WorkAsync(ProcessCluster cluster)
+    private static async Task GenerateLoadAsync(ProcessCluster cluster)
     {
         await cluster.EnrollWorkerAsync();
         await cluster.Nodes[1].Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });

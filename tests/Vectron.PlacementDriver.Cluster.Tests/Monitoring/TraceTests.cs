@@ -7,8 +7,8 @@ namespace Vectron.PlacementDriver.Cluster.Tests.Monitoring;
 [Trait("Category", "Long")]
 public sealed class TraceTests
 {
-    private const string Caller = "0af7651916cd43dd8448eb211c80319c";
-    private const string CallersSpan = "b7ad6b7169203331";
+    private const string CallerTraceId = "0af7651916cd43dd8448eb211c80319c";
+    private const string CallerSpanId = "b7ad6b7169203331";
 
     [Fact]
     public async Task Write_ThroughAFollower_IsOneTraceOverAllThreeNodes()
@@ -25,32 +25,32 @@ public sealed class TraceTests
 
         await follower.Client.RegisterWorkerAsync(
             new RegisterWorkerRequest { GrpcAddress = "127.0.0.1:6201", RaftAddress = "127.0.0.1:7201" },
-            new Metadata { { "traceparent", $"00-{Caller}-{CallersSpan}-01" } });
+            new Metadata { { "traceparent", $"00-{CallerTraceId}-{CallerSpanId}-01" } });
 
         IReadOnlyList<SeenSpan> trace = [];
         await Eventually.TrueAsync(
             () =>
             {
-                trace = [.. collector.Spans.Where(span => span.TraceId == Caller)];
-                return Task.FromResult(IsWhole(trace) && trace.Select(span => span.Node).Distinct().Count() == 3);
+                trace = [.. collector.Spans.Where(span => span.TraceId == CallerTraceId)];
+                return Task.FromResult(IsComplete(trace) && trace.Select(span => span.Node).Distinct().Count() == 3);
             },
             () => $"all nodes should take part in one trace without gaps; seen:\n{string.Join('\n', trace)}\n"
                 + string.Join('\n', cluster.Nodes.Select(node => node.Output)));
         await Eventually.TrueAsync(() => Task.FromResult(collector.MetricExports > 0), () => "metrics should be sent");
 
-        Names(follower).Should().Contain(["propose", "send batch"]);
-        Names(leader).Should().Contain(["commit entry", "append to peer"]);
-        Names(cluster.Nodes.Single(node => node != leader && node != follower)).Should().Contain("take entries");
-        collector.Spans.Should().OnlyContain(span => span.TraceId == Caller, "nothing else was sampled");
+        SpanNames(follower).Should().Contain(["propose", "send batch"]);
+        SpanNames(leader).Should().Contain(["commit entry", "append to peer"]);
+        SpanNames(cluster.Nodes.Single(node => node != leader && node != follower)).Should().Contain("take entries");
+        collector.Spans.Should().OnlyContain(span => span.TraceId == CallerTraceId, "nothing else was sampled");
 
-        IEnumerable<string> Names(DriverProcess node) =>
+        IEnumerable<string> SpanNames(DriverProcess node) =>
             trace.Where(span => span.Node == $"1/{node.NodeId}").Select(span => span.Name);
     }
 
     // Nodes export their spans at different times, so a parent span may still be missing.
-    private static bool IsWhole(IReadOnlyList<SeenSpan> trace)
+    private static bool IsComplete(IReadOnlyList<SeenSpan> trace)
     {
-        var ids = trace.Select(span => span.Id).Append(CallersSpan).ToHashSet();
-        return trace.Any(span => span.ParentId == CallersSpan) && trace.All(span => ids.Contains(span.ParentId));
+        var ids = trace.Select(span => span.Id).Append(CallerSpanId).ToHashSet();
+        return trace.Any(span => span.ParentId == CallerSpanId) && trace.All(span => ids.Contains(span.ParentId));
     }
 }

@@ -20,11 +20,11 @@ internal static class JsonParts
     /// <summary>Returns one line for each missing or different value.</summary>
     public static IEnumerable<string> Missing(JsonNode? expected, JsonNode? actual, string path = "") => (expected, actual) switch
     {
-        (JsonObject some, JsonObject all) => some.SelectMany(property => all.ContainsKey(property.Key)
-            ? Missing(property.Value, all[property.Key], $"{path}.{property.Key}")
+        (JsonObject expectedNode, JsonObject actualNode) => expectedNode.SelectMany(property => actualNode.ContainsKey(property.Key)
+            ? Missing(property.Value, actualNode[property.Key], $"{path}.{property.Key}")
             : [$"{path}.{property.Key} is missing"]),
-        (JsonArray some, JsonArray all) when some.Count == all.Count => some.SelectMany((item, i) => Missing(item, all[i], $"{path}[{i}]")),
-        (JsonArray some, JsonArray all) => [$"{path} has {all.Count} elements, not {some.Count}"],
+        (JsonArray expectedNode, JsonArray actualNode) when expectedNode.Count == actualNode.Count => expectedNode.SelectMany((item, i) => Missing(item, actualNode[i], $"{path}[{i}]")),
+        (JsonArray expectedNode, JsonArray actualNode) => [$"{path} has {actualNode.Count} elements, not {expectedNode.Count}"],
         _ => JsonNode.DeepEquals(expected, actual) ? [] : [$"{path} is {actual?.ToJsonString()}, not {expected?.ToJsonString()}"],
     };
 }

@@ -13,7 +13,7 @@ internal sealed class ReadCalls(CallInvoker invoker, IReadOnlyDictionary<string,
     private static readonly string[] Verbs = ["Get", "List", "Describe"];
 
     // Skip these calls: their answers depend on the node and the time, or contain only human-readable text.
-    private static readonly string[] LeftOut = ["GetLeader", "GetClusterStatus", "GetProgress"];
+    private static readonly string[] SkippedMethods = ["GetLeader", "GetClusterStatus", "GetProgress"];
 
     private static readonly JsonFormatter Formatter = new(JsonFormatter.Settings.Default.WithFormatDefaultValues(true));
 
@@ -39,7 +39,7 @@ internal sealed class ReadCalls(CallInvoker invoker, IReadOnlyDictionary<string,
         .SelectMany(file => file.Services).SelectMany(service => service.Methods)
         .Where(method => method.Service.File.Package != "vectron.placementdriver.peer.v1"
             && !method.IsServerStreaming
-            && !LeftOut.Contains(method.Name)
+            && !SkippedMethods.Contains(method.Name)
             && Verbs.Any(verb => method.Name.StartsWith(verb, StringComparison.Ordinal)));
 
     // One empty request, plus one for each collection or worker that the request can name.
@@ -57,9 +57,9 @@ internal sealed class ReadCalls(CallInvoker invoker, IReadOnlyDictionary<string,
             var answer = await invoker.AsyncUnaryCall(call, null, new CallOptions(deadline: DateTime.UtcNow.AddMinutes(1)), request.ToByteArray());
             return WithoutDescriptions(JsonNode.Parse(Formatter.Format(method.OutputType.Parser.ParseFrom(answer))));
         }
-        catch (RpcException refused)
+        catch (RpcException error)
         {
-            return refused.StatusCode.ToString();
+            return error.StatusCode.ToString();
         }
     }
 

@@ -17,7 +17,7 @@ public sealed class CommandHistoryTests
     public void Replay_OfAReleasedLevel_HasTheSameEffects(int level)
     {
         var histories = Histories(level).ToArray();
-        var effects = EffectsOf(level);
+        var effects = EffectsPath(level);
         if (GoldenFiles.Recording && !File.Exists(effects))
         {
             RecordedEffects.Write(effects, histories);
@@ -30,11 +30,11 @@ public sealed class CommandHistoryTests
             $"{differences.Length} of {histories.Length} histories of level {level} end differently.\n{string.Join("\n", differences.Take(5))}\n{Advice}");
     }
 
-    private static string EffectsOf(int level) => GoldenFiles.PathOf($"histories/level-{level}.effects.gz");
+    private static string EffectsPath(int level) => GoldenFiles.PathOf($"histories/level-{level}.effects.gz");
 
     // Each level has its own file of histories, and those histories raise the feature level themselves. The histories
     // of earlier levels are replayed at this level too.
-    private static IEnumerable<CommandHistory> Histories(int level) => Enumerable.Range(1, level).SelectMany(since =>
-        CommandHistory.ReadAll(GoldenFiles.PathOf($"histories/level-{since}.entries.gz"))
-            .Select(history => since == level ? history : history.At(level)));
+    private static IEnumerable<CommandHistory> Histories(int level) => Enumerable.Range(1, level).SelectMany(historyLevel =>
+        CommandHistory.ReadAll(GoldenFiles.PathOf($"histories/level-{historyLevel}.entries.gz"))
+            .Select(history => historyLevel == level ? history : history.At(level)));
 }

@@ -10,16 +10,16 @@ internal sealed record LineChange(IReadOnlyList<int> Removed, IReadOnlyList<(int
 {
     public static LineChange Between(string[] before, string[] after)
     {
-        var (kept, had) = (after.ToHashSet(StringComparer.Ordinal), before.ToHashSet(StringComparer.Ordinal));
+        var (afterLines, beforeLines) = (after.ToHashSet(StringComparer.Ordinal), before.ToHashSet(StringComparer.Ordinal));
         return new LineChange(
-            [.. Enumerable.Range(0, before.Length).Where(i => !kept.Contains(before[i]))],
-            [.. Enumerable.Range(0, after.Length).Where(i => !had.Contains(after[i])).Select(i => (i, after[i]))]);
+            [.. Enumerable.Range(0, before.Length).Where(i => !afterLines.Contains(before[i]))],
+            [.. Enumerable.Range(0, after.Length).Where(i => !beforeLines.Contains(after[i])).Select(i => (i, after[i]))]);
     }
 
     public string[] Apply(string[] before)
     {
-        var gone = Removed.ToHashSet();
-        var lines = before.Where((_, i) => !gone.Contains(i)).ToList();
+        var removedPositions = Removed.ToHashSet();
+        var lines = before.Where((_, i) => !removedPositions.Contains(i)).ToList();
         foreach (var (position, line) in Added)
         {
             lines.Insert(position, line);

@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Histories;
 public sealed class PlannedReasonTests
 {
     [Fact]
-    public void Plan_OfAStateOfTheRelease_GivesItsReasons()
+    public void Plan_ForARecordedState_GivesTheSameReasonsAsTheRelease()
     {
         var proposed = 0;
         foreach (var history in CommandHistory.ReadAll(GoldenFiles.PathOf("histories/level-1.entries.gz")))

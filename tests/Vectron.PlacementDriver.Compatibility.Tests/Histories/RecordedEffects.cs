@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Histories;
 /// </summary>
 internal static class RecordedEffects
 {
-    private const string HashMark = "= ";
+    private const string HashPrefix = "= ";
 
     // Serializing the state takes far longer than applying an entry, so only sample it.
     private const int EntriesBetweenSamples = 10;
@@ -22,11 +22,11 @@ internal static class RecordedEffects
             for (var i = 1; i <= history.Entries.Count; i++)
             {
                 var outcomes = replay.Apply(history.Entries[i - 1].Index, history.Entries[i - 1].Json);
-                var looks = i % EntriesBetweenSamples == 0 || i == history.Entries.Count;
-                writer.WriteLine(new EntryEffect(outcomes, looks ? LineChange.Between(replay.Seen, replay.Look()) : null).Write());
+                var isSampled = i % EntriesBetweenSamples == 0 || i == history.Entries.Count;
+                writer.WriteLine(new EntryEffect(outcomes, isSampled ? LineChange.Between(replay.Seen, replay.Look()) : null).Write());
             }
 
-            writer.WriteLine(HashMark + replay.Hash);
+            writer.WriteLine(HashPrefix + replay.Hash);
         }
     }
 
@@ -48,9 +48,9 @@ internal static class RecordedEffects
             }
 
             _ = recorded.MoveNext();
-            if (difference is null && recorded.Current != HashMark + replay.Hash)
+            if (difference is null && recorded.Current != HashPrefix + replay.Hash)
             {
-                difference = $"the last state is the same, but its hash is {replay.Hash}, not {recorded.Current[HashMark.Length..]}";
+                difference = $"the last state is the same, but its hash is {replay.Hash}, not {recorded.Current[HashPrefix.Length..]}";
             }
 
             if (difference is not null)

@@ -7,10 +7,10 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Histories;
 /// <summary>Splits a state into its snapshot lines, and compares two such states.</summary>
 internal static class StateLines
 {
-    private const int Shown = 12;
+    private const int MaxLinesShown = 12;
 
     // Characters shown on either side of the first difference of two lines.
-    private const int Around = 100;
+    private const int ContextChars = 100;
 
     /// <summary>Returns the snapshot's lines without the last, which holds only their count and hash.</summary>
     public static string[] Of(PlacementSnapshot state)
@@ -29,21 +29,21 @@ internal static class StateLines
         var missing = new Queue<string>(expected.Except(actual));
         var extra = actual.Except(expected).ToList();
         var text = new StringBuilder();
-        for (var i = 0; i < Shown && missing.TryDequeue(out var line); i++)
+        for (var i = 0; i < MaxLinesShown && missing.TryDequeue(out var line); i++)
         {
-            var other = extra.MaxBy(candidate => CommonStart(line, candidate));
-            var start = other is null ? 0 : CommonStart(line, other);
-            text.Append("  released: ").AppendLine(Cut(line, start));
+            var other = extra.MaxBy(candidate => SharedPrefixLength(line, candidate));
+            var start = other is null ? 0 : SharedPrefixLength(line, other);
+            text.Append("  released: ").AppendLine(Excerpt(line, start));
             if (other is not null && start > Kind(line).Length)
             {
                 _ = extra.Remove(other);
-                text.Append("  this:     ").AppendLine(Cut(other, start));
+                text.Append("  this:     ").AppendLine(Excerpt(other, start));
             }
         }
 
-        foreach (var line in extra.Take(Shown))
+        foreach (var line in extra.Take(MaxLinesShown))
         {
-            text.Append("  only this: ").AppendLine(Cut(line, 0));
+            text.Append("  only this: ").AppendLine(Excerpt(line, 0));
         }
 
         return text.Length > 0 ? text.ToString() : "  the same lines in another order\n";
@@ -51,12 +51,12 @@ internal static class StateLines
 
     private static string Kind(string line) => line[..(line.IndexOf(':', StringComparison.Ordinal) + 1)];
 
-    private static int CommonStart(string one, string other) => one.AsSpan().CommonPrefixLength(other);
+    private static int SharedPrefixLength(string one, string other) => one.AsSpan().CommonPrefixLength(other);
 
-    private static string Cut(string line, int position)
+    private static string Excerpt(string line, int position)
     {
-        var start = Math.Max(0, position - Around);
-        var end = Math.Min(line.Length, position + Around);
+        var start = Math.Max(0, position - ContextChars);
+        var end = Math.Min(line.Length, position + ContextChars);
         return $"{(start > 0 ? Kind(line) + "…" : "")}{line[start..end]}{(end < line.Length ? "…" : "")}";
     }
 }

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
 /// </summary>
 internal static partial class CommandOutputSurface
 {
-    private const string ExitCodeMark = "exit code ";
+    private const string ExitCodePrefix = "exit code ";
 
     public static IEnumerable<(string Name, string Is)> Describe() =>
         Directory.EnumerateFiles(Path.Combine(AppContext.BaseDirectory, "CommandRuns"), "*.txt").SelectMany(Describe);
@@ -19,9 +19,9 @@ internal static partial class CommandOutputSurface
     {
         var run = Path.GetFileNameWithoutExtension(file);
         var lines = File.ReadAllLines(file);
-        if (lines is [var first, ..] && first.StartsWith(ExitCodeMark, StringComparison.Ordinal))
+        if (lines is [var first, ..] && first.StartsWith(ExitCodePrefix, StringComparison.Ordinal))
         {
-            yield return ($"{run} ends with", first[ExitCodeMark.Length..]);
+            yield return ($"{run} ends with", first[ExitCodePrefix.Length..]);
         }
 
         if (!run.EndsWith("-json", StringComparison.Ordinal))
@@ -31,7 +31,7 @@ internal static partial class CommandOutputSurface
 
         // Values that vary between runs, including numbers, were replaced by placeholders in angle brackets.
         var output = string.Join('\n', lines.Skip(1).TakeWhile(line => !line.StartsWith("---", StringComparison.Ordinal)));
-        foreach (var document in Parse(BareName().Replace(output, "$1 0")))
+        foreach (var document in Parse(UnquotedPlaceholder().Replace(output, "$1 0")))
         {
             foreach (var line in JsonShape.Of(run, document))
             {
@@ -54,5 +54,5 @@ internal static partial class CommandOutputSurface
     }
 
     [GeneratedRegex(@"(^|[:\[,])\s*<[a-z0-9-]+>", RegexOptions.Multiline)]
-    private static partial Regex BareName();
+    private static partial Regex UnquotedPlaceholder();
 }

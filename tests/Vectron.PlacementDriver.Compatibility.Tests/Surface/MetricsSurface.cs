@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
 /// <summary>Describes a node's Prometheus metrics: their names (which include the units), types and labels.</summary>
 internal static partial class MetricsSurface
 {
-    private const string TypeMark = "# TYPE ";
+    private const string TypePrefix = "# TYPE ";
 
     /// <summary>Parses the output of /metrics, ignoring the metrics of the runtime and the web server.</summary>
     public static IEnumerable<(string Name, string Is)> Describe(string text) =>
@@ -15,9 +15,9 @@ internal static partial class MetricsSurface
     {
         foreach (var line in text.Split('\n'))
         {
-            if (line.StartsWith(TypeMark, StringComparison.Ordinal))
+            if (line.StartsWith(TypePrefix, StringComparison.Ordinal))
             {
-                var words = line[TypeMark.Length..].Split(' ');
+                var words = line[TypePrefix.Length..].Split(' ');
                 yield return (words[0], words[1]);
             }
             else if (!line.StartsWith('#') && line.IndexOf('{', StringComparison.Ordinal) is > 0 and var start)

@@ -14,11 +14,11 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
 /// </summary>
 internal static class PackageSurface
 {
-    private const BindingFlags Declared =
+    private const BindingFlags DeclaredMembers =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static | BindingFlags.Instance | BindingFlags.DeclaredOnly;
 
     // The code generator adds these methods to every message.
-    private static readonly HashSet<string> OfEveryMessage = [.. typeof(IMessage<>).GetMethods()
+    private static readonly HashSet<string> GeneratedMessageMethods = [.. typeof(IMessage<>).GetMethods()
         .Concat(typeof(IMessage).GetMethods()).Concat(typeof(IDeepCloneable<>).GetMethods()).Concat(typeof(object).GetMethods())
         .Select(method => method.Name)];
 
@@ -27,7 +27,7 @@ internal static class PackageSurface
     public static IEnumerable<(string Name, string Is)> Describe() =>
         new[] { typeof(PlacementDriverClient), typeof(PlacementService), typeof(KeyHash) }
             .SelectMany(type => type.Assembly.GetExportedTypes())
-            .SelectMany(type => Describe(type).Concat(type.GetMembers(Declared).SelectMany(member => Describe(type, member))));
+            .SelectMany(type => Describe(type).Concat(type.GetMembers(DeclaredMembers).SelectMany(member => Describe(type, member))));
 
     private static IEnumerable<(string, string)> Describe(Type type)
     {
@@ -51,15 +51,15 @@ internal static class PackageSurface
         {
             FieldInfo { IsPublic: true } field =>
                 [(name, $"{TypeName.Of(Nullability.Create(field))} {(field.IsLiteral ? Value(field.GetRawConstantValue()) : field.IsInitOnly ? "readonly" : "variable")}")],
-            ConstructorInfo { IsStatic: false } made when IsOpen(made) =>
-                [($"new {type.FullName}({Types(made)})", $"({Names(made)}){Required(type, made)}")],
-            MethodInfo method when IsOpen(method) && !(typeof(IMessage).IsAssignableFrom(type) && OfEveryMessage.Contains(method.Name)) =>
+            ConstructorInfo { IsStatic: false } constructor when IsAccessible(constructor) =>
+                [($"new {type.FullName}({Types(constructor)})", $"({Names(constructor)}){Required(type, constructor)}")],
+            MethodInfo method when IsAccessible(method) && !(typeof(IMessage).IsAssignableFrom(type) && GeneratedMessageMethods.Contains(method.Name)) =>
                 [($"{name}({Types(method)})", $"{Modifiers(type, method)}{Of(method)} ({Names(method)})")],
             _ => [],
         };
     }
 
-    private static bool IsOpen(MethodBase method) =>
+    private static bool IsAccessible(MethodBase method) =>
         method.IsPublic || ((method.IsFamily || method.IsFamilyOrAssembly) && !method.DeclaringType!.IsSealed);
 
     private static string Modifiers(Type type, MethodInfo method) => string.Concat(
@@ -74,7 +74,7 @@ internal static class PackageSurface
     private static string Names(MethodBase method) => string.Join(", ", method.GetParameters()
         .Select(parameter => parameter.HasDefaultValue ? $"{parameter.Name} = {Value(parameter.RawDefaultValue)}" : parameter.Name));
 
-    private static string Required(Type type, ConstructorInfo made) => made.IsDefined(typeof(System.Diagnostics.CodeAnalysis.SetsRequiredMembersAttribute))
+    private static string Required(Type type, ConstructorInfo constructor) => constructor.IsDefined(typeof(System.Diagnostics.CodeAnalysis.SetsRequiredMembersAttribute))
         ? ""
         : string.Concat(type.GetProperties().Where(property => property.IsDefined(typeof(RequiredMemberAttribute))).Select(property => $", sets {property.Name}"));
 

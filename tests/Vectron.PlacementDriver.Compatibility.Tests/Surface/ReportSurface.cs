@@ -20,22 +20,22 @@ internal static class ReportSurface
             .SelectMany(type => Describe(type, type.Name, []));
     }
 
-    private static IEnumerable<(string, string)> Describe(Type type, string path, IReadOnlyCollection<Type> outer)
+    private static IEnumerable<(string, string)> Describe(Type type, string path, IReadOnlyCollection<Type> enclosingTypes)
     {
-        var plain = Nullable.GetUnderlyingType(type) ?? type;
-        var info = Options.GetTypeInfo(plain);
-        var missing = plain == type ? "" : " or null";
+        var underlying = Nullable.GetUnderlyingType(type) ?? type;
+        var info = Options.GetTypeInfo(underlying);
+        var nullSuffix = underlying == type ? "" : " or null";
         return info.Kind switch
         {
-            _ when plain.IsEnum => Enum.GetValues(plain).Cast<object>().Select(value => (path, $"{JsonSerializer.Serialize(value, plain, Options)}{missing}")),
-            JsonTypeInfoKind.Object when outer.Contains(plain) => [(path, "object as above")],
+            _ when underlying.IsEnum => Enum.GetValues(underlying).Cast<object>().Select(value => (path, $"{JsonSerializer.Serialize(value, underlying, Options)}{nullSuffix}")),
+            JsonTypeInfoKind.Object when enclosingTypes.Contains(underlying) => [(path, "object as above")],
             JsonTypeInfoKind.Object => info.Properties
                 .Where(property => property.Get is not null)
-                .SelectMany(property => Describe(property.PropertyType, $"{path}.{property.Name}", [.. outer, plain]))
-                .Prepend((path, $"object{missing}")),
-            JsonTypeInfoKind.Enumerable => Describe(info.ElementType!, $"{path}[]", outer).Prepend((path, $"array{missing}")),
-            JsonTypeInfoKind.Dictionary => Describe(info.ElementType!, $"{path}{{}}", outer).Prepend((path, $"object by name{missing}")),
-            _ => [(path, $"{TypeName.Of(plain)}{missing}")],
+                .SelectMany(property => Describe(property.PropertyType, $"{path}.{property.Name}", [.. enclosingTypes, underlying]))
+                .Prepend((path, $"object{nullSuffix}")),
+            JsonTypeInfoKind.Enumerable => Describe(info.ElementType!, $"{path}[]", enclosingTypes).Prepend((path, $"array{nullSuffix}")),
+            JsonTypeInfoKind.Dictionary => Describe(info.ElementType!, $"{path}{{}}", enclosingTypes).Prepend((path, $"object by name{nullSuffix}")),
+            _ => [(path, $"{TypeName.Of(underlying)}{nullSuffix}")],
         };
     }
 }

@@ -36,10 +36,10 @@ internal static class SurfaceFile
             return;
         }
 
-        var broken = Compare(File.ReadAllLines(path), lines);
-        Assert.True(broken.Length == 0, $"""
+        var differences = Compare(File.ReadAllLines(path), lines);
+        Assert.True(differences.Length == 0, $"""
             The released interface has changed (Golden/{release.Commit}/surface/{name}.txt):
-            {broken}
+            {differences}
             Programs and scripts written against the release rely on it. Restore it, and add the new behaviour under a new name.
             """);
     }
@@ -47,10 +47,10 @@ internal static class SurfaceFile
     /// <summary>Returns one line for each removed or changed item, or an empty string.</summary>
     public static string Compare(IEnumerable<string> released, IReadOnlyCollection<string> offered)
     {
-        var same = offered.ToHashSet(StringComparer.Ordinal);
+        var offeredLines = offered.ToHashSet(StringComparer.Ordinal);
         var byName = offered.ToLookup(NameOf, StringComparer.Ordinal);
         var text = new StringBuilder();
-        foreach (var line in released.Where(line => !same.Contains(line)))
+        foreach (var line in released.Where(line => !offeredLines.Contains(line)))
         {
             var name = NameOf(line);
             _ = byName[name].Any()

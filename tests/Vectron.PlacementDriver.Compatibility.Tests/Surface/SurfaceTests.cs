@@ -12,45 +12,45 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
 public sealed class SurfaceTests
 {
     [Fact]
-    public void Protocol_OfTheRelease_IsStillSupported() =>
+    public void ReleasedProtocol_IsStillSupported() =>
         SurfaceFile.ShouldStillOffer("protocol", ProtocolSurface.Describe());
 
     [Fact]
-    public void Packages_OfTheRelease_KeepTheirPublicApi() =>
+    public void ReleasedPackages_KeepTheirPublicApi() =>
         SurfaceFile.ShouldStillOffer("packages", PackageSurface.Describe());
 
     [Fact]
-    public void NodeSettings_OfTheRelease_AreStillRead() =>
+    public void ReleasedNodeSettings_AreStillRead() =>
         SurfaceFile.ShouldStillOffer("node-settings", [.. SettingsSurface.DescribeNode(), .. SettingsSurface.DescribeShippedFile()]);
 
     [Fact]
-    public void ClusterSettings_OfTheRelease_KeepBoundsAndDefaults() =>
+    public void ReleasedClusterSettings_KeepBoundsAndDefaults() =>
         SurfaceFile.ShouldStillOffer("cluster-settings", SettingsSurface.DescribeCluster());
 
     [Fact]
-    public void Commands_OfTheRelease_AreStillAccepted() =>
+    public void ReleasedCommands_AreStillAccepted() =>
         SurfaceFile.ShouldStillOffer("commands", CommandLineSurface.Describe());
 
     [Fact]
-    public void Reports_OfTheRelease_HaveTheSameProperties() =>
+    public void ReleasedReports_KeepTheirProperties() =>
         SurfaceFile.ShouldStillOffer("reports", ReportSurface.Describe());
 
     [Fact]
-    public void CommandRuns_OfTheRelease_KeepTheirExitCodesAndJson() =>
+    public void ReleasedCommandRuns_KeepTheirExitCodesAndJson() =>
         SurfaceFile.ShouldStillOffer("command-runs", CommandOutputSurface.Describe());
 
     [Fact]
-    public void ExitCodes_OfTheRelease_MeanTheSame() => SurfaceFile.ShouldStillOffer("exit-codes", [
+    public void ReleasedExitCodes_KeepTheirMeaning() => SurfaceFile.ShouldStillOffer("exit-codes", [
         .. Enum.GetValues<ExitCode>().Select(code => ($"vectron-pd {(int)code}", code.ToString())),
         .. Enum.GetValues<ServerExitCode>().Select(code => ($"vectron-placementdriver {(int)code}", code.ToString())),
     ]);
 
     [Fact]
-    public void LogEvents_OfTheRelease_KeepTheirIds() =>
+    public void ReleasedLogEvents_KeepTheirIds() =>
         SurfaceFile.ShouldStillOffer("log-events", ServerSurface.DescribeEvents());
 
     [Fact]
-    public async Task HttpPaths_OfTheRelease_AreStillServed()
+    public async Task ReleasedHttpPaths_AreStillServed()
     {
         var state = await ReleasedData.ReadAsync(Release.Newest, backup: true);
         var time = new FrozenTime(state.ClockUnixMs);

@@ -10,31 +10,31 @@ internal sealed class Fleet : IDisposable
 {
     private static readonly string Simulator = Path.Combine(AppContext.BaseDirectory, "vectron-simulator.dll");
 
-    private readonly string story = Path.GetTempFileName();
+    private readonly string scenarioFile = Path.GetTempFileName();
     private readonly Process process;
     private readonly Task<string> output;
-    private readonly Task<string> narration;
+    private readonly Task<string> errorOutput;
 
     /// <param name="scenario">The content of a simulator scenario file.</param>
     /// <param name="addresses">The addresses of the driver's nodes.</param>
     public Fleet(string scenario, IEnumerable<string> addresses)
     {
-        File.WriteAllText(story, scenario);
+        File.WriteAllText(scenarioFile, scenario);
         process = Process.Start(new ProcessStartInfo(
-            "dotnet", [Simulator, "simulate", "--scenario", story, "--address", string.Join(',', addresses)])
+            "dotnet", [Simulator, "simulate", "--scenario", scenarioFile, "--address", string.Join(',', addresses)])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         })!;
         output = process.StandardOutput.ReadToEndAsync();
-        narration = process.StandardError.ReadToEndAsync();
+        errorOutput = process.StandardError.ReadToEndAsync();
     }
 
     /// <summary>Waits for the scenario to end and checks that it succeeded.</summary>
-    public async Task ShouldEndWellAsync()
+    public async Task ShouldSucceedAsync()
     {
         await process.WaitForExitAsync();
-        process.ExitCode.Should().Be(0, "{0}\n{1}", await output, await narration);
+        process.ExitCode.Should().Be(0, "{0}\n{1}", await output, await errorOutput);
     }
 
     public void Dispose()
@@ -46,6 +46,6 @@ internal sealed class Fleet : IDisposable
         }
 
         process.Dispose();
-        File.Delete(story);
+        File.Delete(scenarioFile);
     }
 }

@@ -43,7 +43,7 @@ internal static class NodeLog
     // The releases log an error when a call's deadline passes just as its answer is written, which happens on a busy machine.
     private static bool IsLateAnswer(JsonElement entry, string exception) =>
         entry.TryGetProperty("SourceContext", out var source) && source.ValueEquals("Grpc.AspNetCore.Server.ServerCallHandler")
-        && exception.Split('\n') is [var what, var where, ..]
-        && what.StartsWith("System.InvalidOperationException:", StringComparison.Ordinal)
-        && where.Contains("Microsoft.AspNetCore.Server.Kestrel.Core", StringComparison.Ordinal);
+        && exception.Split('\n') is [var message, var topFrame, ..]
+        && message.StartsWith("System.InvalidOperationException:", StringComparison.Ordinal)
+        && topFrame.Contains("Microsoft.AspNetCore.Server.Kestrel.Core", StringComparison.Ordinal);
 }

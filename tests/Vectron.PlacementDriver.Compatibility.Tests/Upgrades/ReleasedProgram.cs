@@ -5,18 +5,18 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Upgrades;
 /// <summary>The released server, built from the Git history on first use.</summary>
 internal static class ReleasedProgram
 {
-    private static readonly Lazy<Task<string>> Built = new(BuildAsync);
+    private static readonly Lazy<Task<string>> BuiltPath = new(BuildAsync);
 
     /// <summary>The release that VECTRON_RELEASE names, or else the newest.</summary>
     public static Release Release { get; } =
         Environment.GetEnvironmentVariable("VECTRON_RELEASE") is { Length: > 0 } commit ? Release.Of(commit) : Release.Newest;
 
     /// <summary>The path of its assembly.</summary>
-    public static Task<string> PathAsync() => Built.Value;
+    public static Task<string> PathAsync() => BuiltPath.Value;
 
     private static async Task<string> BuildAsync()
     {
-        using var script = Process.Start(new ProcessStartInfo(Path.Combine(Root(), "tests", "released.sh"), ["program", Release.Commit])
+        using var script = Process.Start(new ProcessStartInfo(Path.Combine(FindRepositoryRoot(), "tests", "released.sh"), ["program", Release.Commit])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
@@ -28,7 +28,7 @@ internal static class ReleasedProgram
         return Path.Combine(folder, "vectron-placementdriver.dll");
     }
 
-    private static string Root()
+    private static string FindRepositoryRoot()
     {
         var folder = new DirectoryInfo(AppContext.BaseDirectory);
         while (!File.Exists(Path.Combine(folder.FullName, "Vectron.PlacementDriver.sln")))

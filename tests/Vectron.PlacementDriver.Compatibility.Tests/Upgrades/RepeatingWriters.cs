@@ -14,20 +14,20 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Upgrades;
 internal sealed class RepeatingWriters : IAsyncDisposable
 {
     // Limits the rate to 40 writes per second and node.
-    private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan WriteInterval = TimeSpan.FromMilliseconds(50);
 
     // Each client uses its own range of values, because an update to the current value would not change the state.
     private const int FirstHistoryKept = 10_000;
-    private const int ValuesOfEach = 10_000;
+    private const int ValuesPerClient = 10_000;
 
     private readonly ConcurrentQueue<string> registered = [];
     private readonly ConcurrentQueue<string> failures = [];
     private readonly CancellationTokenSource stop = new();
-    private readonly Task all;
+    private readonly Task writers;
 
     public RepeatingWriters(string name, IReadOnlyList<string> addresses) =>
-        all = Task.WhenAll(addresses.Select((_, i) =>
-            WriteAsync($"{name}-{i}", FirstHistoryKept + (i * ValuesOfEach), addresses[i], addresses[(i + 1) % addresses.Count])));
+        writers = Task.WhenAll(addresses.Select((_, i) =>
+            WriteAsync($"{name}-{i}", FirstHistoryKept + (i * ValuesPerClient), addresses[i], addresses[(i + 1) % addresses.Count])));
 
     /// <summary>Addresses of the rerankers whose registration was acknowledged.</summary>
     public IReadOnlyCollection<string> Registered => registered;
@@ -48,7 +48,7 @@ internal sealed class RepeatingWriters : IAsyncDisposable
     public async Task StopAsync()
     {
         await stop.CancelAsync();
-        await all;
+        await writers;
     }
 
     public async ValueTask DisposeAsync()
@@ -61,40 +61,40 @@ internal sealed class RepeatingWriters : IAsyncDisposable
     {
         await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [first, second] });
         await using var other = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [second, first] });
-        using var pace = new PeriodicTimer(Pace);
+        using var pace = new PeriodicTimer(WriteInterval);
         for (var number = 1; !stop.IsCancellationRequested; number++)
         {
             var address = string.Create(CultureInfo.InvariantCulture, $"{writer}-{number}:6301");
             var reranker = new RegisterRerankerRequest { GrpcAddress = address };
-            if (await TwiceAsync(address, async call => (await client.RegisterRerankerAsync(reranker, call)).Value.RerankerId, async call => (await other.RegisterRerankerAsync(reranker, call)).Value.RerankerId))
+            if (await WriteTwiceAsync(address, async call => (await client.RegisterRerankerAsync(reranker, call)).Value.RerankerId, async call => (await other.RegisterRerankerAsync(reranker, call)).Value.RerankerId))
             {
                 registered.Enqueue(address);
             }
 
             // Each update creates a new revision, unless it is recognized as a repeat.
-            var settings = new UpdateSettingsRequest { By = writer, Values = { ["history_kept"] = firstValue + (number % ValuesOfEach) } };
-            await TwiceAsync(
+            var settings = new UpdateSettingsRequest { By = writer, Values = { ["history_kept"] = firstValue + (number % ValuesPerClient) } };
+            await WriteTwiceAsync(
                 $"settings of {writer}", async call => (await client.Admin.UpdateSettingsAsync(settings, call)).Value.Revision, async call => (await other.Admin.UpdateSettingsAsync(settings, call)).Value.Revision);
             await pace.WaitForNextTickAsync(CancellationToken.None);
         }
     }
 
-    private async Task<bool> TwiceAsync<T>(string what, Func<PlacementCallOptions, Task<T>> write, Func<PlacementCallOptions, Task<T>> again)
+    private async Task<bool> WriteTwiceAsync<T>(string description, Func<PlacementCallOptions, Task<T>> write, Func<PlacementCallOptions, Task<T>> repeatWrite)
     {
         var call = new PlacementCallOptions { IdempotencyKey = Guid.NewGuid().ToString("N") };
         try
         {
-            var (one, two) = (await write(call), await again(call));
-            if (EqualityComparer<T>.Default.Equals(one, two))
+            var (firstAnswer, secondAnswer) = (await write(call), await repeatWrite(call));
+            if (EqualityComparer<T>.Default.Equals(firstAnswer, secondAnswer))
             {
                 return true;
             }
 
-            failures.Enqueue($"{what}: answered {one}, and {two} when it was repeated");
+            failures.Enqueue($"{description}: the first answer was {firstAnswer}, but the second was {secondAnswer}");
         }
         catch (PlacementDriverException failed)
         {
-            failures.Enqueue($"{what}: {failed.Message}");
+            failures.Enqueue($"{description}: {failed.Message}");
         }
 
         return false;

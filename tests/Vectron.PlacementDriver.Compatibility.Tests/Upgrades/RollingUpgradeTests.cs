@@ -14,15 +14,15 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
 {
     private const int WritesBetweenSteps = 30;
 
-    private const string MaxFeatureLevel = "VECTRON_PD_MAX_FEATURE_LEVEL";
+    private const string MaxFeatureLevelVariable = "VECTRON_PD_MAX_FEATURE_LEVEL";
 
     // Write enough entries for a snapshot while a node is down, so that it must install a snapshot from the other
     // build.
     private const int SnapshotInterval = 100;
-    private const int WritesWhileAway = 60;
+    private const int WritesWhileDown = 60;
 
     // Replicas move because one worker is drained, a second dies and a third restarts repeatedly.
-    private const string Story = """
+    private const string Scenario = """
         {
           "about": "The driver's nodes are replaced one after the other.",
           "seed": 7, "workers": 6, "spare": 1, "collections": 2,
@@ -78,30 +78,30 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
     [Fact]
     public async Task Nodes_UpgradedRolledBackAndUpgradedOneByOne_LoseNothing()
     {
-        using var fleet = new Fleet(Story, Addresses);
+        using var fleet = new Fleet(Scenario, Addresses);
         await using var watcher = new Watcher(Addresses);
 
-        HoldLevelBack(true);
-        await ReplaceAllAsync(DriverProcess.ProgramOfNow, "there");
+        PinFeatureLevel(true);
+        await ReplaceAllAsync(DriverProcess.CurrentProgram, "there");
         (await FeatureLevelAsync()).Should().Be(ReleasedProgram.Release.FeatureLevel);
         await ReplaceAllAsync(released, "back");
-        HoldLevelBack(false);
-        await ReplaceAllAsync(DriverProcess.ProgramOfNow, "again");
+        PinFeatureLevel(false);
+        await ReplaceAllAsync(DriverProcess.CurrentProgram, "again");
         await Eventually.ResultAsync(FeatureLevelAsync, level => level == FeatureLevels.Newest);
 
-        await fleet.ShouldEndWellAsync();
+        await fleet.ShouldSucceedAsync();
         await watcher.ShouldSeeEverythingAsync();
-        await ShouldBeWholeAsync();
+        await AssertNothingLostAsync();
     }
 
     [Fact]
     public async Task Nodes_ReplacedAllAtOnce_LoseNothing()
     {
         await cluster.EnrollWorkerAsync();
-        HoldLevelBack(true);
-        foreach (var (name, program) in new[] { ("there", DriverProcess.ProgramOfNow), ("back", released), ("again", DriverProcess.ProgramOfNow) })
+        PinFeatureLevel(true);
+        foreach (var (name, program) in new[] { ("there", DriverProcess.CurrentProgram), ("back", released), ("again", DriverProcess.CurrentProgram) })
         {
-            await WriteAsync(name, writers => writers.WaitForMoreAsync(WritesWhileAway));
+            await WriteAsync(name, writers => writers.WaitForMoreAsync(WritesWhileDown));
             foreach (var node in cluster.Nodes)
             {
                 node.Signal(Signals.Terminate);
@@ -115,16 +115,16 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
 
             cluster.StartAll();
             await cluster.WaitUntilReadyAsync();
-            await ShouldBeWholeAsync();
+            await AssertNothingLostAsync();
         }
     }
 
     // A rollback is possible only while the cluster is still at the release's feature level.
-    private void HoldLevelBack(bool back)
+    private void PinFeatureLevel(bool isPinned)
     {
         foreach (var node in cluster.Nodes)
         {
-            _ = back ? node.Environment.TryAdd(MaxFeatureLevel, $"{ReleasedProgram.Release.FeatureLevel}") : node.Environment.Remove(MaxFeatureLevel);
+            _ = isPinned ? node.Environment.TryAdd(MaxFeatureLevelVariable, $"{ReleasedProgram.Release.FeatureLevel}") : node.Environment.Remove(MaxFeatureLevelVariable);
         }
     }
 
@@ -142,7 +142,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
                 await writers.WaitForMoreAsync(WritesBetweenSteps);
                 node.Signal(Signals.Terminate);
                 (await node.WaitForExitAsync()).Should().Be(0, node.Output);
-                await writers.WaitForMoreAsync(WritesWhileAway);
+                await writers.WaitForMoreAsync(WritesWhileDown);
                 node.Program = program;
                 node.Start();
                 await node.WaitUntilReadyAsync();
@@ -150,19 +150,19 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
             });
         }
 
-        await ShouldBeWholeAsync();
+        await AssertNothingLostAsync();
     }
 
-    private async Task WriteAsync(string name, Func<RepeatingWriters, Task> meanwhile)
+    private async Task WriteAsync(string name, Func<RepeatingWriters, Task> whileWriting)
     {
         await using var writers = new RepeatingWriters(name, Addresses);
-        await meanwhile(writers);
+        await whileWriting(writers);
         await writers.StopAsync();
         writers.Failures.Should().BeEmpty();
         registered.AddRange(writers.Registered);
     }
 
-    private async Task ShouldBeWholeAsync()
+    private async Task AssertNothingLostAsync()
     {
         (await cluster.StateHashesAsync()).Distinct().Should().ContainSingle("nodes of both builds hold the same state");
         foreach (var node in cluster.Nodes)

@@ -22,14 +22,14 @@ internal sealed class Watcher : IAsyncDisposable
     /// <summary>Waits until the watcher has caught up, and compares its picture with the cluster's.</summary>
     public async Task ShouldSeeEverythingAsync()
     {
-        var now = await client.GetPictureAsync(new WatchRequest());
+        var current = await client.GetPictureAsync(new WatchRequest());
         await Eventually.TrueAsync(
-            () => Task.FromResult(watching.IsFaulted || latest?.Revision >= now.Revision),
-            () => $"the watcher is stuck at revision {latest?.Revision} of {now.Revision}");
+            () => Task.FromResult(watching.IsFaulted || latest?.Revision >= current.Revision),
+            () => $"the watcher is stuck at revision {latest?.Revision} of {current.Revision}");
         watching.IsFaulted.Should().BeFalse("{0}", watching.Exception);
-        latest!.Collections.Keys.Should().BeEquivalentTo(now.Collections.Keys);
-        latest.Shards.Keys.Should().BeEquivalentTo(now.Shards.Keys);
-        latest.Workers.Keys.Should().BeEquivalentTo(now.Workers.Keys);
+        latest!.Collections.Keys.Should().BeEquivalentTo(current.Collections.Keys);
+        latest.Shards.Keys.Should().BeEquivalentTo(current.Shards.Keys);
+        latest.Workers.Keys.Should().BeEquivalentTo(current.Workers.Keys);
     }
 
     public async ValueTask DisposeAsync()

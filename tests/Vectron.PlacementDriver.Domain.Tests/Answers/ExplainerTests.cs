@@ -42,7 +42,7 @@ public sealed class ExplainerTests
 
         Explain().Should().Contain("Worker 3 (follower) is silent: its last heartbeat came 30 s ago.");
         Explain()[^1].Should().Be(
-            "Worker 3 is silent. If it stays away, its replica cannot be replaced. No eligible worker: 3 already hold it.");
+            "Worker 3 is silent. If it does not return, its replica cannot be replaced. No eligible worker: 3 already hold it.");
     }
 
     [Fact]
@@ -145,7 +145,7 @@ public sealed class ExplainerTests
         joining.Sentences[^1].Should().StartWith("Not on worker 4: ");
         joining.Decisions.Should().Contain(decision => decision.Verdict == Verdict.No);
         draining.Sentences[^1].Should().StartWith("Not on worker 4: ").And.Contain("drain");
-        member.Sentences[^1].Should().Be("Worker 1 has it in its list.");
+        member.Sentences[^1].Should().Be("Worker 1 has the shard in its assignment list.");
         member.Decisions.Should().BeEmpty();
     }
 

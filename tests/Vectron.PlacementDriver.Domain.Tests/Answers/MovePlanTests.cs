@@ -15,20 +15,20 @@ public sealed class MovePlanTests
         cluster.Create("docs");
         foreach (var worker in cluster.Current.Workers.Values)
         {
-            Beat(worker.Id);
+            SendHeartbeat(worker.Id);
         }
     }
 
     [Fact]
     public void Whole_SimulatedDrain_PlansToMoveEveryReplicaWithoutChangingTheState()
     {
-        var held = cluster.Worker(1).Shards;
+        var replicasOnWorker1 = cluster.Worker(1).Shards;
 
         var plan = MovePlan.Whole(MovePlan.Suppose(cluster.Current, [1], []));
 
-        plan.Moves.Select(move => move.ShardId).Order().Should().Equal(held);
+        plan.Moves.Select(move => move.ShardId).Order().Should().Equal(replicasOnWorker1);
         plan.Moves.Should().OnlyContain(move => move.Kind == MoveKind.Drain && move.SourceId == 1);
-        plan.Describe(cluster.Current).Should().Equal($"{held.Count} moves: {held.Count} drain.");
+        plan.Describe(cluster.Current).Should().Equal($"{replicasOnWorker1.Count} moves: {replicasOnWorker1.Count} drain.");
         cluster.Worker(1).IsDraining.Should().BeFalse();
     }
 
@@ -44,7 +44,7 @@ public sealed class MovePlanTests
         var plan = MovePlan.Next(cluster.Current);
         plan.Moves.Should().NotBeEmpty();
 
-        Beat(2);
+        SendHeartbeat(2);
 
         MovePlan.Next(cluster.Current).Revision.Should().BeGreaterThan(plan.Revision);
         MovePlan.Next(cluster.Current).Hash.Should().Be(plan.Hash);
@@ -65,23 +65,23 @@ public sealed class MovePlanTests
     [Fact]
     public void Progress_DuringADrain_CountsRunningAndPendingMoves()
     {
-        var held = cluster.Worker(1).Shards.Count;
+        var replicasOnWorker1 = cluster.Worker(1).Shards.Count;
         cluster.Do(new DrainWorker(1));
         cluster.Do(new StartMoves([.. MovePlan.Next(cluster.Current).Moves.Take(1)]));
 
         var progress = MoveProgress.Of(cluster.Current);
 
         progress.OnTheirWay.Should().ContainSingle();
-        progress.Wanted.Should().Be(held - 1);
+        progress.Wanted.Should().Be(replicasOnWorker1 - 1);
         progress.MsLeft.Should().Be(-1);
         progress.Describe(cluster.Current)[0].Should().Be(
-            $"1 move in progress, {held - 1} more planned, 0 completed in the last 10 min.");
-        MoveProgress.WaitsFor(cluster.Current, progress.OnTheirWay[0]).Should().EndWith("has yet to report the shard running");
+            $"1 move in progress, {replicasOnWorker1 - 1} more planned, 0 completed in the last 10 min.");
+        MoveProgress.WaitsFor(cluster.Current, progress.OnTheirWay[0]).Should().EndWith("has yet to report the shard as running");
     }
 
     [Fact]
     public void Progress_WithoutMoves_ReportsThatThereAreNoMoves() =>
-        MoveProgress.Of(cluster.Current).Describe(cluster.Current).Should().Equal("Nothing moves and nothing has to.");
+        MoveProgress.Of(cluster.Current).Describe(cluster.Current).Should().Equal("No moves are in progress or needed.");
 
     [Fact]
     public void Describe_NoEligibleWorkerForALostReplica_GivesTheReason()
@@ -100,13 +100,13 @@ public sealed class MovePlanTests
     [Fact]
     public void Describe_SimulatedFailuresWithoutEligibleTargets_SaysThatNothingCanMove()
     {
-        var supposed = MovePlan.Suppose(cluster.Current, [], [3, 4]);
+        var simulated = MovePlan.Suppose(cluster.Current, [], [3, 4]);
 
-        MovePlan.Whole(supposed).Describe(cluster.Current, supposed).Should()
+        MovePlan.Whole(simulated).Describe(cluster.Current, simulated).Should()
             .StartWith("No move can start now.").And.ContainMatch("4 shards * have too few replicas * Shard 1 waits. *");
     }
 
-    private void Beat(ulong id) => cluster.Do(TestCluster.Heartbeat(id) with
+    private void SendHeartbeat(ulong id) => cluster.Do(TestCluster.Heartbeat(id) with
     {
         RunningShards = [.. cluster.Worker(id).Shards],
         Leaders = [.. cluster.Worker(id).Shards.Select(shard => new ShardLeaderReport(shard, cluster.Shard(shard).Replicas[0]))],

@@ -13,31 +13,31 @@ public sealed class StopCheckTests
     [Fact]
     public void Of_OneOfThreeReplicas_CanStopAndRefill()
     {
-        var held = cluster.Worker(1).Shards.Count;
+        var replicaCount = cluster.Worker(1).Shards.Count;
 
         var forecast = StopCheck.Of(cluster.Current, [1]);
 
         forecast.CanStop.Should().BeTrue();
-        forecast.LosesRedundancy.Should().HaveCount(held);
+        forecast.LosesRedundancy.Should().HaveCount(replicaCount);
         forecast.CannotRefill.Should().BeEmpty();
         forecast.Sentences.Should().Equal(
-            $"If worker 1 stopped now, {held} of 4 shards would lose at least one replica.",
+            $"If worker 1 stopped now, {replicaCount} of 4 shards would lose at least one replica.",
             "No shard would lose its quorum.",
-            $"{held} shards ({string.Join(", ", cluster.Worker(1).Shards)}) would keep serving with reduced redundancy.",
-            $"Gateways are sent there for {held} shards. To stop a worker without failed calls, first run worker maintenance ID TIME --wait.",
-            "If they stayed away, the 3 other eligible workers could take over every lost replica.",
+            $"{replicaCount} shards ({string.Join(", ", cluster.Worker(1).Shards)}) would keep serving with reduced redundancy.",
+            $"Gateways are routed to these workers for {replicaCount} shards. To stop a worker without failed calls, first run worker maintenance ID TIME --wait.",
+            "If they did not return, the 3 other eligible workers could take over every lost replica.",
             "They may stop. Before a restart, announce maintenance, or their replicas are replaced after 600 s of silence. To remove them for good, drain them first.");
     }
 
     [Fact]
     public void Of_TwoOfThreeReplicas_SharedShardsLoseTheirQuorum()
     {
-        var shared = cluster.Worker(1).Shards.Intersect(cluster.Worker(2).Shards);
+        var sharedShards = cluster.Worker(1).Shards.Intersect(cluster.Worker(2).Shards);
 
         var forecast = StopCheck.Of(cluster.Current, [1, 2]);
 
         forecast.CanStop.Should().BeFalse();
-        forecast.LosesQuorum.Should().Equal(shared);
+        forecast.LosesQuorum.Should().Equal(sharedShards);
         forecast.CannotRefill.Should().HaveCount(4, "every shard already has a replica on one of the two remaining workers");
         forecast.Sentences[^1].Should().StartWith("Do not stop them together");
     }
@@ -45,14 +45,14 @@ public sealed class StopCheckTests
     [Fact]
     public void Of_WhileAnotherWorkerIsDown_CountsOnlyLiveReplicas()
     {
-        var shared = cluster.Worker(1).Shards.Intersect(cluster.Worker(2).Shards);
+        var sharedShards = cluster.Worker(1).Shards.Intersect(cluster.Worker(2).Shards);
         cluster.MarkDown(2);
         foreach (var id in new ulong[] { 1, 3, 4 })
         {
             cluster.Do(TestCluster.Heartbeat(id) with { RunningShards = [.. cluster.Worker(id).Shards] });
         }
 
-        StopCheck.Of(cluster.Current, [1]).LosesQuorum.Should().Equal(shared);
+        StopCheck.Of(cluster.Current, [1]).LosesQuorum.Should().Equal(sharedShards);
         StopCheck.Of(cluster.Current, [2]).LosesQuorum.Should().BeEmpty("worker 2 is already down");
         StopCheck.Of(cluster.Current, [2]).LosesRedundancy.Should().BeEmpty();
     }
@@ -60,12 +60,12 @@ public sealed class StopCheckTests
     [Fact]
     public void Of_ShardsThatAlreadyLackAQuorum_AreListedSeparately()
     {
-        var shared = cluster.Worker(1).Shards.Intersect(cluster.Worker(2).Shards);
+        var sharedShards = cluster.Worker(1).Shards.Intersect(cluster.Worker(2).Shards);
         cluster.Silence(1, 2);
 
         var forecast = StopCheck.Of(cluster.Current, [1]);
 
-        forecast.WithoutQuorum.Should().Equal(shared);
+        forecast.WithoutQuorum.Should().Equal(sharedShards);
         forecast.LosesQuorum.Should().BeEmpty();
     }
 

@@ -14,8 +14,8 @@ public sealed class CreateCollectionTests
         cluster.Do(new CreateCollection("docs", 128, Distance.Euclidean)).IsAccepted.Should().BeTrue();
 
         var collection = cluster.Current.Collections["docs"];
-        collection.Should().Match<Collection>(one =>
-            one.Dimension == 128 && one.Distance == Distance.Euclidean && one.ReplicationFactor == 3);
+        collection.Should().Match<Collection>(actual =>
+            actual.Dimension == 128 && actual.Distance == Distance.Euclidean && actual.ReplicationFactor == 3);
         collection.Routes.ShardIds.Should().Equal(Enumerable.Range(1, 16).Select(id => (ulong)id));
         cluster.Current.Shards.Values.Select(shard => shard.Range).Should().Equal(KeyRange.SplitWhole(16));
         cluster.Current.Shards.Values.Should().OnlyContain(shard =>

@@ -83,14 +83,14 @@ public sealed class SetCollectionPlacementTests
     [InlineData(0, false, "replication_factor 0 must be from 1 to 7")]
     [InlineData(8, true, "replication_factor 8 must be from 1 to 7")]
     [InlineData(4, false, "replication_factor 4 must be odd")]
-    public void Factor_OutOfBounds_IsRefused(int factor, bool forced, string why)
+    public void Factor_OutOfBounds_IsRefused(int factor, bool forced, string expectedError)
     {
         var (cluster, _) = MovingCluster.Create(3);
 
         var outcome = cluster.Do(new SetCollectionPlacement("docs", factor, CollectionPlacement.Anywhere, forced));
 
         outcome.Reason.Should().Be(RejectionReason.InvalidArgument);
-        outcome.Message.Should().StartWith(why);
+        outcome.Message.Should().StartWith(expectedError);
     }
 
     [Fact]

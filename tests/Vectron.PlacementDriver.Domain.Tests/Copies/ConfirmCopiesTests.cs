@@ -9,59 +9,59 @@ namespace Vectron.PlacementDriver.Domain.Tests.Copies;
 /// <summary>Worker 3 has missed writes, and a scrub has marked its copy as incomplete.</summary>
 public sealed class ConfirmCopiesTests
 {
-    private readonly OneShard one = new();
+    private readonly OneShard oneShard = new();
 
     public ConfirmCopiesTests()
     {
-        one.LetWorker3MissWrites();
-        one.Mark(3);
+        oneShard.LetWorker3MissWrites();
+        oneShard.Mark(3);
     }
 
     [Fact]
     public void Confirm_MarksExistingCopiesCompleteButNotFutureCopies()
     {
-        one.Cluster.Do(one.Confirmation(3)).Should().Be(CommandOutcome.Accepted(1));
+        oneShard.Cluster.Do(oneShard.Confirmation(3)).Should().Be(CommandOutcome.Accepted(1));
 
-        one.Targets.Should().Equal(1, 2, 3);
-        one.Shard.MarkedCopies.Should().BeNull();
-        one.Shard.MissingVectors.Should().BeNull();
-        one.Cluster.Do(new DrainWorker(1)).Message.ToString().Should().Contain("might be empty");
+        oneShard.Targets.Should().Equal(1, 2, 3);
+        oneShard.Shard.MarkedCopies.Should().BeNull();
+        oneShard.Shard.MissingVectors.Should().BeNull();
+        oneShard.Cluster.Do(new DrainWorker(1)).Message.ToString().Should().Contain("might be empty");
     }
 
     [Fact]
     public void Confirm_KeepsTheMarksOfOtherWorkers()
     {
-        one.Mark(1);
+        oneShard.Mark(1);
 
-        one.Cluster.Do(one.Confirmation(3));
+        oneShard.Cluster.Do(oneShard.Confirmation(3));
 
-        one.Targets.Should().Equal(2, 3);
+        oneShard.Targets.Should().Equal(2, 3);
     }
 
     [Fact]
     public void Confirm_RightAfterARefillAndRestart_IsNotUndoneByEarlierMissedWrites()
     {
-        one.Cluster.Register(3);
-        one.Report(index: 900, 1, 2);
-        one.Report(index: 0, 3);
+        oneShard.Cluster.Register(3);
+        oneShard.Report(index: 900, 1, 2);
+        oneShard.Report(index: 0, 3);
 
-        one.Cluster.Do(one.Confirmation(3)).IsAccepted.Should().BeTrue();
-        one.Cluster.UnixMs += 10_000;
-        one.Report(index: 0, 3);
+        oneShard.Cluster.Do(oneShard.Confirmation(3)).IsAccepted.Should().BeTrue();
+        oneShard.Cluster.UnixMs += 10_000;
+        oneShard.Report(index: 0, 3);
 
-        one.Targets.Should().Equal(1, 2, 3);
+        oneShard.Targets.Should().Equal(1, 2, 3);
     }
 
     [Fact]
     public void Confirm_DoesNotCoverTheNextOutage()
     {
-        one.Cluster.Register(3);
-        one.Report(index: 0, 3);
-        one.Cluster.Do(one.Confirmation(3)).IsAccepted.Should().BeTrue();
+        oneShard.Cluster.Register(3);
+        oneShard.Report(index: 0, 3);
+        oneShard.Cluster.Do(oneShard.Confirmation(3)).IsAccepted.Should().BeTrue();
 
-        one.LetWorker3MissWrites(index: 900);
+        oneShard.LetWorker3MissWrites(index: 900);
 
-        one.State.IsComplete(one.Shard, 3).Should().BeFalse();
+        oneShard.State.IsComplete(oneShard.Shard, 3).Should().BeFalse();
     }
 
     [Theory]
@@ -73,40 +73,40 @@ public sealed class ConfirmCopiesTests
     [InlineData("forgotten", "the history does not reach back")]
     public void Confirm_AfterAChangeDuringTheScrub_IsRefused(string change, string reason)
     {
-        var confirmation = one.Confirmation(3);
+        var confirmation = oneShard.Confirmation(3);
         switch (change)
         {
             case "restarted" or "starting":
-                one.Cluster.Register(3);
-                one.Report(index: 300, change == "restarted" ? 3UL : 1UL);
+                oneShard.Cluster.Register(3);
+                oneShard.Report(index: 300, change == "restarted" ? 3UL : 1UL);
                 break;
             case "away":
-                one.Cluster.Silence(3);
-                one.Report(index: 300, 3);
+                oneShard.Cluster.Silence(3);
+                oneShard.Report(index: 300, 3);
                 break;
             case "stopped":
-                one.Cluster.Do(TestCluster.Heartbeat(3));
+                oneShard.Cluster.Do(TestCluster.Heartbeat(3));
                 break;
             case "epoch":
-                one.Cluster.Put(one.Shard with { Epoch = 2 });
+                oneShard.Cluster.Put(oneShard.Shard with { Epoch = 2 });
                 break;
             default:
-                one.Cluster.Do(new UpdateSettings([new SettingValue("history_kept", 1)]));
-                one.Cluster.Register(5);
-                one.Cluster.Do(new UpdateSettings([new SettingValue("history_kept", 1_000)]));
+                oneShard.Cluster.Do(new UpdateSettings([new SettingValue("history_kept", 1)]));
+                oneShard.Cluster.Register(5);
+                oneShard.Cluster.Do(new UpdateSettings([new SettingValue("history_kept", 1_000)]));
                 break;
         }
 
-        var outcome = one.Cluster.Do(confirmation);
+        var outcome = oneShard.Cluster.Do(confirmation);
 
         outcome.Reason.Should().Be(RejectionReason.Outdated);
         outcome.Message.ToString().Should().Contain(reason);
-        one.Shard.IsMarkedOn(3).Should().BeTrue();
+        oneShard.Shard.IsMarkedOn(3).Should().BeTrue();
     }
 
     [Fact]
     public void Confirm_ThatOmitsAShardOfTheWorker_IsRefused() =>
-        one.Cluster.Do(one.Confirmation(3) with { Shards = [] }).Message.ToString().Should().EndWith("its copy of shard 1 was not checked");
+        oneShard.Cluster.Do(oneShard.Confirmation(3) with { Shards = [] }).Message.ToString().Should().EndWith("its copy of shard 1 was not checked");
 
     [Fact]
     public void Confirm_WhileAMemberIsJoining_IsRefused()
@@ -119,12 +119,12 @@ public sealed class ConfirmCopiesTests
     [Fact]
     public void Confirm_OfASearchOnlyWorker_ClearsItsMark()
     {
-        one.AddSearchOnly();
-        one.Mark(6);
+        oneShard.AddSearchOnly();
+        oneShard.Mark(6);
 
-        one.Cluster.Do(one.Confirmation(6)).Should().Be(CommandOutcome.Accepted(1));
+        oneShard.Cluster.Do(oneShard.Confirmation(6)).Should().Be(CommandOutcome.Accepted(1));
 
-        one.Targets.Should().Equal(1, 2, 6);
-        one.Shard.CompleteCopies!.Value.Should().Equal(1UL, 2UL);
+        oneShard.Targets.Should().Equal(1, 2, 6);
+        oneShard.Shard.CompleteCopies!.Value.Should().Equal(1UL, 2UL);
     }
 }

@@ -16,53 +16,53 @@ public sealed class MarkCopiesTests
     [InlineData(true)]
     public void Mark_RemovesTheCopyFromTheRouteUnlessAllCopiesAreMarked(bool trusted)
     {
-        var one = new OneShard(trusted);
+        var oneShard = new OneShard(trusted);
 
-        one.Mark(2);
-        one.Targets.Should().Equal(1, 3);
-        one.State.FindingOf("copies-marked")!.Problem.Should().Be("a scrub found that shard 1 lacks vectors on worker 2");
+        oneShard.Mark(2);
+        oneShard.Targets.Should().Equal(1, 3);
+        oneShard.State.FindingOf("copies-marked")!.Problem.Should().Be("a scrub found that shard 1 lacks vectors on worker 2");
 
-        one.Mark(1, 3);
-        one.Targets.Should().Equal(1, 2, 3);
-        one.State.FindingOf("copies-marked")!.Problem.Should().EndWith("shard 1 has no complete replica, so gateways are sent to all");
+        oneShard.Mark(1, 3);
+        oneShard.Targets.Should().Equal(1, 2, 3);
+        oneShard.State.FindingOf("copies-marked")!.Problem.Should().EndWith("shard 1 has no complete replica, so gateways use all replicas");
     }
 
     [Fact]
     public void Mark_SurvivesRestartsAndEqualVectorCounts()
     {
-        var one = new OneShard(fullSnapshots: true);
-        one.Mark(3);
+        var oneShard = new OneShard(fullSnapshots: true);
+        oneShard.Mark(3);
 
-        one.Cluster.Register(3, "", WorkerCapability.FullSnapshots);
-        one.Cluster.UnixMs += 10_000;
+        oneShard.Cluster.Register(3, "", WorkerCapability.FullSnapshots);
+        oneShard.Cluster.UnixMs += 10_000;
         foreach (var id in OneMove.Members)
         {
-            one.Cluster.Do(OneMove.Report(id, epoch: 1, index: 150, leader: 2) with { ShardLoads = [new ShardLoad(1, 140, 0)] });
+            oneShard.Cluster.Do(OneMove.Report(id, epoch: 1, index: 150, leader: 2) with { ShardLoads = [new ShardLoad(1, 140, 0)] });
         }
 
-        one.Targets.Should().Equal(1, 2);
+        oneShard.Targets.Should().Equal(1, 2);
     }
 
     [Fact]
     public void Mark_SkipsShardsThatAreNotHeldOrAlreadyMarked()
     {
-        var one = new OneShard();
+        var oneShard = new OneShard();
 
-        one.Cluster.Do(new MarkCopies(3, [1, 1, 77], ["a", "b", "c"])).Should().Be(CommandOutcome.Accepted(1));
-        one.Cluster.Do(new MarkCopies(3, [1])).Should().Be(CommandOutcome.Accepted(0));
-        one.Cluster.Do(new MarkCopies(4, [1])).Should().Be(CommandOutcome.Accepted(0));
-        one.Cluster.Do(new MarkCopies(9, [1])).Reason.Should().Be(RejectionReason.NotFound);
-        one.Cluster.Do(new MarkCopies(3, [])).Reason.Should().Be(RejectionReason.InvalidArgument);
-        one.Cluster.Do(new MarkCopies(3, [1], [])).Reason.Should().Be(RejectionReason.InvalidArgument);
+        oneShard.Cluster.Do(new MarkCopies(3, [1, 1, 77], ["a", "b", "c"])).Should().Be(CommandOutcome.Accepted(1));
+        oneShard.Cluster.Do(new MarkCopies(3, [1])).Should().Be(CommandOutcome.Accepted(0));
+        oneShard.Cluster.Do(new MarkCopies(4, [1])).Should().Be(CommandOutcome.Accepted(0));
+        oneShard.Cluster.Do(new MarkCopies(9, [1])).Reason.Should().Be(RejectionReason.NotFound);
+        oneShard.Cluster.Do(new MarkCopies(3, [])).Reason.Should().Be(RejectionReason.InvalidArgument);
+        oneShard.Cluster.Do(new MarkCopies(3, [1], [])).Reason.Should().Be(RejectionReason.InvalidArgument);
 
-        one.Shard.MarkedCopies!.Value.Should().Equal(3UL);
-        one.Shard.MissingVectors!.Value.Should().Equal(new MissingVector(3, "a"));
+        oneShard.Shard.MarkedCopies!.Value.Should().Equal(3UL);
+        oneShard.Shard.MissingVectors!.Value.Should().Equal(new MissingVector(3, "a"));
     }
 
     [Fact]
     public void Mark_NeverMakesAnIrreplaceableReplicaReplaceable()
     {
-        var allowed = 0;
+        var allowedCount = 0;
         foreach (var (trusted, fullSnapshots, missed, down) in
             from trusted in (bool[])[false, true]
             from fullSnapshots in (bool[])[false, true]
@@ -70,53 +70,53 @@ public sealed class MarkCopiesTests
             from down in (ulong[])[0, 1, 2, 3]
             select (trusted, fullSnapshots, missed, down))
         {
-            var one = new OneShard(trusted, fullSnapshots);
+            var oneShard = new OneShard(trusted, fullSnapshots);
             if (missed)
             {
-                one.LetWorker3MissWrites();
+                oneShard.LetWorker3MissWrites();
             }
 
             if (down != 0)
             {
-                one.Cluster.MarkDown(down);
+                oneShard.Cluster.MarkDown(down);
             }
 
             foreach (var marks in (ulong[][])[[1], [2], [3], [1, 2], [1, 3], [2, 3], [1, 2, 3]])
             {
-                var marked = one.Shard with { MarkedCopies = [.. marks] };
+                var marked = oneShard.Shard with { MarkedCopies = [.. marks] };
                 foreach (var (kind, source) in from kind in Enum.GetValues<MoveKind>() from source in OneMove.Members select (kind, source))
                 {
-                    if (CopyRule.MayReplace(one.State, marked, kind, source, target: null))
+                    if (CopyRule.MayReplace(oneShard.State, marked, kind, source, target: null))
                     {
-                        allowed++;
-                        CopyRule.MayReplace(one.State, one.Shard, kind, source, target: null).Should().BeTrue();
+                        allowedCount++;
+                        CopyRule.MayReplace(oneShard.State, oneShard.Shard, kind, source, target: null).Should().BeTrue();
                         marks.Should().Contain(source, "the other replicas hold the vectors that a marked replica lacks").And.HaveCountLessThan(3, "if all copies are marked, each copy may hold vectors that the others lack");
                     }
                 }
             }
         }
 
-        allowed.Should().BePositive();
+        allowedCount.Should().BePositive();
     }
 
     [Fact]
     public void Drain_UnmarkedReplicaWhileAnotherIsMarked_IsRefusedEvenIfReplicasAreTrusted()
     {
-        var one = new OneShard(trusted: true);
-        one.Mark(3);
+        var oneShard = new OneShard(trusted: true);
+        oneShard.Mark(3);
 
-        one.Cluster.Do(new DrainWorker(1)).Message.ToString().Should().Contain("worker 3 lacks vectors of shard 1").And.EndWith("worker confirm 3");
+        oneShard.Cluster.Do(new DrainWorker(1)).Message.ToString().Should().Contain("worker 3 lacks vectors of shard 1").And.EndWith("worker confirm 3");
     }
 
     [Fact]
     public void Repair_OfALostDisk_ProceedsDespiteMarks()
     {
-        var one = new OneShard();
-        one.Mark(3);
+        var oneShard = new OneShard();
+        oneShard.Mark(3);
 
-        one.Cluster.Do(new DeclareDiskLost(1));
+        oneShard.Cluster.Do(new DeclareDiskLost(1));
 
-        MovePlanner.Plan(one.State).Should().ContainSingle().Which.SourceId.Should().Be(1);
+        MovePlanner.Plan(oneShard.State).Should().ContainSingle().Which.SourceId.Should().Be(1);
     }
 
     [Fact]
@@ -146,14 +146,14 @@ public sealed class MarkCopiesTests
     [Fact]
     public void MarkedLeader_IsNotCopiedBySearchOnlyWorkersOrNewReplicas()
     {
-        var one = new OneShard(fullSnapshots: true);
-        one.AddSearchOnly();
-        var before = one.Cluster.Worker(6).AssignmentsRevision;
+        var oneShard = new OneShard(fullSnapshots: true);
+        oneShard.AddSearchOnly();
+        var before = oneShard.Cluster.Worker(6).AssignmentsRevision;
 
-        one.Mark(2);
+        oneShard.Mark(2);
 
-        one.Cluster.List(6)[0].GetProperty("shard_info").GetProperty("leader_id").GetUInt64().Should().Be(1);
-        one.Cluster.Worker(6).AssignmentsRevision.Should().BeGreaterThan(before);
-        CopyRule.NewReplicaMayBeEmpty(one.State, one.Shard).Should().BeTrue();
+        oneShard.Cluster.List(6)[0].GetProperty("shard_info").GetProperty("leader_id").GetUInt64().Should().Be(1);
+        oneShard.Cluster.Worker(6).AssignmentsRevision.Should().BeGreaterThan(before);
+        CopyRule.NewReplicaMayBeEmpty(oneShard.State, oneShard.Shard).Should().BeTrue();
     }
 }

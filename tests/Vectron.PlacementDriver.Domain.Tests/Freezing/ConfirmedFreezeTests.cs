@@ -59,11 +59,11 @@ public sealed class ConfirmedFreezeTests
     [Fact]
     public void NewerState_ReportedByTheOnlyWorker_FreezesTheCluster()
     {
-        var alone = TestCluster.WithOneShard(workers: 1);
+        var singleWorker = TestCluster.WithOneShard(workers: 1);
 
-        alone.Do(NewerEpochHeartbeat(1));
+        singleWorker.Do(NewerEpochHeartbeat(1));
 
-        alone.Current.Freeze.Should().NotBeNull();
+        singleWorker.Current.Freeze.Should().NotBeNull();
     }
 
     [Fact]
@@ -78,50 +78,50 @@ public sealed class ConfirmedFreezeTests
     [Fact]
     public void LeaveFreeze_WhileANonMemberClaimsAShard_NeedsForceAndKeepsTheReplicas()
     {
-        var four = TestCluster.WithWorkers(4, new() { ShardsPerCollection = 1 });
-        four.Create("docs");
-        four.ReportLeaders();
-        four.Do(new DeclareRestore("night backup"));
-        four.Do(MembershipHeartbeat(1, change: 3, 1, 2, 3));
-        four.Do(MembershipHeartbeat(4, change: 900, 4));
+        var fourWorkers = TestCluster.WithWorkers(4, new() { ShardsPerCollection = 1 });
+        fourWorkers.Create("docs");
+        fourWorkers.ReportLeaders();
+        fourWorkers.Do(new DeclareRestore("night backup"));
+        fourWorkers.Do(MembershipHeartbeat(1, change: 3, 1, 2, 3));
+        fourWorkers.Do(MembershipHeartbeat(4, change: 900, 4));
 
-        var refusal = four.Do(new LeaveFreeze(Force: false));
-        four.Do(new LeaveFreeze(Force: true)).IsAccepted.Should().BeTrue();
+        var refusal = fourWorkers.Do(new LeaveFreeze(Force: false));
+        fourWorkers.Do(new LeaveFreeze(Force: true)).IsAccepted.Should().BeTrue();
 
         refusal.Message.ToString().Should().Contain("no replica confirms it, starting with shard 1 and worker 4");
-        four.Shard(1).Replicas.Should().Equal(1, 2, 3);
-        four.Shard(1).ClaimedById.Should().BeNull();
+        fourWorkers.Shard(1).Replicas.Should().Equal(1, 2, 3);
+        fourWorkers.Shard(1).ClaimedById.Should().BeNull();
     }
 
     [Fact]
     public void LeaveFreeze_WhenAReplicaConfirmsTheNewLeader_AdoptsItsMembers()
     {
-        var four = TestCluster.WithWorkers(4, new() { ShardsPerCollection = 1 });
-        four.Create("docs");
-        four.ReportLeaders();
-        four.Do(new DeclareRestore("night backup"));
-        four.Beat(2, (1, 4));
-        four.Do(MembershipHeartbeat(4, change: 900, 4, 2, 3));
+        var fourWorkers = TestCluster.WithWorkers(4, new() { ShardsPerCollection = 1 });
+        fourWorkers.Create("docs");
+        fourWorkers.ReportLeaders();
+        fourWorkers.Do(new DeclareRestore("night backup"));
+        fourWorkers.Beat(2, (1, 4));
+        fourWorkers.Do(MembershipHeartbeat(4, change: 900, 4, 2, 3));
 
-        four.Do(new LeaveFreeze(Force: false)).Should().Be(CommandOutcome.Accepted());
+        fourWorkers.Do(new LeaveFreeze(Force: false)).Should().Be(CommandOutcome.Accepted());
 
-        four.Shard(1).Replicas.Should().BeEquivalentTo([2ul, 3ul, 4ul]);
+        fourWorkers.Shard(1).Replicas.Should().BeEquivalentTo([2ul, 3ul, 4ul]);
     }
 
     [Fact]
     public void LeaveFreeze_WhenAKnownLeaderListsTheClaimingWorker_AdoptsItsMembers()
     {
-        var four = TestCluster.WithWorkers(4, new() { ShardsPerCollection = 1 });
-        four.Create("docs");
-        four.ReportLeaders();
-        four.Do(new DeclareRestore("night backup"));
-        four.Do(MembershipHeartbeat(4, change: 900, 4, 1, 2));
-        four.Do(new LeaveFreeze(Force: false)).IsAccepted.Should().BeFalse();
+        var fourWorkers = TestCluster.WithWorkers(4, new() { ShardsPerCollection = 1 });
+        fourWorkers.Create("docs");
+        fourWorkers.ReportLeaders();
+        fourWorkers.Do(new DeclareRestore("night backup"));
+        fourWorkers.Do(MembershipHeartbeat(4, change: 900, 4, 1, 2));
+        fourWorkers.Do(new LeaveFreeze(Force: false)).IsAccepted.Should().BeFalse();
 
-        four.Do(MembershipHeartbeat(1, change: 900, 4, 1, 2));
+        fourWorkers.Do(MembershipHeartbeat(1, change: 900, 4, 1, 2));
 
-        four.Do(new LeaveFreeze(Force: false)).Should().Be(CommandOutcome.Accepted());
-        four.Shard(1).Replicas.Should().BeEquivalentTo([1ul, 2ul, 4ul]);
+        fourWorkers.Do(new LeaveFreeze(Force: false)).Should().Be(CommandOutcome.Accepted());
+        fourWorkers.Shard(1).Replicas.Should().BeEquivalentTo([1ul, 2ul, 4ul]);
     }
 
     private static RecordHeartbeat NewerEpochHeartbeat(ulong worker) =>

@@ -42,14 +42,14 @@ public sealed class FreezeTests
 
     [Theory]
     [MemberData(nameof(Evidence))]
-    public void Heartbeat_ThatRevealsANewerState_FreezesTheCluster(string what, RecordHeartbeat heartbeat)
+    public void Heartbeat_ThatRevealsANewerState_FreezesTheCluster(string evidenceText, RecordHeartbeat heartbeat)
     {
         var epoch = cluster.Current.AssignmentsEpoch;
 
         cluster.Do(heartbeat);
 
         cluster.Current.Freeze!.Reason.Should().Be(
-            $"a heartbeat of worker {heartbeat.WorkerId} shows {what}, which this state has not come to yet: it is older than the world");
+            $"a heartbeat of worker {heartbeat.WorkerId} shows {evidenceText}, which this state has not come to yet: it is older than the world");
         cluster.ListJson(1).Should().Be("[]");
         cluster.ListJson(3).Should().Be("[]");
         cluster.Current.AssignmentsEpoch.Should().Be(epoch + 1);
@@ -156,23 +156,23 @@ public sealed class FreezeTests
     [Fact]
     public void Leave_WithAnUnfinishedMove_ContinuesTheMove()
     {
-        var moving = TestCluster.WithWorkers(4, new ClusterSettings { ShardsPerCollection = 1 });
-        moving.Create("docs");
-        moving.ReportLeaders();
-        var shard = moving.Shard(1);
-        var free = new ulong[] { 1, 2, 3, 4 }.Single(id => !shard.Replicas.Contains(id));
-        moving.Do(new StartMoves([new MoveStart(1, MoveKind.Drain, shard.Replicas[1], free, shard.Epoch, CodedMessage.OfText("why"))])).Id.Should().Be(1);
-        moving.Do(TestCluster.Heartbeat(free) with { RunningShards = [1] });
-        moving.ReportLeaders();
-        moving.ReportLeaders();
-        moving.Shard(1).Move!.Phase.Should().Be(MovePhase.Adding);
-        moving.Do(new DeclareRestore(""));
-        moving.Do(TestCluster.Heartbeat(shard.Replicas[0]) with { Memberships = [new ShardMembershipReport(1, 9, shard.Replicas)] });
+        var movingCluster = TestCluster.WithWorkers(4, new ClusterSettings { ShardsPerCollection = 1 });
+        movingCluster.Create("docs");
+        movingCluster.ReportLeaders();
+        var shard = movingCluster.Shard(1);
+        var nonMemberId = new ulong[] { 1, 2, 3, 4 }.Single(id => !shard.Replicas.Contains(id));
+        movingCluster.Do(new StartMoves([new MoveStart(1, MoveKind.Drain, shard.Replicas[1], nonMemberId, shard.Epoch, CodedMessage.OfText("why"))])).Id.Should().Be(1);
+        movingCluster.Do(TestCluster.Heartbeat(nonMemberId) with { RunningShards = [1] });
+        movingCluster.ReportLeaders();
+        movingCluster.ReportLeaders();
+        movingCluster.Shard(1).Move!.Phase.Should().Be(MovePhase.Adding);
+        movingCluster.Do(new DeclareRestore(""));
+        movingCluster.Do(TestCluster.Heartbeat(shard.Replicas[0]) with { Memberships = [new ShardMembershipReport(1, 9, shard.Replicas)] });
 
-        moving.Do(new LeaveFreeze(Force: false)).IsAccepted.Should().BeTrue();
+        movingCluster.Do(new LeaveFreeze(Force: false)).IsAccepted.Should().BeTrue();
 
-        moving.Shard(1).Move!.Phase.Should().Be(MovePhase.Adding);
-        moving.Shard(1).Replicas.Should().Contain(free);
+        movingCluster.Shard(1).Move!.Phase.Should().Be(MovePhase.Adding);
+        movingCluster.Shard(1).Replicas.Should().Contain(nonMemberId);
     }
 
     [Fact]
@@ -245,24 +245,24 @@ public sealed class FreezeTests
     [Fact]
     public void Frozen_RunningMove_DoesNotAdvance()
     {
-        var moving = TestCluster.WithWorkers(4, new ClusterSettings { ShardsPerCollection = 1 });
-        moving.Create("docs");
-        var replicas = moving.Shard(1).Replicas;
-        moving.ReportLeaders();
-        var free = new ulong[] { 1, 2, 3, 4 }.Single(id => !replicas.Contains(id));
-        moving.Do(new StartMoves([new MoveStart(1, MoveKind.Drain, replicas[1], free, 1, CodedMessage.OfText("why"))])).Id.Should().Be(1);
-        moving.Do(new DeclareRestore(""));
-        var before = moving.Shard(1);
+        var movingCluster = TestCluster.WithWorkers(4, new ClusterSettings { ShardsPerCollection = 1 });
+        movingCluster.Create("docs");
+        var replicas = movingCluster.Shard(1).Replicas;
+        movingCluster.ReportLeaders();
+        var nonMemberId = new ulong[] { 1, 2, 3, 4 }.Single(id => !replicas.Contains(id));
+        movingCluster.Do(new StartMoves([new MoveStart(1, MoveKind.Drain, replicas[1], nonMemberId, 1, CodedMessage.OfText("why"))])).Id.Should().Be(1);
+        movingCluster.Do(new DeclareRestore(""));
+        var before = movingCluster.Shard(1);
 
-        for (var beat = 0; beat < 20; beat++)
+        for (var round = 0; round < 20; round++)
         {
-            moving.UnixMs += 5_000;
-            foreach (var id in replicas.Add(free))
+            movingCluster.UnixMs += 5_000;
+            foreach (var id in replicas.Add(nonMemberId))
             {
-                moving.Do(TestCluster.Heartbeat(id) with { RunningShards = [1], Leaders = [new ShardLeaderReport(1, replicas[0])] });
+                movingCluster.Do(TestCluster.Heartbeat(id) with { RunningShards = [1], Leaders = [new ShardLeaderReport(1, replicas[0])] });
             }
         }
 
-        moving.Shard(1).Should().BeEquivalentTo(before);
+        movingCluster.Shard(1).Should().BeEquivalentTo(before);
     }
 }

@@ -32,9 +32,9 @@ internal sealed class Mutator(IReadOnlyList<byte[]> corpus, int seed)
         where TRefusal : Exception
     {
         var seconds = double.TryParse(
-            Environment.GetEnvironmentVariable("VECTRON_FUZZ_SECONDS"), CultureInfo.InvariantCulture, out var wanted) ? wanted : 0.2;
-        var (tried, accepted, began) = (0L, 0L, Stopwatch.GetTimestamp());
-        for (; Stopwatch.GetElapsedTime(began).TotalSeconds < seconds; tried++)
+            Environment.GetEnvironmentVariable("VECTRON_FUZZ_SECONDS"), CultureInfo.InvariantCulture, out var configured) ? configured : 0.2;
+        var (tried, accepted, startTimestamp) = (0L, 0L, Stopwatch.GetTimestamp());
+        for (; Stopwatch.GetElapsedTime(startTimestamp).TotalSeconds < seconds; tried++)
         {
             var input = Next();
             try
@@ -68,42 +68,42 @@ internal sealed class Mutator(IReadOnlyList<byte[]> corpus, int seed)
 
     private void Change(List<byte> input)
     {
-        var place = random.Next(input.Count + 1);
-        var length = Math.Min(random.Next(1, 40), input.Count - place);
+        var position = random.Next(input.Count + 1);
+        var length = Math.Min(random.Next(1, 40), input.Count - position);
         switch (random.Next(9))
         {
-            case 0 when place < input.Count:
-                input[place] ^= (byte)(1 << random.Next(8));
+            case 0 when position < input.Count:
+                input[position] ^= (byte)(1 << random.Next(8));
                 break;
-            case 1 when place < input.Count:
-                input[place] = (byte)random.Next(256);
+            case 1 when position < input.Count:
+                input[position] = (byte)random.Next(256);
                 break;
             case 2:
-                input.RemoveRange(place, length);
+                input.RemoveRange(position, length);
                 break;
             case 3:
-                input.InsertRange(random.Next(input.Count + 1), input.GetRange(place, length));
+                input.InsertRange(random.Next(input.Count + 1), input.GetRange(position, length));
                 break;
             case 4:
-                input.RemoveRange(place, input.Count - place);
+                input.RemoveRange(position, input.Count - position);
                 break;
             case 5:
                 var other = corpus[random.Next(corpus.Count)];
                 var from = random.Next(other.Length + 1);
-                input.InsertRange(place, other[from..Math.Min(other.Length, from + random.Next(60))]);
+                input.InsertRange(position, other[from..Math.Min(other.Length, from + random.Next(60))]);
                 break;
             case 6:
-                ReplaceNumber(input, place);
+                ReplaceNumber(input, position);
                 break;
             default:
-                input.InsertRange(place, Tokens[random.Next(Tokens.Length)]);
+                input.InsertRange(position, Tokens[random.Next(Tokens.Length)]);
                 break;
         }
     }
 
-    private void ReplaceNumber(List<byte> input, int place)
+    private void ReplaceNumber(List<byte> input, int position)
     {
-        var begin = input.FindIndex(place, each => char.IsAsciiDigit((char)each));
+        var begin = input.FindIndex(position, each => char.IsAsciiDigit((char)each));
         if (begin < 0)
         {
             return;

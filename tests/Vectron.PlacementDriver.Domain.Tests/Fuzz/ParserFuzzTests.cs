@@ -35,14 +35,14 @@ public sealed class ParserFuzzTests(ITestOutputHelper output)
         });
     }
 
-    private void Run(string golden, Action<byte[]> parser)
+    private void Run(string filePattern, Action<byte[]> parser)
     {
-        byte[][] corpus = [.. Directory.GetFiles(Path.Combine(AppContext.BaseDirectory, "Golden"), golden).Order(StringComparer.Ordinal).Select(File.ReadAllBytes)];
+        byte[][] corpus = [.. Directory.GetFiles(Path.Combine(AppContext.BaseDirectory, "Golden"), filePattern).Order(StringComparer.Ordinal).Select(File.ReadAllBytes)];
         corpus.Should().NotBeEmpty();
 
         var (tried, accepted) = new Mutator(corpus, seed: 1).Run<UnreadableStateException>(parser);
 
-        output.WriteLine($"{golden}: {tried} inputs, {accepted} accepted");
+        output.WriteLine($"{filePattern}: {tried} inputs, {accepted} accepted");
         tried.Should().BePositive();
     }
 }

@@ -105,9 +105,9 @@ public sealed class ChangeWarningsTests
     [InlineData("a a a", "8 shards * will have no spare worker*")]
     [InlineData("a a", "8 shards * will have only 2 replicas.")]
     [InlineData("a a b b", "8 shards * will have so many replicas in one zone*")]
-    public void Creation_WithTooFewWorkersOrZones_Warns(string places, string? expected)
+    public void Creation_WithTooFewWorkersOrZones_Warns(string locations, string? expected)
     {
-        var warnings = new Fleet(places).Change(new CreateCollection("docs", 4, Distance.Cosine));
+        var warnings = new Fleet(locations).Change(new CreateCollection("docs", 4, Distance.Cosine));
 
         _ = expected is null ? warnings.Should().BeEmpty() : (object)warnings.Should().ContainMatch(expected);
     }

@@ -60,13 +60,13 @@ public sealed class DiskTests
         fleet.Workers.DiskOf = (id, replicas) => id == 4 ? 30_000 + (replicas * 20_000) : 10_000;
         fleet.Cluster.Do(new PauseScheduling(SchedulingKind.Rebalance, ""));
         fleet.Add("a").Run(1);
-        var most = 0;
-        fleet.Cluster.Applied = _ => most = Math.Max(most, fleet.Cluster.Worker(4).Shards.Count);
+        var maxReplicas = 0;
+        fleet.Cluster.Applied = _ => maxReplicas = Math.Max(maxReplicas, fleet.Cluster.Worker(4).Shards.Count);
 
-        fleet.Change(new DrainWorker(1)).Should().ContainMatch("Moves cannot mend this yet: worker 1 * too little disk space.");
+        fleet.Change(new DrainWorker(1)).Should().ContainMatch("Moves cannot fix this yet: worker 1 * too little disk space.");
         fleet.Run(20);
 
-        most.Should().Be(2);
+        maxReplicas.Should().Be(2);
         fleet.Progress().Should().Contain("still holds 6 replicas").And.Contain("1 has too little disk space");
     }
 

@@ -93,9 +93,9 @@ public sealed class PatienceTests
 
         var warnings = fleet.Change(new DrainWorker(1));
 
-        const string Wait = "Worker 1 is silent. Unless it returns, repair starts in 20 s. If it is gone for good, vectron-pd worker disk-lost 1 starts the repair now.";
-        warnings.Should().ContainMatch("*" + Wait);
-        fleet.Progress().Should().Contain(Wait);
+        const string WaitMessage = "Worker 1 is silent. Unless it returns, repair starts in 20 s. If it is gone for good, vectron-pd worker disk-lost 1 starts the repair now.";
+        warnings.Should().ContainMatch("*" + WaitMessage);
+        fleet.Progress().Should().Contain(WaitMessage);
         fleet.Workers.Run(20_000);
         fleet.State.MovingShards.Should().NotBeEmpty();
     }
@@ -151,20 +151,20 @@ public sealed class PatienceTests
         var fleet = new Fleet("a a a a a a").Create().Create("more");
         fleet.Cluster.Do(new UpdateSettings([new SettingValue("max_moves", 1)]));
         fleet.Cluster.Do(new DrainWorker(6));
-        RunUntilEmpty(fleet, 6, left: 0);
+        RunUntilReplicasLeft(fleet, 6, left: 0);
         fleet.Run(2);
 
         // The earlier drain and the pause after it must not affect the estimate.
         fleet.Cluster.Do(new DrainWorker(1));
-        RunUntilEmpty(fleet, 1, fleet.Cluster.Worker(1).Shards.Count - 2);
+        RunUntilReplicasLeft(fleet, 1, fleet.Cluster.Worker(1).Shards.Count - 2);
         var (estimateMs, from) = (MoveProgress.Of(fleet.State).MsLeft, fleet.Cluster.UnixMs);
-        RunUntilEmpty(fleet, 1, left: 0);
+        RunUntilReplicasLeft(fleet, 1, left: 0);
 
         var actualMs = fleet.Cluster.UnixMs - from;
         estimateMs.Should().BeInRange(actualMs * 3 / 4, actualMs * 5 / 4);
     }
 
-    private static void RunUntilEmpty(Fleet fleet, ulong id, int left)
+    private static void RunUntilReplicasLeft(Fleet fleet, ulong id, int left)
     {
         for (var step = 0; fleet.Cluster.Worker(id).Shards.Count > left; step++)
         {

@@ -26,16 +26,16 @@ public sealed class RandomClusterTests
     [MemberData(nameof(Seeds))]
     public void AfterMovesEnd_EachViolationIsFixedOrExplainedAndNothingMovesAgain(int seed)
     {
-        var fleet = Disturb(new Random(seed));
+        var fleet = CreateFleetWithRandomEvents(new Random(seed));
         var addedBefore = fleet.Workers.Added;
 
         // Run until nothing has happened for 11 minutes, because the longest timed wait is 10 minutes.
-        for (var (minutes, quiet) = (0, 0); quiet < 11; minutes++)
+        for (var (minutes, quietMinutes) = (0, 0); quietMinutes < 11; minutes++)
         {
             minutes.Should().BeLessThan(120, "the moves must end:\n{0}", minutes < 120 ? "" : RecentHistory(fleet));
             var entries = fleet.State.History.Count;
             fleet.Run(1);
-            quiet = fleet.State.History.Count == entries ? quiet + 1 : 0;
+            quietMinutes = fleet.State.History.Count == entries ? quietMinutes + 1 : 0;
         }
 
         var (added, report) = (fleet.Workers.Added, HealthReport.Of(fleet.State));
@@ -57,9 +57,9 @@ public sealed class RandomClusterTests
                 continue;
             }
 
-            foreach (var (check, workerId, isMendable) in FindViolations(fleet.State, shard))
+            foreach (var (check, workerId, isFixable) in FindViolations(fleet.State, shard))
             {
-                isMendable.Should().BeFalse("{0} should have been mended:\n{1}", check, fleet.Explain(shard.Id));
+                isFixable.Should().BeFalse("{0} should have been fixed:\n{1}", check, fleet.Explain(shard.Id));
                 report.Findings.Should()
                     .ContainSingle(finding => finding.Check == check && (finding.ShardIds.Contains(shard.Id) || finding.WorkerIds.Contains(workerId)))
                     .Which.Outlook.Should().Contain(" waits. ");
@@ -73,12 +73,12 @@ public sealed class RandomClusterTests
 
     private static string RecentHistory(Fleet fleet) => string.Join('\n', fleet.State.History.Entries.TakeLast(10).Select(entry => entry.Text));
 
-    private static Fleet Disturb(Random random)
+    private static Fleet CreateFleetWithRandomEvents(Random random)
     {
         var (zones, racks) = (random.Next(1, 5), random.Next(0, 3));
-        var fleet = new Fleet(string.Join(' ', Enumerable.Range(0, random.Next(4, 9)).Select(_ => Place(zones))));
-        var otherFiles = new SortedDictionary<ulong, int>();
-        fleet.Workers.DiskOf = (id, replicas) => Math.Min(otherFiles.GetValueOrDefault(id, 5_000) + (replicas * 3_000), 100_000);
+        var fleet = new Fleet(string.Join(' ', Enumerable.Range(0, random.Next(4, 9)).Select(_ => RandomLocation(zones))));
+        var otherDiskUsage = new SortedDictionary<ulong, int>();
+        fleet.Workers.DiskOf = (id, replicas) => Math.Min(otherDiskUsage.GetValueOrDefault(id, 5_000) + (replicas * 3_000), 100_000);
         fleet.Cluster.Do(new UpdateSettings([new SettingValue("shards_per_collection", 4)]));
         fleet.Create().Create("more");
         for (var step = 0; step < 6; step++)
@@ -90,8 +90,8 @@ public sealed class RandomClusterTests
                 () => fleet.Stop(worker.Id),
                 () => fleet.Stop(zone),
                 () => fleet.Start([.. fleet.Workers.Dead]),
-                () => fleet.Add($"{Place(Zones.Length)} {Place(Zones.Length)}"),
-                () => otherFiles[worker.Id] = random.Next(60_000, 90_000),
+                () => fleet.Add($"{RandomLocation(Zones.Length)} {RandomLocation(Zones.Length)}"),
+                () => otherDiskUsage[worker.Id] = random.Next(60_000, 90_000),
                 () => fleet.Cluster.Do(worker.IsDraining ? new UndrainWorker(worker.Id) : new DrainWorker(worker.Id)),
                 () => fleet.Cluster.Do(new SetCollectionPlacement(
                     "docs", random.Next(2) == 0 ? 3 : 5, new CollectionPlacement([], [], [Zones[random.Next(Zones.Length)]]), Forced: false)),
@@ -103,17 +103,17 @@ public sealed class RandomClusterTests
         fleet.Start([.. fleet.Workers.Dead.Where(_ => random.Next(3) > 0)]);
         return fleet;
 
-        string Place(int zoneCount) => Zones[random.Next(zoneCount)] + (racks == 0 ? "" : "/" + "123"[random.Next(racks + 1)]);
+        string RandomLocation(int zoneCount) => Zones[random.Next(zoneCount)] + (racks == 0 ? "" : "/" + "123"[random.Next(racks + 1)]);
     }
 
-    private static IEnumerable<(string Check, ulong WorkerId, bool IsMendable)> FindViolations(PlacementSnapshot state, Shard shard)
+    private static IEnumerable<(string Check, ulong WorkerId, bool IsFixable)> FindViolations(PlacementSnapshot state, Shard shard)
     {
         var avoided = state.Collections[shard.Collection].Placement.AvoidZones;
         Worker[] members = [.. shard.Replicas.Select(id => state.Workers[id])];
         Worker[] allowed = [.. state.Workers.Values.Where(worker => !avoided.Contains(worker.Location.Zone))];
         Worker[] others = [.. allowed.Where(worker => !shard.IsHost(worker.Id))];
         Worker[] targets = [.. others.Where(worker => worker is { IsServing: true, IsDraining: false, Load.DiskMilliPercent: < HighWater } && !shard.IsFormerHost(worker.Id) && !worker.IsUnsteadyAt(state.ClockUnixMs))];
-        Worker[] roomy = [.. targets.Where(worker => worker.Load.DiskMilliPercent < LowWater && worker.DiskWasFull is null && worker.StartFailedUnixMs == 0)];
+        Worker[] targetsWithSpace = [.. targets.Where(worker => worker.Load.DiskMilliPercent < LowWater && worker.DiskWasFull is null && worker.StartFailedUnixMs == 0)];
         var live = members.Count(worker => worker.IsServing);
         var isIntact = live == members.Length && live == shard.ReplicationFactor;
         var zoneShare = (int)Math.Ceiling(members.Length / (double)Math.Max(allowed.DistinctBy(worker => worker.Location.Zone).Count(), 1));
@@ -124,14 +124,14 @@ public sealed class RandomClusterTests
 
         foreach (var member in members)
         {
-            var now = Neighbours(member, member);
+            var currentNeighbours = CountNeighbours(member, member);
             if (member is { IsDraining: true, IsServing: true })
             {
                 yield return ("worker-draining", member.Id, isIntact && targets.Length > 0);
             }
             else if (member is { IsServing: true, Load.DiskMilliPercent: >= HighWater })
             {
-                yield return ("worker-disk-full", member.Id, isIntact && roomy.Any(target => Neighbours(target, member).CompareTo(now) <= 0));
+                yield return ("worker-disk-full", member.Id, isIntact && targetsWithSpace.Any(target => CountNeighbours(target, member).CompareTo(currentNeighbours) <= 0));
             }
 
             if (avoided.Contains(member.Location.Zone))
@@ -139,19 +139,19 @@ public sealed class RandomClusterTests
                 yield return ("collection-rules", 0, isIntact && targets.Length > 0);
             }
 
-            if (members.Length <= shard.ReplicationFactor && now.InZone + 1 > zoneShare && others.Any(other => Neighbours(other, member).InZone < now.InZone))
+            if (members.Length <= shard.ReplicationFactor && currentNeighbours.InZone + 1 > zoneShare && others.Any(other => CountNeighbours(other, member).InZone < currentNeighbours.InZone))
             {
-                yield return ("zone-spread", 0, isIntact && roomy.Any(target => Neighbours(target, member).InZone < now.InZone));
+                yield return ("zone-spread", 0, isIntact && targetsWithSpace.Any(target => CountNeighbours(target, member).InZone < currentNeighbours.InZone));
             }
 
-            if (members.Length <= shard.ReplicationFactor && member.Location.Rack.Length > 0 && now.InRack > 0
-                && others.Any(other => other.Location.Zone == member.Location.Zone && Neighbours(other, member).InRack < now.InRack))
+            if (members.Length <= shard.ReplicationFactor && member.Location.Rack.Length > 0 && currentNeighbours.InRack > 0
+                && others.Any(other => other.Location.Zone == member.Location.Zone && CountNeighbours(other, member).InRack < currentNeighbours.InRack))
             {
-                yield return ("rack-spread", 0, isIntact && roomy.Any(target => Neighbours(target, member).CompareTo(now) < 0));
+                yield return ("rack-spread", 0, isIntact && targetsWithSpace.Any(target => CountNeighbours(target, member).CompareTo(currentNeighbours) < 0));
             }
         }
 
-        (int InZone, int InRack) Neighbours(Worker place, Worker leaving) => (
+        (int InZone, int InRack) CountNeighbours(Worker place, Worker leaving) => (
             members.Count(other => other != leaving && other.Location.Zone == place.Location.Zone),
             members.Count(other => other != leaving && other.Location == place.Location));
     }

@@ -46,14 +46,14 @@ public sealed class SpreadTests
     [Theory]
     [InlineData("a a a b b b", "/")]
     [InlineData("a/1 a/1 a/1 a/2 a/2 a/2", "a")]
-    public void WorkerWithoutAZoneOrRack_IsNotUsedToImproveTheSpread(string places, string unknown)
+    public void WorkerWithoutAZoneOrRack_IsNotUsedToImproveTheSpread(string locations, string incompleteLocation)
     {
-        var fleet = new Fleet(places).Create();
+        var fleet = new Fleet(locations).Create();
 
-        fleet.Add(unknown).Run(20);
+        fleet.Add(incompleteLocation).Run(20);
 
         fleet.Cluster.Worker(7).Shards.Should().HaveCount(3, "it gets only its share");
-        (fleet.State.FindingOf("zone-layout")?.Problem).Should().Be(unknown == "/" ? "worker 7 reports no zone, but other workers do" : null);
+        (fleet.State.FindingOf("zone-layout")?.Problem).Should().Be(incompleteLocation == "/" ? "worker 7 reports no zone, but other workers do" : null);
     }
 
     [Fact]
@@ -78,7 +78,7 @@ public sealed class SpreadTests
         fleet.Add("c");
 
         fleet.State.FindingOf("zone-spread").Should().BeNull();
-        MovePlanner.PlanWhole(fleet.State).Should().BeEmpty();
+        MovePlanner.PlanAll(fleet.State).Should().BeEmpty();
     }
 
     [Fact]
@@ -95,8 +95,8 @@ public sealed class SpreadTests
     }
 
     [Theory]
-    [InlineData(FeatureLevels.MendedPlacement - 1, "Shard 1 waits. Such moves start once all driver nodes are upgraded.")]
-    [InlineData(FeatureLevels.MendedPlacement, "No move starts while an operator has paused rebalance.")]
+    [InlineData(FeatureLevels.PlacementFixes - 1, "Shard 1 waits. Such moves start once all driver nodes are upgraded.")]
+    [InlineData(FeatureLevels.PlacementFixes, "No move starts while an operator has paused rebalance.")]
     public void MovesThatMayNotStart_AreExplained(int level, string outlook)
     {
         var fleet = new Fleet("a a b b", level).Create();

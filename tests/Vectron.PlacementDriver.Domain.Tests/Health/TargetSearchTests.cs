@@ -13,14 +13,14 @@ public sealed class TargetSearchTests
     public void ManyFailingSearches_EvaluateFewWorkers()
     {
         var planning = new MovePlanning(state, isLimited: true);
-        var questions = 0;
+        var evaluations = 0;
 
         for (var i = 0; i < 10_000; i++)
         {
-            Find(planning, _ => ++questions < 0).Should().BeNull();
+            Find(planning, _ => ++evaluations < 0).Should().BeNull();
         }
 
-        questions.Should().BeLessThan(100_000, "a full search each time would ask a million times");
+        evaluations.Should().BeLessThan(100_000, "a full search each time would evaluate a million workers");
     }
 
     [Fact]

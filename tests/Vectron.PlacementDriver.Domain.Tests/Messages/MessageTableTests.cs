@@ -41,10 +41,10 @@ public sealed class MessageTableTests
     [Fact]
     public void At_Level1_IsTheTextOfTheFirstRelease()
     {
-        var kept = MessageCode.WorkerUndrained.With(4, 3).At(1);
+        var level1Message = MessageCode.WorkerUndrained.With(4, 3).At(1);
 
-        kept.Code.Should().BeNull();
-        kept.Text.Should().Be("worker 4 is draining no more: it keeps 3 replicas");
+        level1Message.Code.Should().BeNull();
+        level1Message.Text.Should().Be("worker 4 is draining no more: it keeps 3 replicas");
     }
 
     [Fact]

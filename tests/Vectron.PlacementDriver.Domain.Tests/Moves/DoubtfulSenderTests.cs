@@ -36,7 +36,7 @@ public sealed class DoubtfulSenderTests
     [Fact]
     public void NewReplica_WhoseLeaderChangesToAnIncompleteOneDuringCatchUp_IsNotComplete()
     {
-        var cluster = AddingToAWorkerThatAnnounces(WorkerCapability.FullSnapshots);
+        var cluster = CreateClusterAddingAReplica(WorkerCapability.FullSnapshots);
         cluster.Put(cluster.Shard(1) with { CompleteCopies = [1, 2] });
         Report(cluster, 4, leader: 2, vectors: 0);
 
@@ -52,7 +52,7 @@ public sealed class DoubtfulSenderTests
     [Fact]
     public void NewReplica_WhoseWorkerAnnouncesFullSnapshotsOnlyAfterARestart_IsNotComplete()
     {
-        var cluster = AddingToAWorkerThatAnnounces();
+        var cluster = CreateClusterAddingAReplica();
         cluster.Register(4, "", WorkerCapability.FullSnapshots);
         OneMove.Beat(cluster, 2, epoch: 2, index: 150);
         OneMove.Beat(cluster, 2, epoch: 2, index: 150, members: [1, 2, 3, 4]);
@@ -63,7 +63,7 @@ public sealed class DoubtfulSenderTests
         cluster.Current.IsComplete(cluster.Shard(1), 4).Should().BeFalse();
     }
 
-    private static TestCluster AddingToAWorkerThatAnnounces(params string[] capabilities)
+    private static TestCluster CreateClusterAddingAReplica(params string[] capabilities)
     {
         var cluster = TestCluster.WithWorkers(0, new() { ShardsPerCollection = 1 });
         cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));

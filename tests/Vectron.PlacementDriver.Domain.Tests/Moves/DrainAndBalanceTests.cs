@@ -100,7 +100,7 @@ public sealed class DrainAndBalanceTests
         workers.Run(7_200_000);
 
         cluster.ShouldBeHealthy(workers);
-        cluster.Current.Workers.Values.Select(one => one.Shards.Count).Should().Equal(9, 9, 9, 9, 18, 18);
+        cluster.Current.Workers.Values.Select(worker => worker.Shards.Count).Should().Equal(9, 9, 9, 9, 18, 18);
         workers.Added.Should().Be(36, "the two new workers need exactly 18 replicas each");
 
         void Join(int number, long memoryGibibytes)
@@ -149,6 +149,6 @@ public sealed class DrainAndBalanceTests
         workers.Run(3_600_000);
 
         cluster.Current.Shards.Should().HaveCount(8);
-        cluster.Current.Workers.Values.Should().OnlyContain(one => one.Shards.All(id => id > 8));
+        cluster.Current.Workers.Values.Should().OnlyContain(worker => worker.Shards.All(id => id > 8));
     }
 }

@@ -67,7 +67,7 @@ public sealed class FoundingTests
 
         cluster.Create("docs");
         cluster.Shard(3).Replicas.Should().BeEquivalentTo([4ul, 5ul, 6ul]);
-        for (var end = cluster.UnixMs + (6 * cluster.Current.Settings.DownAfterMs); cluster.UnixMs <= end; cluster.UnixMs += 5_000)
+        for (var endUnixMs = cluster.UnixMs + (6 * cluster.Current.Settings.DownAfterMs); cluster.UnixMs <= endUnixMs; cluster.UnixMs += 5_000)
         {
             cluster.Beat(4);
             cluster.Beat(5);
@@ -83,18 +83,18 @@ public sealed class FoundingTests
     {
         var cluster = TestCluster.WithWorkers(6, MovingCluster.Settings with { ShardsPerCollection = 1 });
         cluster.Create("docs");
-        var first = cluster.Shard(1).Replicas;
-        foreach (var id in first.Take(2))
+        var initialMembers = cluster.Shard(1).Replicas;
+        foreach (var id in initialMembers.Take(2))
         {
             cluster.Do(TestCluster.Heartbeat(id) with { RunningShards = [1] });
         }
 
         var workers = new HonestWorkers(cluster);
-        workers.Dead.UnionWith(first.Take(2));
+        workers.Dead.UnionWith(initialMembers.Take(2));
         workers.Run(600_000);
 
         cluster.Current.Shards.Keys.Should().Equal(1);
-        cluster.Shard(1).Replicas.Should().Equal(first);
+        cluster.Shard(1).Replicas.Should().Equal(initialMembers);
         ShardFounding.FindObstacle(cluster.Current, cluster.Shard(1)).Should().Contain("data may exist");
     }
 }

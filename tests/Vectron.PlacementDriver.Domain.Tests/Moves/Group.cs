@@ -3,9 +3,9 @@ namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 /// <summary>A model of a shard's Raft group.</summary>
 internal sealed class Group(IEnumerable<ulong> initialMembers)
 {
-    private readonly SortedSet<ulong> removed = [];
+    private readonly SortedSet<ulong> formerMembers = [];
     private readonly SortedDictionary<ulong, ulong> indexes = [];
-    private ulong written;
+    private ulong writeCount;
 
     public SortedSet<ulong> Members { get; } = [.. initialMembers];
 
@@ -16,7 +16,7 @@ internal sealed class Group(IEnumerable<ulong> initialMembers)
     public ulong ChangeId { get; private set; } = 3;
 
     public bool HasQuorum(Func<ulong, bool> isLive) =>
-        Members.Count(one => Running.Contains(one) && isLive(one)) > Members.Count / 2;
+        Members.Count(id => Running.Contains(id) && isLive(id)) > Members.Count / 2;
 
     /// <summary>If the leader is no longer live, elects the live member with the lowest id.</summary>
     public void Elect(Func<ulong, bool> isLive)
@@ -25,21 +25,21 @@ internal sealed class Group(IEnumerable<ulong> initialMembers)
         Leader = isLive(Leader) ? Leader : 0;
         if (HasQuorum(isLive) && !(Members.Contains(Leader) && Running.Contains(Leader) && isLive(Leader)))
         {
-            Leader = Members.First(one => Running.Contains(one) && isLive(one));
+            Leader = Members.First(id => Running.Contains(id) && isLive(id));
         }
     }
 
     public void LeadershipTransfer(ulong[] replicas, Func<ulong, bool> isLive) =>
-        Leader = replicas.FirstOrDefault(one => Members.Contains(one) && Running.Contains(one) && isLive(one), Leader);
+        Leader = replicas.FirstOrDefault(id => Members.Contains(id) && Running.Contains(id) && isLive(id), Leader);
 
     public ulong LeaderSeenBy(ulong worker) => Members.Contains(worker) ? Leader : 0;
 
     public void Write()
     {
-        written++;
+        writeCount++;
         foreach (var member in Members.Where(Running.Contains))
         {
-            indexes[member] = written + ChangeId;
+            indexes[member] = writeCount + ChangeId;
         }
     }
 
@@ -54,13 +54,13 @@ internal sealed class Group(IEnumerable<ulong> initialMembers)
     public bool Add(ulong worker)
     {
         ChangeId++;
-        return !removed.Contains(worker) && Members.Add(worker);
+        return !formerMembers.Contains(worker) && Members.Add(worker);
     }
 
     public void Remove(ulong worker)
     {
         ChangeId++;
-        removed.Add(worker);
+        formerMembers.Add(worker);
         Members.Remove(worker);
     }
 

@@ -12,15 +12,15 @@ namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 /// </summary>
 internal sealed class HonestWorkers(TestCluster cluster)
 {
-    private const long BeatMs = 5_000;
-    private const long MembershipMs = 15_000;
+    private const long HeartbeatIntervalMs = 5_000;
+    private const long MembershipIntervalMs = 15_000;
 
     private readonly SortedDictionary<ulong, Group> groups = [];
     private readonly SortedDictionary<(ulong Worker, ulong Shard), ulong> epochs = [];
-    private readonly SortedDictionary<ulong, long> lastMembership = [];
+    private readonly SortedDictionary<ulong, long> lastMembershipReportMs = [];
 
     // The workers that the driver knew to be silent when it changed a shard's members.
-    private readonly SortedDictionary<(ulong Shard, ulong Epoch), ulong[]> silentAt = [];
+    private readonly SortedDictionary<(ulong Shard, ulong Epoch), ulong[]> silentWorkersAtEpoch = [];
 
     /// <summary>Workers that neither send heartbeats nor take part in their groups.</summary>
     public SortedSet<ulong> Dead { get; } = [];
@@ -64,9 +64,9 @@ internal sealed class HonestWorkers(TestCluster cluster)
     /// <summary>Advances the clock while workers send heartbeats and the driver runs its periodic tasks.</summary>
     public void Run(long ms)
     {
-        for (var end = cluster.UnixMs + ms; cluster.UnixMs < end;)
+        for (var endUnixMs = cluster.UnixMs + ms; cluster.UnixMs < endUnixMs;)
         {
-            cluster.UnixMs += BeatMs;
+            cluster.UnixMs += HeartbeatIntervalMs;
             foreach (var id in cluster.Current.Workers.Keys.Where(id => !Dead.Contains(id) && !CutOff.Contains(id)).ToArray())
             {
                 Beat(id);
@@ -80,10 +80,10 @@ internal sealed class HonestWorkers(TestCluster cluster)
     /// <summary>Sends one heartbeat of a worker and then applies the assignment list in the response.</summary>
     public void Beat(ulong id)
     {
-        var due = cluster.UnixMs - lastMembership.GetValueOrDefault(id) >= MembershipMs;
-        lastMembership[id] = due ? cluster.UnixMs : lastMembership.GetValueOrDefault(id);
+        var due = cluster.UnixMs - lastMembershipReportMs.GetValueOrDefault(id) >= MembershipIntervalMs;
+        lastMembershipReportMs[id] = due ? cluster.UnixMs : lastMembershipReportMs.GetValueOrDefault(id);
         var running = RunningOn(id).ToArray();
-        foreach (var (shard, group) in running.Where(one => Writes && one.Group.Leader == id))
+        foreach (var (shard, group) in running.Where(entry => Writes && entry.Group.Leader == id))
         {
             group.Write();
             _ = shard;
@@ -92,13 +92,13 @@ internal sealed class HonestWorkers(TestCluster cluster)
         cluster.Do(TestCluster.Heartbeat(id) with
         {
             Load = WorkerLoad.None with { DiskMilliPercent = DiskOf?.Invoke(id, running.Length) ?? 0 },
-            RunningShards = [.. running.Select(one => one.Shard)],
-            Leaders = [.. running.Where(one => one.Group.Leader != 0).Select(one => new ShardLeaderReport(one.Shard, one.Group.LeaderSeenBy(id)))],
-            Memberships = [.. running.Where(one => due && one.Group.Leader == id).Select(
-                one => new ShardMembershipReport(one.Shard, one.Group.ChangeId, [.. one.Group.Members]))],
+            RunningShards = [.. running.Select(entry => entry.Shard)],
+            Leaders = [.. running.Where(entry => entry.Group.Leader != 0).Select(entry => new ShardLeaderReport(entry.Shard, entry.Group.LeaderSeenBy(id)))],
+            Memberships = [.. running.Where(entry => due && entry.Group.Leader == id).Select(
+                entry => new ShardMembershipReport(entry.Shard, entry.Group.ChangeId, [.. entry.Group.Members]))],
             Progress = [.. running.Select(
-                one => new ShardProgressReport(one.Shard, one.Group.IndexOf(id), epochs.GetValueOrDefault((id, one.Shard))))],
-            ShardLoads = LoadOf is null ? [] : [.. running.Select(one => LoadOf(id, one.Shard))],
+                entry => new ShardProgressReport(entry.Shard, entry.Group.IndexOf(id), epochs.GetValueOrDefault((id, entry.Shard))))],
+            ShardLoads = LoadOf is null ? [] : [.. running.Select(entry => LoadOf(id, entry.Shard))],
         });
         RecordSilentWorkers();
         if (!LosingResponses.Contains(id))
@@ -158,12 +158,12 @@ internal sealed class HonestWorkers(TestCluster cluster)
         ulong[] silent = [.. cluster.Current.Workers.Values.Where(worker => !worker.Healthy).Select(worker => worker.Id)];
         foreach (var shard in cluster.Current.MovingShards.Select(id => cluster.Current.Shards[id]))
         {
-            silentAt.TryAdd((shard.Id, shard.Epoch), silent);
+            silentWorkersAtEpoch.TryAdd((shard.Id, shard.Epoch), silent);
         }
     }
 
     private IEnumerable<(ulong Shard, Group Group)> RunningOn(ulong worker) =>
-        groups.Where(one => one.Value.Running.Contains(worker)).Select(one => (one.Key, one.Value));
+        groups.Where(entry => entry.Value.Running.Contains(worker)).Select(entry => (entry.Key, entry.Value));
 
     private bool IsLive(ulong worker) => !Dead.Contains(worker);
 
@@ -184,7 +184,7 @@ internal sealed class HonestWorkers(TestCluster cluster)
         }
 
         var assigned = list.ToDictionary(item => item.GetProperty("shard_info").GetProperty("shard_id").GetUInt64());
-        foreach (var (shard, group) in RunningOn(id).Where(one => !assigned.ContainsKey(one.Shard)).ToArray())
+        foreach (var (shard, group) in RunningOn(id).Where(entry => !assigned.ContainsKey(entry.Shard)).ToArray())
         {
             if (group.Members.Contains(id))
             {
@@ -196,14 +196,14 @@ internal sealed class HonestWorkers(TestCluster cluster)
 
         foreach (var (shard, item) in assigned)
         {
-            Host(id, shard, item);
+            StartReplica(id, shard, item);
         }
     }
 
-    private void Host(ulong id, ulong shard, JsonElement item)
+    private void StartReplica(ulong id, ulong shard, JsonElement item)
     {
         var info = item.GetProperty("shard_info");
-        ulong[] replicas = [.. info.GetProperty("replicas").EnumerateArray().Select(one => one.GetUInt64())];
+        ulong[] replicas = [.. info.GetProperty("replicas").EnumerateArray().Select(entry => entry.GetUInt64())];
         if (FailingToStart.Contains(id) && !(groups.TryGetValue(shard, out var known) && known.Running.Contains(id)))
         {
             return;
@@ -245,7 +245,7 @@ internal sealed class HonestWorkers(TestCluster cluster)
             return;
         }
 
-        foreach (var added in replicas.Where(one => !group.Members.Contains(one)))
+        foreach (var added in replicas.Where(entry => !group.Members.Contains(entry)))
         {
             Added++;
             if (!group.Add(added))
@@ -254,15 +254,15 @@ internal sealed class HonestWorkers(TestCluster cluster)
             }
         }
 
-        foreach (var extra in group.Members.Where(one => !replicas.Contains(one)).ToArray())
+        foreach (var extra in group.Members.Where(entry => !replicas.Contains(entry)).ToArray())
         {
             group.Remove(extra);
         }
 
         // A member may die after the driver ordered a change and before the group applies it. The driver cannot prevent
         // that, so this counts as a violation only if the driver already knew that the member was silent.
-        var missing = group.Members.Where(one => !group.Running.Contains(one) || !IsLive(one)).ToArray();
-        var knownSilent = silentAt.GetValueOrDefault((shard, epochs[(id, shard)]), []);
+        var missing = group.Members.Where(entry => !group.Running.Contains(entry) || !IsLive(entry)).ToArray();
+        var knownSilent = silentWorkersAtEpoch.GetValueOrDefault((shard, epochs[(id, shard)]), []);
         if (!group.HasQuorum(IsLive) && missing.Any(knownSilent.Contains))
         {
             Violations.Add($"shard {shard} lost its quorum in a membership change: members {string.Join(", ", group.Members)}, missing {string.Join(", ", missing)}");

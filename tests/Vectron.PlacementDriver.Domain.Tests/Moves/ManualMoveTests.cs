@@ -10,7 +10,7 @@ public sealed class ManualMoveTests
     [Fact]
     public void Move_WhileBalancingIsPaused_MovesTheReplica()
     {
-        var (cluster, workers, source, target) = Start();
+        var (cluster, workers, source, target) = StartManualMove();
 
         workers.Run(300_000);
 
@@ -31,10 +31,10 @@ public sealed class ManualMoveTests
     [Fact]
     public void Move_WhileAReplicaIsSilent_IsRefused()
     {
-        var one = new OneShard(trusted: true);
-        one.Cluster.Silence(1);
+        var oneShard = new OneShard(trusted: true);
+        oneShard.Cluster.Silence(1);
 
-        one.Cluster.Do(new MoveReplica(1, 1, 4)).Message.ToString().Should().StartWith("shard 1 has 2 live replicas of 3");
+        oneShard.Cluster.Do(new MoveReplica(1, 1, 4)).Message.ToString().Should().StartWith("shard 1 has 2 live replicas of 3");
     }
 
     [Theory]
@@ -44,11 +44,11 @@ public sealed class ManualMoveTests
     [InlineData(MovePhase.RemovalDue, true)]
     public void Cancel_BeforeTheRemoval_RestoresTheReplicas(MovePhase phase, bool hasJoined)
     {
-        var (cluster, workers, source, target) = Start();
-        for (var beat = 0UL; cluster.Shard(1).Move!.Phase != phase; beat++)
+        var (cluster, workers, source, target) = StartManualMove();
+        for (var step = 0UL; cluster.Shard(1).Move!.Phase != phase; step++)
         {
             cluster.UnixMs += 1_000;
-            workers.Beat((beat % 5) + 1);
+            workers.Beat((step % 5) + 1);
         }
 
         cluster.Do(new CancelMove(1)).Should().Be(CommandOutcome.Accepted(hasJoined ? target : 0));
@@ -63,7 +63,7 @@ public sealed class ManualMoveTests
     [Fact]
     public void Move_RightAfterACancellation_IsRefusedWithoutReportingATargetFailure()
     {
-        var (cluster, _, source, target) = Start();
+        var (cluster, _, source, target) = StartManualMove();
         cluster.Do(new CancelMove(1));
 
         cluster.Do(new MoveReplica(1, source, target)).Message.ToString().Should().Contain("was given up recently, so it is not retried for 10 min");
@@ -104,7 +104,7 @@ public sealed class ManualMoveTests
         cluster.Do(new CancelMove(1)).Message.ToString().Should().Contain("the one on worker 1 is silent or may lack vectors");
     }
 
-    private static (TestCluster Cluster, HonestWorkers Workers, ulong Source, ulong Target) Start()
+    private static (TestCluster Cluster, HonestWorkers Workers, ulong Source, ulong Target) StartManualMove()
     {
         var (cluster, workers) = MovingCluster.Create(5);
         cluster.Do(new PauseScheduling(SchedulingKind.Rebalance, ""));

@@ -26,11 +26,11 @@ public sealed class MistakenReportTests
     [InlineData(ulong.MaxValue)]
     [InlineData(1UL << 63)]
     [InlineData(1UL << 40)]
-    public void Progress_ReportedWronglyOnce_DoesNotBlockTheMove(ulong mistaken)
+    public void Progress_ReportedWronglyOnce_DoesNotBlockTheMove(ulong wrongIndex)
     {
         var cluster = CatchingUp();
         Beat(cluster, 2, epoch: 2, index: 100);
-        Beat(cluster, 3, epoch: 2, index: mistaken);
+        Beat(cluster, 3, epoch: 2, index: wrongIndex);
         Beat(cluster, 4, epoch: 2, index: 100);
 
         Beat(cluster, 3, epoch: 2, index: 100);

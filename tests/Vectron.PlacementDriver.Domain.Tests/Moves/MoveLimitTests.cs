@@ -17,24 +17,24 @@ public sealed class MoveLimitTests
     [InlineData("max_moves_per_worker", 3UL, 1UL, 5UL, "worker 1 has reached the limit of 1 concurrent moves")]
     [InlineData("max_moves_per_worker", 3UL, 2UL, 4UL, "worker 4 has reached the limit of 1 concurrent moves")]
     [InlineData("max_moves_per_zone", 3UL, 2UL, 5UL, "zone 'z' has reached the limit of 1 concurrent moves")]
-    public void Start_BeyondALimit_IsRefusedAndNamesTheLimit(string setting, ulong leader, ulong source, ulong target, string why)
+    public void Start_BeyondALimit_IsRefusedAndNamesTheLimit(string setting, ulong leader, ulong source, ulong target, string expectedError)
     {
         var second = new MoveStart(2, MoveKind.Drain, source, target, 1, CodedMessage.OfText("second"));
         var limited = Create(leader);
         limited.Do(new UpdateSettings([new SettingValue(setting, 1)], "test")).IsAccepted.Should().BeTrue();
-        var free = Create(leader);
+        var unlimited = Create(leader);
 
         var outcome = Start(limited, second);
 
         outcome.Reason.Should().Be(RejectionReason.Outdated);
-        outcome.Message.Should().Be(why);
-        Start(free, second).Should().Be(CommandOutcome.Accepted(1), "only this limit blocks the move");
+        outcome.Message.Should().Be(expectedError);
+        Start(unlimited, second).Should().Be(CommandOutcome.Accepted(1), "only this limit blocks the move");
     }
 
     [Fact]
     public void Start_OfThreeShardsWithOneLeader_BeginsTwoByDefault()
     {
-        var cluster = Create(leaderOfTheOthers: 2);
+        var cluster = Create(otherShardsLeader: 2);
 
         cluster.Do(new StartMoves([.. new ulong[] { 1, 2, 3 }.Select(shard => new MoveStart(shard, MoveKind.Drain, 1, 4, 1, CodedMessage.OfText("why")))]))
             .Should().Be(CommandOutcome.Accepted(2));
@@ -46,7 +46,7 @@ public sealed class MoveLimitTests
     [Fact]
     public void Leader_WithTwoMembershipChangesInProgress_IsNotGivenAThirdChange()
     {
-        var cluster = Create(leaderOfTheOthers: 3);
+        var cluster = Create(otherShardsLeader: 3);
         cluster.Do(new StartMoves([.. new ulong[] { 1, 2, 3 }.Select(shard => new MoveStart(shard, MoveKind.Drain, 1, 4, 1, CodedMessage.OfText("why")))]))
             .Should().Be(CommandOutcome.Accepted(3), "two shards are led by worker 3 and one by worker 2");
         Beat(cluster, 1, 2, 2, 2);
@@ -69,23 +69,23 @@ public sealed class MoveLimitTests
         cluster.Create("docs");
         cluster.ReportLeaders();
         cluster.MarkDown(3, 7);
-        foreach (var (id, worker) in cluster.Current.Workers.Where(one => !one.Value.IsDown))
+        foreach (var (id, worker) in cluster.Current.Workers.Where(entry => !entry.Value.IsDown))
         {
             cluster.Do(TestCluster.Heartbeat(id) with
             {
                 RunningShards = [.. worker.Shards],
-                Leaders = [.. worker.Shards.Select(shard => new ShardLeaderReport(shard, cluster.Shard(shard).Replicas.First(one => one is not 3 and not 7)))],
+                Leaders = [.. worker.Shards.Select(shard => new ShardLeaderReport(shard, cluster.Shard(shard).Replicas.First(entry => entry is not 3 and not 7)))],
             });
         }
 
-        var live = MovePlanner.PlanWhole(cluster.Current).Where(move => move.Kind == MoveKind.Repair)
+        var liveReplicaCounts = MovePlanner.PlanAll(cluster.Current).Where(move => move.Kind == MoveKind.Repair)
             .Select(move => cluster.Shard(move.ShardId).Replicas.Count(id => id is not 3 and not 7)).ToArray();
 
-        live.Should().BeInAscendingOrder();
-        live.Distinct().Should().Equal(3, 4);
+        liveReplicaCounts.Should().BeInAscendingOrder();
+        liveReplicaCounts.Distinct().Should().Equal(3, 4);
     }
 
-    private static TestCluster Create(ulong leaderOfTheOthers)
+    private static TestCluster Create(ulong otherShardsLeader)
     {
         var cluster = TestCluster.WithWorkers(3, new ClusterSettings { ShardsPerCollection = 3 });
         cluster.Create("docs");
@@ -97,7 +97,7 @@ public sealed class MoveLimitTests
 
         for (ulong id = 1; id <= 3; id++)
         {
-            Beat(cluster, id, 2, leaderOfTheOthers, leaderOfTheOthers);
+            Beat(cluster, id, 2, otherShardsLeader, otherShardsLeader);
         }
 
         return cluster;

@@ -60,10 +60,10 @@ public sealed class MoveTimeoutsTests
     [Theory]
     [InlineData(false, MoveAction.Retry)]
     [InlineData(true, MoveAction.RollBack)]
-    public void CatchUp_OfAHungReplica_IsRolledBackOnlyIfAnotherWorkerIsEligible(bool hasAnother, MoveAction expected)
+    public void CatchUp_OfAHungReplica_IsRolledBackOnlyIfAnotherWorkerIsEligible(bool hasAnotherEligibleWorker, MoveAction expected)
     {
         var cluster = CatchingUp();
-        if (hasAnother)
+        if (hasAnotherEligibleWorker)
         {
             cluster.Register(5);
             cluster.Beat(5);
@@ -132,19 +132,19 @@ public sealed class MoveTimeoutsTests
     {
         var cluster = TestCluster.WithWorkers(5, new ClusterSettings { ShardsPerCollection = 1, ReplicationFactor = 5 });
         cluster.Create("docs");
-        BeatAll();
+        HeartbeatAll();
         cluster.Do(new SetCollectionPlacement("docs", 3, CollectionPlacement.Anywhere, Forced: false));
         cluster.Do(new StartMoves(MovePlanner.Plan(cluster.Current))).Should().Be(CommandOutcome.Accepted(1));
         cluster.Shard(1).Move!.Kind.Should().Be(MoveKind.Trim);
         cluster.Do(new SetCollectionPlacement("docs", 5, CollectionPlacement.Anywhere, Forced: false));
-        BeatAll();
+        HeartbeatAll();
 
         ExpectAfter(cluster, 0, MoveAction.GiveUp);
 
         cluster.Shard(1).Move.Should().BeNull();
         cluster.Shard(1).Replicas.Should().HaveCount(5);
 
-        void BeatAll()
+        void HeartbeatAll()
         {
             foreach (var id in cluster.Shard(1).Replicas)
             {

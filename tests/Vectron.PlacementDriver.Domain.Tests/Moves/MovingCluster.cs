@@ -40,7 +40,7 @@ internal static class MovingCluster
     /// <summary>The fewest and the most replicas on any serving worker that is not draining.</summary>
     public static (int Fewest, int Most) Spread(this TestCluster cluster)
     {
-        var loads = cluster.Current.Workers.Values.Where(one => one.IsServing && !one.IsDraining).Select(one => one.Shards.Count).ToArray();
+        var loads = cluster.Current.Workers.Values.Where(worker => worker.IsServing && !worker.IsDraining).Select(worker => worker.Shards.Count).ToArray();
         return (loads.Min(), loads.Max());
     }
 }

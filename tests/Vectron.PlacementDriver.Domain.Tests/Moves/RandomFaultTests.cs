@@ -18,17 +18,17 @@ public sealed class RandomFaultTests
 
     private static readonly int Runs = int.Parse(Environment.GetEnvironmentVariable(RunsVariable) ?? "25", CultureInfo.InvariantCulture);
 
-    private static readonly Gen<(int Kind, ulong Worker, int Steps)> Event =
+    private static readonly Gen<(int Kind, ulong Worker, int Steps)> FaultEvent =
         Gen.Select(Gen.Int[0, 9], Gen.ULong[1, Workers], Gen.Int[1, 30]);
 
     [Fact]
-    public void RandomFaults_CauseNoHarmAndEndInFullRedundancy() => Play(ShortRuns);
+    public void RandomFaults_CauseNoViolationAndEndInFullRedundancy() => Play(ShortRuns);
 
     [Fact]
     [Trait("Category", "Long")]
-    public void RandomFaults_InManyRuns_CauseNoHarmAndEndInFullRedundancy() => Play(Runs);
+    public void RandomFaults_InManyRuns_CauseNoViolationAndEndInFullRedundancy() => Play(Runs);
 
-    private static void Play(int runs) => Event.Array[1, 12].Sample(
+    private static void Play(int runs) => FaultEvent.Array[1, 12].Sample(
         events =>
         {
             var (cluster, workers) = MovingCluster.Create(Workers);
@@ -38,7 +38,7 @@ public sealed class RandomFaultTests
                 for (var step = 0; step < steps; step++)
                 {
                     workers.Run(5_000);
-                    Check(cluster, workers);
+                    CheckInvariants(cluster, workers);
                 }
             }
 
@@ -101,7 +101,7 @@ public sealed class RandomFaultTests
         }
     }
 
-    private static void Check(TestCluster cluster, HonestWorkers workers)
+    private static void CheckInvariants(TestCluster cluster, HonestWorkers workers)
     {
         workers.Violations.Should().BeEmpty();
         foreach (var shard in cluster.Current.Shards.Values)

@@ -12,7 +12,7 @@ public sealed class RepairTests
     public void Worker_ThatDies_IsRemovedFirstAndThenReplacedInAllItsShards()
     {
         var (cluster, workers) = MovingCluster.Create(5);
-        var held = cluster.Worker(1).Shards;
+        var originalShards = cluster.Worker(1).Shards;
         workers.Dead.Add(1);
 
         workers.Run(60_000);
@@ -23,7 +23,7 @@ public sealed class RepairTests
 
         cluster.ShouldBeHealthy(workers);
         cluster.Worker(1).Shards.Should().BeEmpty();
-        held.Select(cluster.Shard).Should().OnlyContain(shard =>
+        originalShards.Select(cluster.Shard).Should().OnlyContain(shard =>
             shard.Replicas.Length == 3 && shard.FormerHosts.Any(former => former.WorkerId == 1 && former.WasMember));
     }
 
@@ -102,14 +102,14 @@ public sealed class RepairTests
     public void Worker_InMaintenanceThatStartsItsReplicasSlowly_KeepsItsReplicas()
     {
         var (cluster, workers) = MovingCluster.Create(5);
-        var held = cluster.Worker(1).Shards;
+        var originalShards = cluster.Worker(1).Shards;
         cluster.Do(new SetWorkerMaintenance(1, cluster.UnixMs + 3_600_000));
         workers.FailingToStart.Add(1);
         workers.Restart(1);
 
         workers.Run(1_800_000);
 
-        cluster.Worker(1).Shards.Should().Equal(held);
+        cluster.Worker(1).Shards.Should().Equal(originalShards);
         workers.Violations.Should().BeEmpty();
     }
 
@@ -143,16 +143,16 @@ public sealed class RepairTests
     public void Worker_ThatIsCutOffOnlyFromTheDriver_KeepsAllItsShards()
     {
         var (cluster, workers) = MovingCluster.Create(5);
-        var led = cluster.Current.Shards.Values.Where(shard => shard.LeaderId == 1).Select(shard => shard.Id).ToArray();
-        led.Should().NotBeEmpty();
-        var held = cluster.Worker(1).Shards;
+        var ledShards = cluster.Current.Shards.Values.Where(shard => shard.LeaderId == 1).Select(shard => shard.Id).ToArray();
+        ledShards.Should().NotBeEmpty();
+        var originalShards = cluster.Worker(1).Shards;
         workers.CutOff.Add(1);
 
         workers.Run(1_200_000);
 
         cluster.Worker(1).IsDown.Should().BeTrue();
-        led.Select(cluster.Shard).Should().OnlyContain(shard => shard.Replicas.Contains(1UL) && shard.Move == null);
-        cluster.Worker(1).Shards.Should().HaveCount(held.Count);
+        ledShards.Select(cluster.Shard).Should().OnlyContain(shard => shard.Replicas.Contains(1UL) && shard.Move == null);
+        cluster.Worker(1).Shards.Should().HaveCount(originalShards.Count);
         workers.Violations.Should().BeEmpty();
     }
 

@@ -25,14 +25,14 @@ public sealed class StartMovesTests
     [InlineData(1UL, 3UL, 1UL, "worker 3 already holds shard 1")]
     [InlineData(1UL, 9UL, 1UL, "worker 9 is gone")]
     [InlineData(0UL, 0UL, 1UL, "names neither source nor target")]
-    public void Start_ThatTheStateDoesNotAllow_IsRefused(ulong source, ulong target, ulong epoch, string why)
+    public void Start_ThatTheStateDoesNotAllow_IsRefused(ulong source, ulong target, ulong epoch, string expectedError)
     {
         var cluster = WithLeader();
 
         var outcome = cluster.Do(new StartMoves([new MoveStart(1, MoveKind.Drain, source, target, epoch, CodedMessage.Empty)]));
 
         outcome.Reason.Should().Be(RejectionReason.Outdated);
-        outcome.Message.Should().Contain(why);
+        outcome.Message.Should().Contain(expectedError);
         cluster.Current.MovingShards.Should().BeEmpty();
     }
 

@@ -4,15 +4,15 @@ namespace Vectron.PlacementDriver.Domain.Tests.Peers;
 
 public sealed class RegisterPeerTests
 {
-    private static readonly RegisterPeer Good = new(2, "node-2:6001", "node-2:7001", "i", "0.1.0");
+    private static readonly RegisterPeer ValidPeer = new(2, "node-2:6001", "node-2:7001", "i", "0.1.0");
 
     [Fact]
     public void Apply_NewOrMovedNode_StoresItsLatestAddress()
     {
         var cluster = new TestCluster();
-        cluster.Do(Good);
+        cluster.Do(ValidPeer);
 
-        cluster.Do(Good with { GrpcAddress = "moved:6001" }).Should().Be(CommandOutcome.Accepted(2));
+        cluster.Do(ValidPeer with { GrpcAddress = "moved:6001" }).Should().Be(CommandOutcome.Accepted(2));
 
         cluster.Current.Peers[2].Should().Be(new Peer(2, "moved:6001", "node-2:7001", "i", "0.1.0"));
     }
@@ -21,9 +21,9 @@ public sealed class RegisterPeerTests
     public void Apply_SameRegistrationAgain_ChangesNothing()
     {
         var cluster = new TestCluster();
-        cluster.Do(Good);
+        cluster.Do(ValidPeer);
 
-        cluster.Do(Good).IsAccepted.Should().BeTrue();
+        cluster.Do(ValidPeer).IsAccepted.Should().BeTrue();
 
         cluster.Current.Revision.Should().Be(1);
     }
@@ -31,15 +31,15 @@ public sealed class RegisterPeerTests
     [Fact]
     public void Apply_InvalidValue_IsRefused()
     {
-        RegisterPeer[] wrong =
+        RegisterPeer[] invalid =
         [
-            Good with { NodeId = 0 },
-            Good with { GrpcAddress = "" },
-            Good with { RaftAddress = "x" },
-            Good with { Incarnation = "\0" },
-            Good with { Version = new string('1', 256) },
+            ValidPeer with { NodeId = 0 },
+            ValidPeer with { GrpcAddress = "" },
+            ValidPeer with { RaftAddress = "x" },
+            ValidPeer with { Incarnation = "\0" },
+            ValidPeer with { Version = new string('1', 256) },
         ];
 
-        wrong.Select(one => new TestCluster().Do(one).Reason).Should().AllBeEquivalentTo(RejectionReason.InvalidArgument);
+        invalid.Select(command => new TestCluster().Do(command).Reason).Should().AllBeEquivalentTo(RejectionReason.InvalidArgument);
     }
 }

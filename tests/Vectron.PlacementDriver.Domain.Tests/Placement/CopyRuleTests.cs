@@ -44,15 +44,15 @@ public sealed class CopyRuleTests
     [InlineData(100, false)]
     public void DrainWorker_IsAcceptedOnlyBeforeTheLogIsCompacted(ulong index, bool isAccepted)
     {
-        var young = TestCluster.WithWorkers(5, new() { ShardsPerCollection = 1 });
-        young.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
-        young.Create("docs");
+        var newCluster = TestCluster.WithWorkers(5, new() { ShardsPerCollection = 1 });
+        newCluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
+        newCluster.Create("docs");
         foreach (var id in OneMove.Members)
         {
-            OneMove.Beat(young, id, epoch: 1, index);
+            OneMove.Beat(newCluster, id, epoch: 1, index);
         }
 
-        young.Do(new DrainWorker(1)).IsAccepted.Should().Be(isAccepted);
+        newCluster.Do(new DrainWorker(1)).IsAccepted.Should().Be(isAccepted);
     }
 
     [Fact]
@@ -126,14 +126,14 @@ public sealed class CopyRuleTests
     [Fact]
     public void Plan_ForALostDisk_MayUseTheNewWorkerAtTheOldAddress()
     {
-        var three = TestCluster.WithWorkers(3, new() { ShardsPerCollection = 1 });
-        three.Create("docs");
-        three.ReportLeaders();
-        three.Do(new DeclareDiskLost(3));
-        three.Register(3).Id.Should().Be(4);
-        three.Beat(4);
+        var threeWorkers = TestCluster.WithWorkers(3, new() { ShardsPerCollection = 1 });
+        threeWorkers.Create("docs");
+        threeWorkers.ReportLeaders();
+        threeWorkers.Do(new DeclareDiskLost(3));
+        threeWorkers.Register(3).Id.Should().Be(4);
+        threeWorkers.Beat(4);
 
-        var move = MovePlanner.Plan(three.Current).Should().ContainSingle().Subject;
+        var move = MovePlanner.Plan(threeWorkers.Current).Should().ContainSingle().Subject;
 
         (move.SourceId, move.TargetId).Should().Be((3ul, 4ul));
     }

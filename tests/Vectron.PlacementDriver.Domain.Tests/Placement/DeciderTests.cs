@@ -26,7 +26,7 @@ public sealed class DeciderTests
     [Fact]
     public void Explain_WithoutAShard_AsksOnlyTheWorkerDeciders() =>
         DeciderChain.Explain(new PlacementQuestion(new PlacementContext(cluster.Current), cluster.Worker(5)))
-            .Should().HaveCount(DeciderChain.AboutWorkers.Length);
+            .Should().HaveCount(DeciderChain.WorkerDeciders.Length);
 
     [Fact]
     public void Joined_WorkerWithoutAHeartbeat_SaysNo()
@@ -170,7 +170,7 @@ public sealed class DeciderTests
 
     [Fact]
     public void Names_AreDistinct() =>
-        DeciderChain.AboutWorkers.Concat(DeciderChain.AboutShards).Select(decider => decider.Name).Should().OnlyHaveUniqueItems();
+        DeciderChain.WorkerDeciders.Concat(DeciderChain.ShardDeciders).Select(decider => decider.Name).Should().OnlyHaveUniqueItems();
 
     private void ShouldRefuse(ulong worker, string decider, string sentence, Shard? shard = null) =>
         Decide(worker, shard ?? cluster.Shard(1)).Where(decision => decision.Verdict != Verdict.Yes)

@@ -12,82 +12,82 @@ public sealed class LateFirstMemberTests
     [Fact]
     public void InitialMember_ThatStartsAfterTheLogWasCompacted_IsNotComplete()
     {
-        var late = CreateShardAfterWorkersStarted();
-        ReportFromWorkers2And3(late, index: 150);
+        var testCluster = CreateShardAfterWorkersStarted();
+        ReportFromWorkers2And3(testCluster, index: 150);
 
-        late.Beat(1);
-        OneMove.Beat(late, 1, epoch: 1, index: 150);
+        testCluster.Beat(1);
+        OneMove.Beat(testCluster, 1, epoch: 1, index: 150);
 
-        late.Shard(1).CompleteCopies!.Value.Should().Equal(2, 3);
+        testCluster.Shard(1).CompleteCopies!.Value.Should().Equal(2, 3);
     }
 
     [Fact]
     public void InitialMember_ThatStartsLateButGetsTheWholeLog_IsComplete()
     {
-        var late = CreateShardAfterWorkersStarted();
-        ReportFromWorkers2And3(late, index: 20);
+        var testCluster = CreateShardAfterWorkersStarted();
+        ReportFromWorkers2And3(testCluster, index: 20);
 
-        late.Beat(1);
-        late.Shard(1).CompleteCopies!.Value.Should().Equal([2, 3], "worker 1 does not run the shard yet");
-        OneMove.Beat(late, 1, epoch: 1, index: 30);
+        testCluster.Beat(1);
+        testCluster.Shard(1).CompleteCopies!.Value.Should().Equal([2, 3], "worker 1 does not run the shard yet");
+        OneMove.Beat(testCluster, 1, epoch: 1, index: 30);
 
-        late.Shard(1).CompleteCopies!.Value.Should().Equal(1, 2, 3);
+        testCluster.Shard(1).CompleteCopies!.Value.Should().Equal(1, 2, 3);
     }
 
     [Fact]
     public void InitialMember_ThatWasAwayDuringTheFirstWrites_IsNotComplete()
     {
-        var late = CreateShardAfterWorkersStarted();
-        OneMove.Beat(late, 1, epoch: 1, index: 0);
-        late.UnixMs += 60_000;
-        late.Register(1);
-        OneMove.Beat(late, 1, epoch: 1, index: 0);
-        ReportFromWorkers2And3(late, index: 150);
+        var testCluster = CreateShardAfterWorkersStarted();
+        OneMove.Beat(testCluster, 1, epoch: 1, index: 0);
+        testCluster.UnixMs += 60_000;
+        testCluster.Register(1);
+        OneMove.Beat(testCluster, 1, epoch: 1, index: 0);
+        ReportFromWorkers2And3(testCluster, index: 150);
 
-        late.UnixMs += 20_000;
-        OneMove.Beat(late, 1, epoch: 1, index: 150);
+        testCluster.UnixMs += 20_000;
+        OneMove.Beat(testCluster, 1, epoch: 1, index: 150);
 
-        late.Shard(1).CompleteCopies!.Value.Should().Equal(2, 3);
+        testCluster.Shard(1).CompleteCopies!.Value.Should().Equal(2, 3);
     }
 
     [Fact]
     public void InitialMember_ThatStillNeedsASnapshot_IsNotComplete()
     {
-        var late = CreateShardAfterWorkersStarted();
-        OneMove.Beat(late, 1, epoch: 1, index: 20);
-        ReportFromWorkers2And3(late, index: 20);
-        late.UnixMs += 60_000;
-        late.Register(1);
-        ReportFromWorkers2And3(late, index: 300);
+        var testCluster = CreateShardAfterWorkersStarted();
+        OneMove.Beat(testCluster, 1, epoch: 1, index: 20);
+        ReportFromWorkers2And3(testCluster, index: 20);
+        testCluster.UnixMs += 60_000;
+        testCluster.Register(1);
+        ReportFromWorkers2And3(testCluster, index: 300);
 
-        late.UnixMs += 20_000;
-        OneMove.Beat(late, 1, epoch: 1, index: 20);
+        testCluster.UnixMs += 20_000;
+        OneMove.Beat(testCluster, 1, epoch: 1, index: 20);
 
-        late.Shard(1).CompleteCopies!.Value.Should().Equal([2, 3], "the log entries that the member still needs were compacted");
+        testCluster.Shard(1).CompleteCopies!.Value.Should().Equal([2, 3], "the log entries that the member still needs were compacted");
     }
 
     [Fact]
     public void Plan_ForASilentInitialMemberThatStartedLate_KeepsItsReplica()
     {
-        var late = CreateShardAfterWorkersStarted(workers: 5);
-        var replicas = late.Shard(1).Replicas;
-        OneMove.Beat(late, replicas[1], epoch: 1, index: 150);
-        OneMove.Beat(late, replicas[2], epoch: 1, index: 150);
-        late.Beat(replicas[0]);
-        OneMove.Beat(late, replicas[0], epoch: 1, index: 150);
-        late.Shard(1).CompleteCopies!.Value.Should().NotContain(replicas[0]);
+        var testCluster = CreateShardAfterWorkersStarted(workers: 5);
+        var replicas = testCluster.Shard(1).Replicas;
+        OneMove.Beat(testCluster, replicas[1], epoch: 1, index: 150);
+        OneMove.Beat(testCluster, replicas[2], epoch: 1, index: 150);
+        testCluster.Beat(replicas[0]);
+        OneMove.Beat(testCluster, replicas[0], epoch: 1, index: 150);
+        testCluster.Shard(1).CompleteCopies!.Value.Should().NotContain(replicas[0]);
 
-        late.MarkDown(replicas[0]);
-        OneMove.Beat(late, replicas[1], epoch: 1, index: 151);
-        OneMove.Beat(late, replicas[2], epoch: 1, index: 151);
+        testCluster.MarkDown(replicas[0]);
+        OneMove.Beat(testCluster, replicas[1], epoch: 1, index: 151);
+        OneMove.Beat(testCluster, replicas[2], epoch: 1, index: 151);
 
-        MovePlanner.Plan(late.Current).Should().BeEmpty("the member may have received the whole log before its first heartbeat");
+        MovePlanner.Plan(testCluster.Current).Should().BeEmpty("the member may have received the whole log before its first heartbeat");
     }
 
-    private static void ReportFromWorkers2And3(TestCluster late, ulong index)
+    private static void ReportFromWorkers2And3(TestCluster testCluster, ulong index)
     {
-        OneMove.Beat(late, 2, epoch: 1, index);
-        OneMove.Beat(late, 3, epoch: 1, index);
+        OneMove.Beat(testCluster, 2, epoch: 1, index);
+        OneMove.Beat(testCluster, 3, epoch: 1, index);
     }
 
     private static TestCluster CreateShardAfterWorkersStarted(int workers = 3)

@@ -89,11 +89,11 @@ public sealed class ReplicaPlacerTests
     [InlineData((256L << 20) - 1, FeatureLevels.PlausibleMemory, 30)]
     [InlineData(256L << 20, FeatureLevels.PlausibleMemory, 20)]
     [InlineData(13L << 20, FeatureLevels.PlausibleMemory - 1, 20)]
-    public void Place_ImplausiblySmallMemory_CountsAsNotReported(long memory, int featureLevel, int onFirst)
+    public void Place_ImplausiblySmallMemory_CountsAsNotReported(long memory, int featureLevel, int replicasOnFirst)
     {
         var sets = ReplicaPlacer.Place([Worker(1, memory: memory), Worker(2, memory: 2 * memory)], 60, 1, _ => null, _ => 0, featureLevel);
 
-        Count(2, sets.SelectMany(set => set.Replicas)).Should().Equal(onFirst, 60 - onFirst);
+        Count(2, sets.SelectMany(set => set.Replicas)).Should().Equal(replicasOnFirst, 60 - replicasOnFirst);
     }
 
     [Fact]
@@ -143,8 +143,8 @@ public sealed class ReplicaPlacerTests
             cluster.Create($"c{i}");
         }
 
-        var firsts = Count(10, cluster.Current.Shards.Values.Select(shard => shard.Replicas[0]));
-        (firsts.Max() - firsts.Min()).Should().BeLessThanOrEqualTo(2);
+        var firstReplicaCounts = Count(10, cluster.Current.Shards.Values.Select(shard => shard.Replicas[0]));
+        (firstReplicaCounts.Max() - firstReplicaCounts.Min()).Should().BeLessThanOrEqualTo(2);
     }
 
     [Fact]

@@ -37,18 +37,18 @@ public sealed class DeterminismTests
 
     [Fact]
     public void Restore_SnapshotFromTheMiddleOfTheLog_GivesTheSameHashAsAFullReplay() =>
-        Gen.Select(History.Any, Gen.Int[0, 60]).Sample((history, cut) =>
+        Gen.Select(History.Any, Gen.Int[0, 60]).Sample((history, snapshotIndex) =>
         {
             var machine = new PlacementStateMachine();
             var log = History.Run(history, machine);
-            var length = Math.Min(cut, log.Count);
+            var length = Math.Min(snapshotIndex, log.Count);
             using var bytes = new MemoryStream();
             SnapshotCodec.Write(Replay(log.Take(length), 0, PlacementSnapshot.Empty), bytes);
             bytes.Position = 0;
 
-            var end = Replay(log.Skip(length), length, SnapshotCodec.Read(bytes));
+            var finalState = Replay(log.Skip(length), length, SnapshotCodec.Read(bytes));
 
-            return SnapshotCodec.Hash(end) == SnapshotCodec.Hash(machine.Current);
+            return SnapshotCodec.Hash(finalState) == SnapshotCodec.Hash(machine.Current);
         });
 
     [Fact]
@@ -59,8 +59,8 @@ public sealed class DeterminismTests
 
         var single = log.SelectMany(batch => batch.Proposals.Select(proposal => batch with { Proposals = [proposal] }));
 
-        var end = Replay(single, 0, PlacementSnapshot.Empty) with { AppliedIndex = machine.Current.AppliedIndex };
-        return SnapshotCodec.Hash(end) == SnapshotCodec.Hash(machine.Current);
+        var finalState = Replay(single, 0, PlacementSnapshot.Empty) with { AppliedIndex = machine.Current.AppliedIndex };
+        return SnapshotCodec.Hash(finalState) == SnapshotCodec.Hash(machine.Current);
     });
 
     private static PlacementSnapshot Replay(IEnumerable<CommandBatch> log, long index, PlacementSnapshot start)
@@ -80,14 +80,14 @@ public sealed class DeterminismTests
     {
         var culture = CultureInfo.CurrentCulture;
         var zone = Environment.GetEnvironmentVariable("TZ");
-        var unusual = (CultureInfo)CultureInfo.InvariantCulture.Clone();
-        unusual.NumberFormat.NegativeSign = "~";
-        unusual.NumberFormat.NumberDecimalSeparator = "'";
-        unusual.NumberFormat.NumberGroupSeparator = "_";
-        unusual.DateTimeFormat.DateSeparator = "#";
+        var unusualCulture = (CultureInfo)CultureInfo.InvariantCulture.Clone();
+        unusualCulture.NumberFormat.NegativeSign = "~";
+        unusualCulture.NumberFormat.NumberDecimalSeparator = "'";
+        unusualCulture.NumberFormat.NumberGroupSeparator = "_";
+        unusualCulture.DateTimeFormat.DateSeparator = "#";
         try
         {
-            CultureInfo.CurrentCulture = unusual;
+            CultureInfo.CurrentCulture = unusualCulture;
             Environment.SetEnvironmentVariable("TZ", "Pacific/Kiritimati");
             TimeZoneInfo.ClearCachedData();
             return work();

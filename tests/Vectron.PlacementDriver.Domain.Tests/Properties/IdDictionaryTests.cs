@@ -21,12 +21,12 @@ public sealed class IdDictionaryTests
     public void RandomChanges_MatchASortedDictionary() => Changes.Sample(changes =>
     {
         var (model, map) = (ImmutableSortedDictionary<ulong, string>.Empty, new IdDictionary<string>());
-        foreach (var (what, id) in changes)
+        foreach (var (operation, id) in changes)
         {
-            (model, map) = what < 6 ? (model.SetItem(id, $"{what}"), map.SetItem(id, $"{what}")) : (model.Remove(id), map.Remove(id));
+            (model, map) = operation < 6 ? (model.SetItem(id, $"{operation}"), map.SetItem(id, $"{operation}")) : (model.Remove(id), map.Remove(id));
         }
 
-        CheckSame(map, model, changes);
+        ShouldMatchModel(map, model, changes);
     });
 
     [Fact]
@@ -34,13 +34,13 @@ public sealed class IdDictionaryTests
     {
         var (model, builder) = (ImmutableSortedDictionary<ulong, string>.Empty, new IdDictionary<string>().ToBuilder());
         var snapshots = new List<(IdDictionary<string> Map, ImmutableSortedDictionary<ulong, string> Model)>();
-        foreach (var (what, id) in changes)
+        foreach (var (operation, id) in changes)
         {
-            switch (what)
+            switch (operation)
             {
                 case < 5:
-                    model = model.SetItem(id, $"{what}");
-                    builder[id] = $"{what}";
+                    model = model.SetItem(id, $"{operation}");
+                    builder[id] = $"{operation}";
                     break;
                 case < 8:
                     builder.Remove(id).Should().Be(model.ContainsKey(id));
@@ -60,7 +60,7 @@ public sealed class IdDictionaryTests
 
         builder.Should().Equal(model);
         snapshots.Add((builder.ToImmutable(), model));
-        snapshots.ForEach(pair => CheckSame(pair.Map, pair.Model, changes));
+        snapshots.ForEach(pair => ShouldMatchModel(pair.Map, pair.Model, changes));
         snapshots[^1].Map.ToBuilder().ToImmutable().Should().BeSameAs(snapshots[^1].Map);
     });
 
@@ -74,7 +74,7 @@ public sealed class IdDictionaryTests
         map.Should().ContainSingle().Which.Should().Be(KeyValuePair.Create(7UL, "seven"));
     }
 
-    private static void CheckSame(IdDictionary<string> map, ImmutableSortedDictionary<ulong, string> model, (int What, ulong Id)[] changes)
+    private static void ShouldMatchModel(IdDictionary<string> map, ImmutableSortedDictionary<ulong, string> model, (int What, ulong Id)[] changes)
     {
         map.Should().Equal(model);
         (map.Count, map.IsEmpty).Should().Be((model.Count, model.IsEmpty));

@@ -14,12 +14,12 @@ namespace Vectron.PlacementDriver.Domain.Tests.Properties;
 /// </summary>
 public sealed class LongHistoryTests(ITestOutputHelper output)
 {
-    private const int ShortRun = 20_000;
+    private const int DefaultCommandCount = 20_000;
 
     [Fact]
     public void Apply_LongHistoryTwice_GivesTheSameHash()
     {
-        var count = int.TryParse(Environment.GetEnvironmentVariable("VECTRON_COMMANDS"), CultureInfo.InvariantCulture, out var wanted) ? wanted : ShortRun;
+        var count = int.TryParse(Environment.GetEnvironmentVariable("VECTRON_COMMANDS"), CultureInfo.InvariantCulture, out var configured) ? configured : DefaultCommandCount;
         var hash = Hash(count);
         output.WriteLine($"{count} commands: {hash}");
         if (Environment.GetEnvironmentVariable("VECTRON_HASH_FILE") is { Length: > 0 } file)

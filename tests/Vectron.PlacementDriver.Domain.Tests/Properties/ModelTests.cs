@@ -52,7 +52,7 @@ public sealed class ModelTests
         public (RejectionReason? Reason, ulong Id) Expect(Command command, PlacementSnapshot state, CommandOutcome actual) => command switch
         {
             RegisterWorker register => ExpectRegister(register, state),
-            RecordHeartbeat beat => AcceptsHeartbeats(state, beat.WorkerId) ? (null, beat.WorkerId) : (RejectionReason.NotFound, 0),
+            RecordHeartbeat heartbeat => AcceptsHeartbeats(state, heartbeat.WorkerId) ? (null, heartbeat.WorkerId) : (RejectionReason.NotFound, 0),
             CreateCollection create => (ExpectCreate(create, state), 0),
             DeleteCollection delete => (ExpectDelete(delete, state), 0),
             UpdateSettings update => ExpectUpdate(update, state),
@@ -69,7 +69,7 @@ public sealed class ModelTests
             {
                 known = register.DataIncarnation.Length == 0 ? null : state.Workers.Values
                     .Concat(state.AbsentWorkers.Values.Select(absent => absent.Worker))
-                    .FirstOrDefault(one => one.IsRetired && one.RaftAddress == register.RaftAddress && one.DataIncarnation == register.DataIncarnation);
+                    .FirstOrDefault(candidate => candidate.IsRetired && candidate.RaftAddress == register.RaftAddress && candidate.DataIncarnation == register.DataIncarnation);
             }
 
             if (known is not null)
@@ -126,7 +126,7 @@ public sealed class ModelTests
                 return RejectionReason.LimitReached;
             }
 
-            if (!state.Workers.Values.Any(one => one.IsServing && !one.IsSearchOnly && one.StrangeShardId == 0 && !one.IsDraining && !one.IsInMaintenance))
+            if (!state.Workers.Values.Any(candidate => candidate.IsServing && !candidate.IsSearchOnly && candidate.StrangeShardId == 0 && !candidate.IsDraining && !candidate.IsInMaintenance))
             {
                 return RejectionReason.FailedPrecondition;
             }
@@ -138,15 +138,15 @@ public sealed class ModelTests
 
         private (RejectionReason? Reason, ulong Id) ExpectUpdate(UpdateSettings update, PlacementSnapshot state)
         {
-            var wanted = update.Values.Aggregate(
+            var newSettings = update.Values.Aggregate(
                 settings, (known, value) => SettingCatalog.Find(value.Name)!.With(known, value.Value));
-            if (wanted.ShardsPerCollection < 1 || wanted.ReplicationFactor % 2 == 0)
+            if (newSettings.ShardsPerCollection < 1 || newSettings.ReplicationFactor % 2 == 0)
             {
                 return (RejectionReason.InvalidArgument, 0);
             }
 
-            var changes = settings != wanted;
-            settings = wanted;
+            var changes = settings != newSettings;
+            settings = newSettings;
             return (null, changes ? (ulong)state.Revision + 1 : 0);
         }
     }

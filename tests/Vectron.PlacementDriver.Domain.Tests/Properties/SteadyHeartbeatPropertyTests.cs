@@ -16,8 +16,8 @@ public sealed class SteadyHeartbeatPropertyTests
     [Fact]
     public void Evaluate_InAnyHistory_SteadyHeartbeatsChangeOnlyHeartbeatData()
     {
-        var steady = 0;
-        var others = 0;
+        var steadyCount = 0;
+        var otherCount = 0;
         Gen.Select(History.Any, Gen.Int[0, Kinds - 1].Array[8], Gen.Long[0, 40_000]).Sample((history, kinds, passedMs) =>
         {
             var machine = new PlacementStateMachine();
@@ -26,41 +26,41 @@ public sealed class SteadyHeartbeatPropertyTests
             {
                 for (var id = 1UL; id <= Workers; id++)
                 {
-                    var heartbeat = Beat(state, id, kinds[id]);
+                    var heartbeat = BuildHeartbeat(state, id, kinds[id]);
                     var unixMs = state.ClockUnixMs + passedMs;
                     if (SteadyHeartbeat.Evaluate(state, heartbeat, heard: null, unixMs) is { } evaluated)
                     {
-                        RequireSteady(state, heartbeat, evaluated, unixMs);
-                        Interlocked.Increment(ref steady);
+                        ShouldChangeOnlyHeartbeatData(state, heartbeat, evaluated, unixMs);
+                        Interlocked.Increment(ref steadyCount);
                     }
                     else
                     {
-                        Interlocked.Increment(ref others);
+                        Interlocked.Increment(ref otherCount);
                     }
                 }
             });
         });
 
-        steady.Should().BePositive("the test proves nothing if no heartbeat is steady");
-        others.Should().BePositive();
+        steadyCount.Should().BePositive("the test proves nothing if no heartbeat is steady");
+        otherCount.Should().BePositive();
     }
 
     // Builds a heartbeat that usually repeats the worker's previous report, possibly with a different load.
-    private static RecordHeartbeat Beat(PlacementSnapshot state, ulong id, int kind)
+    private static RecordHeartbeat BuildHeartbeat(PlacementSnapshot state, ulong id, int kind)
     {
-        var beat = Steps.BeatOf(state, id, kind);
+        var baseHeartbeat = Steps.HeartbeatOf(state, id, kind);
         return kind < Kinds / 2
-            ? beat
-            : beat with
+            ? baseHeartbeat
+            : baseHeartbeat with
             {
                 Load = WorkerLoad.None with { VectorCount = kind },
-                Leaders = [.. beat.RunningShards.Select(shard => new ShardLeaderReport(shard, state.Shards[shard].LeaderViewOf(id)))],
+                Leaders = [.. baseHeartbeat.RunningShards.Select(shard => new ShardLeaderReport(shard, state.Shards[shard].LeaderViewOf(id)))],
                 Memberships = [],
-                ShardLoads = [.. beat.RunningShards.Select(shard => new ShardLoad(shard, kind, 1_000))],
+                ShardLoads = [.. baseHeartbeat.RunningShards.Select(shard => new ShardLoad(shard, kind, 1_000))],
             };
     }
 
-    private static void RequireSteady(PlacementSnapshot state, RecordHeartbeat heartbeat, Worker evaluated, long unixMs)
+    private static void ShouldChangeOnlyHeartbeatData(PlacementSnapshot state, RecordHeartbeat heartbeat, Worker evaluated, long unixMs)
     {
         var machine = new PlacementStateMachine();
         machine.Restore(state);

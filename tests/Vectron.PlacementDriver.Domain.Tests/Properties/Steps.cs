@@ -27,10 +27,10 @@ internal static class Steps
                 DataIncarnation = kind == 9 ? "other disk" : kind % 2 == 0 ? "" : "disk",
             }));
 
-    private static readonly Gen<Step> HonestBeat = Gen.Select(Gen.ULong[1, 7], Gen.Int[0, 3], (id, position) =>
-        (Step)(state => BeatOf(state, id, position)));
+    private static readonly Gen<Step> HonestHeartbeat = Gen.Select(Gen.ULong[1, 7], Gen.Int[0, 3], (id, position) =>
+        (Step)(state => HeartbeatOf(state, id, position)));
 
-    private static readonly Gen<Step> LyingBeat = Gen.Select(
+    private static readonly Gen<Step> LyingHeartbeat = Gen.Select(
         AnyWorker,
         AnyShard.Array[0, 3],
         Gen.Select(AnyShard, AnyWorker).Array[0, 4],
@@ -50,41 +50,41 @@ internal static class Steps
     private static readonly Gen<Step> Delete = Pick.OneOf("a", "b", "c", "d").Select(name =>
         (Step)(_ => new DeleteCollection(name)));
 
-    private static readonly Gen<Step> Silence = Gen.Long[-5_000, 60_000].Select(ahead =>
-        (Step)(state => new MarkWorkersUnhealthy(LivenessCheck.FindSilent(state, state.ClockUnixMs + ahead, 0))));
+    private static readonly Gen<Step> Silence = Gen.Long[-5_000, 60_000].Select(aheadMs =>
+        (Step)(state => new MarkWorkersUnhealthy(LivenessCheck.FindSilent(state, state.ClockUnixMs + aheadMs, 0))));
 
-    private static readonly Gen<Step> Update = Gen.Select(Gen.Int[0, 4], Gen.Int[1, 6], Gen.Int[1, 30], (shards, factor, most) =>
+    private static readonly Gen<Step> Update = Gen.Select(Gen.Int[0, 4], Gen.Int[1, 6], Gen.Int[1, 30], (shards, factor, maxShards) =>
         (Step)(_ => UpdateSettings.To(new ClusterSettings
         {
             ShardsPerCollection = shards,
             ReplicationFactor = factor,
-            MaxShards = most,
+            MaxShards = maxShards,
             MaxWorkers = 6,
             DownAfterMs = 40_000,
             ForgottenAfterMs = 50_000,
             HistoryKept = 20,
         })));
 
-    private static readonly Gen<Step> Down = Gen.Select(Gen.ULong[1, 7], Gen.Long[-5_000, 60_000], (id, ahead) =>
+    private static readonly Gen<Step> Down = Gen.Select(Gen.ULong[1, 7], Gen.Long[-5_000, 60_000], (id, aheadMs) =>
         (Step)(state => new MarkWorkersDown(state.Workers.TryGetValue(id, out var worker)
             ? [new SilentWorker(id, worker.LastHeartbeatUnixMs)]
-            : LivenessCheck.FindDown(state, state.ClockUnixMs + ahead, 0))));
+            : LivenessCheck.FindDown(state, state.ClockUnixMs + aheadMs, 0))));
 
     private static readonly Gen<Step> Forget = Gen.Const(
         (Step)(state => new ForgetWorkers(LivenessCheck.FindForgettable(state, state.ClockUnixMs, 0))));
 
-    private static readonly Gen<Step> Operate = Gen.Select(AnyWorker, Gen.Int[0, 7], Gen.Long[-1, 30_000], (id, what, ahead) =>
-        (Step)(state => what switch
+    private static readonly Gen<Step> OperatorCommand = Gen.Select(AnyWorker, Gen.Int[0, 7], Gen.Long[-1, 30_000], (id, variant, aheadMs) =>
+        (Step)(state => variant switch
         {
             0 or 1 => new DrainWorker(id),
             2 => new UndrainWorker(id),
             3 or 4 => new RemoveWorker(id),
             5 => new DeclareDiskLost(id),
-            _ => new SetWorkerMaintenance(id, ahead < 0 ? 0 : state.ClockUnixMs + ahead),
+            _ => new SetWorkerMaintenance(id, aheadMs < 0 ? 0 : state.ClockUnixMs + aheadMs),
         }));
 
-    private static readonly Gen<Step> Rerank = Gen.Select(Gen.Int[1, 3], Gen.ULong[0, 4], Gen.Int[0, 2], (number, id, what) =>
-        (Step)(state => what switch
+    private static readonly Gen<Step> RerankerCommand = Gen.Select(Gen.Int[1, 3], Gen.ULong[0, 4], Gen.Int[0, 2], (number, id, variant) =>
+        (Step)(state => variant switch
         {
             0 => new RegisterReranker($"reranker-{number}:1", ["gpu"], new WorkerResources(0, 0, 0), new WorkerLocation("", "", "")),
             1 => new RecordRerankerHeartbeat(id, WorkerLoad.None),
@@ -96,8 +96,8 @@ internal static class Steps
     private static readonly Gen<Step> Pause = Gen.Select(Gen.Int[0, 5], Gen.Bool, (kind, pause) =>
         (Step)(_ => pause ? new PauseScheduling((SchedulingKind)kind, "why") : new ResumeScheduling((SchedulingKind)kind)));
 
-    private static readonly Gen<Step> Move = Gen.Select(Gen.Int[0, 5], AnyShard, AnyWorker, AnyWorker, (what, shard, source, target) =>
-        (Step)(state => what switch
+    private static readonly Gen<Step> Move = Gen.Select(Gen.Int[0, 5], AnyShard, AnyWorker, AnyWorker, (variant, shard, source, target) =>
+        (Step)(state => variant switch
         {
             0 or 1 or 2 => new StartMoves(MovePlanner.Plan(state)),
             3 => new StartMoves([new MoveStart(shard, (MoveKind)(source % 6), source, target, state.FindShard(shard)?.Epoch ?? 1, CodedMessage.Empty)]),
@@ -107,15 +107,15 @@ internal static class Steps
 
     public static Gen<Step> Any { get; } = Gen.Frequency(
         (4, Register),
-        (12, HonestBeat),
-        (4, LyingBeat),
+        (12, HonestHeartbeat),
+        (4, LyingHeartbeat),
         (5, Create),
         (3, Delete),
         (2, Silence),
         (2, Down),
         (1, Forget),
-        (2, Operate),
-        (1, Rerank),
+        (2, OperatorCommand),
+        (1, RerankerCommand),
         (1, Pause),
         (3, Unfreeze),
         (1, Update));
@@ -124,7 +124,7 @@ internal static class Steps
     public static Gen<Step> AnyWithMoves { get; } = Gen.Frequency((96, Any), (32, Move), (1, Raise), (6, Scrub));
 
     private static Gen<Step> Scrub => Gen.Select(AnyWorker, AnyShard.Array[1, 4], Gen.Bool, (id, shards, marks) => (Step)(state =>
-        state.FeatureLevel < FeatureLevels.MarkedCopies ? BeatOf(state, id, 0)
+        state.FeatureLevel < FeatureLevels.MarkedCopies ? HeartbeatOf(state, id, 0)
         : marks ? new MarkCopies(id, [.. shards])
         : new ConfirmCopies(id, state.Revision, [.. state.Shards.Values.Select(shard => new CheckedShard(shard.Id, shard.Epoch))])));
 
@@ -134,17 +134,17 @@ internal static class Steps
     /// <summary>
     /// The heartbeat of a worker that runs all its shards and reports one replica of each shard as the leader.
     /// </summary>
-    public static RecordHeartbeat BeatOf(PlacementSnapshot state, ulong id, int leader)
+    public static RecordHeartbeat HeartbeatOf(PlacementSnapshot state, ulong id, int leader)
     {
         var shards = state.Workers.GetValueOrDefault(id)?.Shards ?? [];
-        var held = shards.Select(shard => state.Shards[shard]).ToArray();
+        var hostedShards = shards.Select(shard => state.Shards[shard]).ToArray();
         return new RecordHeartbeat(
             id,
             WorkerLoad.None,
             [.. shards],
-            [.. held.Select(shard => new ShardLeaderReport(shard.Id, shard.Replicas[leader % shard.Replicas.Length]))],
-            [.. held.Where(shard => shard.Replicas[leader % shard.Replicas.Length] == id).Select(
+            [.. hostedShards.Select(shard => new ShardLeaderReport(shard.Id, shard.Replicas[leader % shard.Replicas.Length]))],
+            [.. hostedShards.Where(shard => shard.Replicas[leader % shard.Replicas.Length] == id).Select(
                 shard => new ShardMembershipReport(shard.Id, shard.Epoch, shard.Replicas))],
-            [.. held.Select(shard => new ShardProgressReport(shard.Id, 1, shard.Epoch))]);
+            [.. hostedShards.Select(shard => new ShardProgressReport(shard.Id, 1, shard.Epoch))]);
     }
 }

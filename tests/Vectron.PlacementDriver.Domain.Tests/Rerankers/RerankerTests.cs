@@ -45,7 +45,7 @@ public sealed class RerankerTests
     {
         Register("a:1");
         Find(29_999).Should().BeEmpty();
-        Mark(30_000);
+        MarkSilentAfter(30_000);
         cluster.Current.Rerankers[1].Healthy.Should().BeFalse();
         Find(30_001).Should().BeEmpty("the reranker is already marked unhealthy");
 
@@ -53,7 +53,7 @@ public sealed class RerankerTests
         cluster.Current.Rerankers[1].Healthy.Should().BeTrue();
         cluster.Current.Rerankers[1].Load.CpuMilliPercent.Should().Be(7);
 
-        Mark(86_400_000);
+        MarkSilentAfter(86_400_000);
         cluster.Current.Rerankers.Should().BeEmpty();
         Register("a:1").Id.Should().Be(2);
     }
@@ -83,7 +83,7 @@ public sealed class RerankerTests
     private ImmutableArray<SilentReranker> Find(long aheadMs) =>
         RerankerLivenessCheck.FindSilent(cluster.Current, cluster.UnixMs + aheadMs, 0);
 
-    private void Mark(long aheadMs)
+    private void MarkSilentAfter(long aheadMs)
     {
         var found = Find(aheadMs);
         found.Should().ContainSingle();

@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Restoring;
 /// <summary>Tests restoring a backup into a new cluster.</summary>
 public sealed class RestoreTests
 {
-    private const ulong Step = 1 << 20;
+    private const ulong CounterJump = 1 << 20;
 
     private readonly TestCluster cluster = Restoration.NewCluster();
 
@@ -30,15 +30,15 @@ public sealed class RestoreTests
 
         var restored = target.Current;
         restored.Identity.Should().Be(Restoration.NewIdentity);
-        restored.NextWorkerId.Should().Be(backup.NextWorkerId + Step);
-        restored.NextShardId.Should().Be(backup.NextShardId + Step);
-        restored.NextRerankerId.Should().Be(backup.NextRerankerId + Step);
-        restored.AssignmentsEpoch.Should().Be(backup.AssignmentsEpoch + Step + 1, "the freeze empties every list");
-        restored.Revision.Should().BeGreaterThan(backup.Revision + (long)Step);
+        restored.NextWorkerId.Should().Be(backup.NextWorkerId + CounterJump);
+        restored.NextShardId.Should().Be(backup.NextShardId + CounterJump);
+        restored.NextRerankerId.Should().Be(backup.NextRerankerId + CounterJump);
+        restored.AssignmentsEpoch.Should().Be(backup.AssignmentsEpoch + CounterJump + 1, "the freeze empties every list");
+        restored.Revision.Should().BeGreaterThan(backup.Revision + (long)CounterJump);
         restored.ClockUnixMs.Should().BeGreaterThanOrEqualTo(backup.ClockUnixMs);
         restored.Freeze!.Reason.Should().Be("it was restored from a backup: tape 7");
         restored.Incoming.Should().BeNull();
-        Content(restored, Step).Should().Equal(Content(backup, 0));
+        Content(restored, CounterJump).Should().Equal(Content(backup, 0));
         SnapshotCodec.Read(new MemoryStream(SampleSnapshot.Write(restored))).Should().BeEquivalentTo(restored, "the restored state must survive serialization like any other");
         return true;
     }, iter: 60);
@@ -65,13 +65,13 @@ public sealed class RestoreTests
     [Fact]
     public void Begin_InAClusterThatWasEverUsed_IsRefused()
     {
-        var used = new (string What, Command[] Commands)[]
+        var usedClusters = new (string What, Command[] Commands)[]
         {
             ("next worker id is 2", [TestCluster.Registration(1), new RemoveWorker(1)]),
             ("next shard id 2", [new UpdateSettings([new SettingValue("shards_per_collection", 1), new SettingValue("replication_factor", 1)], ""), TestCluster.Registration(1), TestCluster.Heartbeat(1), new CreateCollection("docs", 4, Distance.Cosine)]),
             ("next reranker id 2", [new RegisterReranker("r:1", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""))]),
         };
-        foreach (var (what, commands) in used)
+        foreach (var (what, commands) in usedClusters)
         {
             var target = Restoration.NewCluster();
             foreach (var command in commands)
@@ -170,11 +170,11 @@ public sealed class RestoreTests
     [Fact]
     public void Finish_OfDamagedBytes_ChangesNothing()
     {
-        var sound = Restoration.SampleBytes(Backup());
-        var cut = sound[..(sound.Length / 2)];
+        var validFile = Restoration.SampleBytes(Backup());
+        var truncatedFile = validFile[..(validFile.Length / 2)];
         var cases = new (byte[] File, string Expected)[]
         {
-            (cut, "snapshot: cut short"),
+            (truncatedFile, "snapshot: cut short"),
             ("hello\n"u8.ToArray(), "snapshot is damaged at line 0"),
             (Restoration.SampleBytes(PlacementSnapshot.Empty), "it comes from a cluster that was never initialized"),
         };
@@ -192,9 +192,9 @@ public sealed class RestoreTests
             cluster.Do(new FinishRestore(id, parts.Length, new string('0', 64))).Message.Should().Contain("the received parts have SHA-256");
         }
 
-        var plain = cluster.Do(new BeginRestore("")).Id;
-        cluster.Do(new AddRestorePart(plain, 0, [1, 2, 3]));
-        cluster.Do(new FinishRestore(plain, 1, Restoration.Sha256([[1, 2, 3]]))).Message.Should().Contain("it is not valid gzip data");
+        var uncompressedRestoreId = cluster.Do(new BeginRestore("")).Id;
+        cluster.Do(new AddRestorePart(uncompressedRestoreId, 0, [1, 2, 3]));
+        cluster.Do(new FinishRestore(uncompressedRestoreId, 1, Restoration.Sha256([[1, 2, 3]]))).Message.Should().Contain("it is not valid gzip data");
     }
 
     [Fact]
@@ -253,13 +253,13 @@ public sealed class RestoreTests
     }
 
     // The state without its counters, its identity and the freeze. Shard epochs are reduced by the given amount.
-    private static string[] Content(PlacementSnapshot state, ulong lowered) =>
+    private static string[] Content(PlacementSnapshot state, ulong epochOffset) =>
     [
         .. state.Workers.Values.Select(worker => Line(worker with { AssignmentsRevision = 0 })),
         .. state.AbsentWorkers.Values.Select(Line),
         .. state.Rerankers.Values.Select(Line),
         .. state.Collections.Values.Select(collection => $"{collection.Name} {collection.ReplicationFactor} {string.Join(',', collection.Routes.ShardIds)}"),
-        .. state.Shards.Values.Select(shard => Line(shard with { Epoch = shard.Epoch - lowered, Published = null, Reported = null })),
+        .. state.Shards.Values.Select(shard => Line(shard with { Epoch = shard.Epoch - epochOffset, Published = null, Reported = null })),
         .. state.SettingsHistory.Select(Line),
         Line(state.Settings),
         Line(state.Pauses),

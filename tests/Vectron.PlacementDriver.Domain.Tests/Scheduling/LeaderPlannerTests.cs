@@ -13,11 +13,11 @@ public sealed class LeaderPlannerTests
     public void Leaders_WithLeadershipTransfer_AreBalanced()
     {
         var (cluster, workers) = Cluster(WorkerCapability.LeaderTransfer);
-        CountLed(cluster, 1).Should().Be(9, "the member with the lowest id leads each group at first");
+        CountLedShards(cluster, 1).Should().Be(9, "the member with the lowest id leads each group at first");
 
         workers.Run(600_000);
 
-        new[] { CountLed(cluster, 1), CountLed(cluster, 2), CountLed(cluster, 3) }.Should().Equal(3, 3, 3);
+        new[] { CountLedShards(cluster, 1), CountLedShards(cluster, 2), CountLedShards(cluster, 3) }.Should().Equal(3, 3, 3);
         cluster.Current.Shards.Values.Should().OnlyContain(shard => shard.PreferredLeaderId == 0 && shard.Epoch == 1);
         workers.Violations.Should().BeEmpty();
     }
@@ -29,7 +29,7 @@ public sealed class LeaderPlannerTests
 
         workers.Run(600_000);
 
-        CountLed(cluster, 1).Should().Be(9);
+        CountLedShards(cluster, 1).Should().Be(9);
         LeaderPlanner.Plan(cluster.Current).Should().BeEmpty();
     }
 
@@ -38,7 +38,7 @@ public sealed class LeaderPlannerTests
     {
         var (cluster, _) = Cluster(WorkerCapability.LeaderTransfer);
         cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
-        PutCopies(cluster, 1, 3);
+        SetCompleteCopies(cluster, 1, 3);
 
         LeaderPlanner.Plan(cluster.Current).Should().NotBeEmpty().And.OnlyContain(preference => preference.LeaderId == 3);
     }
@@ -50,7 +50,7 @@ public sealed class LeaderPlannerTests
         cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
         LeaderPlanner.Plan(cluster.Current).Should().BeEmpty("one leader cannot be spread more evenly");
 
-        PutCopies(cluster, 2, 3);
+        SetCompleteCopies(cluster, 2, 3);
 
         LeaderPlanner.Plan(cluster.Current).Should().ContainSingle();
     }
@@ -60,7 +60,7 @@ public sealed class LeaderPlannerTests
     {
         var (cluster, _) = Cluster(1, WorkerCapability.LeaderTransfer);
         cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
-        PutCopies(cluster, 2, 3);
+        SetCompleteCopies(cluster, 2, 3);
         var preference = LeaderPlanner.Plan(cluster.Current).Should().ContainSingle().Subject;
         cluster.Do(new PreferLeaders([preference]));
 
@@ -71,7 +71,7 @@ public sealed class LeaderPlannerTests
         LeaderPlanner.Plan(cluster.Current).Should().ContainSingle().Which.LeaderId.Should().NotBe(preference.LeaderId);
     }
 
-    private static void PutCopies(TestCluster cluster, params ulong[] complete)
+    private static void SetCompleteCopies(TestCluster cluster, params ulong[] complete)
     {
         foreach (var shard in cluster.Current.Shards.Values.ToArray())
         {
@@ -96,6 +96,6 @@ public sealed class LeaderPlannerTests
         return (cluster, workers);
     }
 
-    private static int CountLed(TestCluster cluster, ulong worker) =>
+    private static int CountLedShards(TestCluster cluster, ulong worker) =>
         cluster.Current.Shards.Values.Count(shard => shard.LeaderId == worker);
 }

@@ -21,11 +21,11 @@ public sealed class LoadPlannerTests
 
         workers.Run(2 * Hour);
 
-        var moved = workers.Added;
+        var addedBefore = workers.Added;
         HighestLoadPercent(cluster).Should().BeLessThan(before).And.BeLessThanOrEqualTo(125, "no worker may carry more than 125 % of its share");
         cluster.Spread().Should().Match<(int Fewest, int Most)>(spread => spread.Most - spread.Fewest <= 1);
         workers.Run(2 * Hour);
-        workers.Added.Should().Be(moved, "a balanced cluster stays balanced");
+        workers.Added.Should().Be(addedBefore, "a balanced cluster stays balanced");
         workers.Violations.Should().BeEmpty();
     }
 
@@ -55,13 +55,13 @@ public sealed class LoadPlannerTests
         cluster.Create("docs");
         var workers = new HonestWorkers(cluster).Bootstrap();
         workers.Run(Hour);
-        cluster.Current.Workers.Values.Select(one => one.Shards.Count).Should().Equal(9, 9, 9, 9, 18, 18);
-        var moved = workers.Added;
+        cluster.Current.Workers.Values.Select(candidate => candidate.Shards.Count).Should().Equal(9, 9, 9, 9, 18, 18);
+        var addedBefore = workers.Added;
         workers.LoadOf = (_, shard) => new ShardLoad(shard, 10_000_000, 0);
 
         workers.Run(Hour);
 
-        workers.Added.Should().Be(moved);
+        workers.Added.Should().Be(addedBefore);
     }
 
     [Fact]
@@ -124,9 +124,9 @@ public sealed class LoadPlannerTests
         workers.Run(2 * Hour);
 
         hot.Select(id => cluster.Shard(id).LeaderId).Should().OnlyHaveUniqueItems();
-        var moved = workers.Added;
+        var addedBefore = workers.Added;
         workers.Run(2 * Hour);
-        workers.Added.Should().Be(moved);
+        workers.Added.Should().Be(addedBefore);
         workers.Violations.Should().BeEmpty();
     }
 
@@ -144,21 +144,21 @@ public sealed class LoadPlannerTests
 
         moves.Should().NotBeEmpty();
         moves[0].Reason.Should().MatchRegex(
-            "^worker [0-9]+ holds [0-9.]+ [GM]iB of vectors, but its share is [0-9.]+ [GM]iB; the load of worker [0-9]+ is [0-9.]+ [GM]iB and 0.0 queries a second");
+            "^worker [0-9]+ holds [0-9.]+ [GM]iB of vectors, but its fair share is [0-9.]+ [GM]iB; the load of worker [0-9]+ is [0-9.]+ [GM]iB and 0.0 queries a second");
     }
 
     [Fact]
     public void Heartbeat_WithShardLoads_StoresSmoothedValuesForItsOwnReplicasOnly()
     {
         var (cluster, _) = Cluster(workers: 3, shards: 2);
-        var known = cluster.Worker(1).Shards;
-        cluster.Do(TestCluster.Heartbeat(1) with { RunningShards = [.. known], ShardLoads = [new(2, 10, 8_000), new(1, 5, -1), new(99, 1, 1)] });
+        var shardIds = cluster.Worker(1).Shards;
+        cluster.Do(TestCluster.Heartbeat(1) with { RunningShards = [.. shardIds], ShardLoads = [new(2, 10, 8_000), new(1, 5, -1), new(99, 1, 1)] });
         cluster.Worker(1).ShardLoads.Should().Equal(new ShardLoad(1, 5, 0), new ShardLoad(2, 10, 8_000));
 
-        cluster.Do(TestCluster.Heartbeat(1) with { RunningShards = [.. known], ShardLoads = [new(2, 20, 0), new(1, 5, 0)] });
+        cluster.Do(TestCluster.Heartbeat(1) with { RunningShards = [.. shardIds], ShardLoads = [new(2, 20, 0), new(1, 5, 0)] });
 
         cluster.Worker(1).ShardLoads.Should().Equal(new ShardLoad(1, 5, 0), new ShardLoad(2, 20, 6_000));
-        cluster.Do(TestCluster.Heartbeat(1) with { RunningShards = [.. known] });
+        cluster.Do(TestCluster.Heartbeat(1) with { RunningShards = [.. shardIds] });
         cluster.Worker(1).ShardLoads.Should().HaveCount(2, "a heartbeat without shard loads keeps the previous loads");
     }
 
@@ -182,7 +182,7 @@ public sealed class LoadPlannerTests
     private static long HighestLoadPercent(TestCluster cluster)
     {
         var map = LoadMap.Of(cluster.Current);
-        var carried = cluster.Current.Workers.Values.Select(worker => worker.Shards.Sum(map.BytesOf)).ToArray();
-        return carried.Max() * 100 * carried.Length / carried.Sum();
+        var bytesPerWorker = cluster.Current.Workers.Values.Select(worker => worker.Shards.Sum(map.BytesOf)).ToArray();
+        return bytesPerWorker.Max() * 100 * bytesPerWorker.Length / bytesPerWorker.Sum();
     }
 }

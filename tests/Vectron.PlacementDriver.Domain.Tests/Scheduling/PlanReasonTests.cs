@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Scheduling;
 /// </summary>
 public sealed class PlanReasonTests
 {
-    private const string Released =
+    private const string FirstReleaseText =
         "worker 1 is draining; worker 4 with 0 replicas is the least loaded of 3 eligible that the deciders allow";
 
     [Fact]
@@ -20,7 +20,7 @@ public sealed class PlanReasonTests
     {
         var command = PlanDrain(FeatureLevels.First);
 
-        command.Moves.Single().Reason.Should().Be(CodedMessage.OfText(Released));
+        command.Moves.Single().Reason.Should().Be(CodedMessage.OfText(FirstReleaseText));
         command.SinceFeatureLevel().Should().Be(FeatureLevels.First);
     }
 

@@ -15,7 +15,7 @@ public sealed class RebalanceOptimumTests
     public void PlanWhole_SmallCluster_NeedsNoMoreMovesThanTheOptimum() => Growth.Sample(
         growth =>
         {
-            var cluster = Grow(growth, replicationFactor: 1, most: 5);
+            var cluster = Grow(growth, replicationFactor: 1, maxWorkers: 5);
             var before = cluster.Current.Shards.Values.Select(shard => shard.Replicas[0]).ToArray();
 
             var moves = PlanToTheEnd(cluster.Current);
@@ -23,7 +23,7 @@ public sealed class RebalanceOptimumTests
             // With fewer than four workers, the planner may keep each shard's last spare worker unused.
             if (cluster.Current.Workers.Count >= 4)
             {
-                moves.Count.Should().Be(LeastMovesByTryingAll(before, cluster.Current.Workers.Count));
+                moves.Count.Should().Be(LeastMovesByBruteForce(before, cluster.Current.Workers.Count));
             }
         },
         iter: 200);
@@ -33,9 +33,9 @@ public sealed class RebalanceOptimumTests
         Gen.Select(Gen.Int[1, 9], Gen.Int[1, 40]).Array[2, 5].Sample(
             growth =>
             {
-                var cluster = Grow(growth, replicationFactor: 3, most: 40);
-                var loads = cluster.Current.Workers.ToDictionary(one => one.Key, one => one.Value.Shards.Count);
-                var least = LeastMoves(loads.Values);
+                var cluster = Grow(growth, replicationFactor: 3, maxWorkers: 40);
+                var loads = cluster.Current.Workers.ToDictionary(entry => entry.Key, entry => entry.Value.Shards.Count);
+                var minMoves = LeastMoves(loads.Values);
 
                 var moves = PlanToTheEnd(cluster.Current);
 
@@ -49,7 +49,7 @@ public sealed class RebalanceOptimumTests
                 if (cluster.Current.Workers.Count >= 6)
                 {
                     (loads.Values.Max() - loads.Values.Min()).Should().BeLessThanOrEqualTo(1);
-                    moves.Count.Should().BeLessThanOrEqualTo(least + Math.Max(least / 20, 1), "the plan must be within 5 % of the minimum");
+                    moves.Count.Should().BeLessThanOrEqualTo(minMoves + Math.Max(minMoves / 20, 1), "the plan must be within 5 % of the minimum");
                 }
             },
             iter: 200);
@@ -59,10 +59,10 @@ public sealed class RebalanceOptimumTests
         Gen.Select(Gen.Int[1, 4], Gen.Int[1, 20]).Array[2, 5].Sample(
             growth =>
             {
-                var cluster = Grow(growth, replicationFactor: 3, most: 20, zones: 3);
-                var zoneOf = cluster.Current.Workers.ToDictionary(one => one.Key, one => one.Value.Location.Zone);
+                var cluster = Grow(growth, replicationFactor: 3, maxWorkers: 20, zones: 3);
+                var zoneOf = cluster.Current.Workers.ToDictionary(entry => entry.Key, entry => entry.Value.Location.Zone);
 
-                foreach (var move in MovePlanner.PlanWhole(cluster.Current).Where(move => move.Kind == MoveKind.Rebalance))
+                foreach (var move in MovePlanner.PlanAll(cluster.Current).Where(move => move.Kind == MoveKind.Rebalance))
                 {
                     var before = cluster.Shard(move.ShardId).Replicas;
                     var after = before.Replace(move.SourceId, move.TargetId);
@@ -77,15 +77,15 @@ public sealed class RebalanceOptimumTests
     {
         var cluster = TestCluster.WithWorkers(100, new ClusterSettings { ShardsPerCollection = 1_000, DownAfterMs = 60_000 });
         cluster.Create("docs");
-        Lead(cluster);
+        ReportLeaders(cluster);
         var held = cluster.Worker(7).Shards.Count;
-        Die(cluster, 7);
-        Lead(cluster, dead: 7);
+        MarkDown(cluster, 7);
+        ReportLeaders(cluster, dead: 7);
 
-        var moves = MovePlanner.PlanWhole(cluster.Current);
+        var moves = MovePlanner.PlanAll(cluster.Current);
 
         moves.Should().HaveCount(held).And.OnlyContain(move => move.Kind == MoveKind.Repair && move.SourceId == 7);
-        var loads = cluster.Current.Workers.Values.Where(one => one.Id != 7).ToDictionary(one => one.Id, one => one.Shards.Count);
+        var loads = cluster.Current.Workers.Values.Where(entry => entry.Id != 7).ToDictionary(entry => entry.Id, entry => entry.Shards.Count);
         foreach (var move in moves)
         {
             loads[move.TargetId]++;
@@ -98,7 +98,7 @@ public sealed class RebalanceOptimumTests
     private static List<MoveStart> PlanToTheEnd(PlacementSnapshot state)
     {
         var moves = new List<MoveStart>();
-        while (MovePlanner.PlanWhole(state) is { IsEmpty: false } next)
+        while (MovePlanner.PlanAll(state) is { IsEmpty: false } next)
         {
             moves.AddRange(next);
             foreach (var move in next)
@@ -126,7 +126,7 @@ public sealed class RebalanceOptimumTests
         };
     }
 
-    private static TestCluster Grow((int Workers, int Shards)[] growth, int replicationFactor, int most, int zones = 1)
+    private static TestCluster Grow((int Workers, int Shards)[] growth, int replicationFactor, int maxWorkers, int zones = 1)
     {
         var cluster = TestCluster.WithWorkers(
             0, new ClusterSettings { ShardsPerCollection = 1, ReplicationFactor = replicationFactor, MaxMoves = 100_000 });
@@ -134,7 +134,7 @@ public sealed class RebalanceOptimumTests
         foreach (var (workers, shards) in growth)
         {
             var joining = workers + (number == 0 ? replicationFactor : 0);
-            for (var i = 0; i < joining && number < most; i++)
+            for (var i = 0; i < joining && number < maxWorkers; i++)
             {
                 number++;
                 cluster.Register(number, zones == 1 ? "" : $"zone-{number % zones}");
@@ -147,23 +147,23 @@ public sealed class RebalanceOptimumTests
             }
         }
 
-        Lead(cluster);
+        ReportLeaders(cluster);
         return cluster;
     }
 
-    private static void Lead(TestCluster cluster, ulong dead = 0)
+    private static void ReportLeaders(TestCluster cluster, ulong dead = 0)
     {
-        foreach (var (id, worker) in cluster.Current.Workers.Where(one => one.Key != dead))
+        foreach (var (id, worker) in cluster.Current.Workers.Where(entry => entry.Key != dead))
         {
             cluster.Do(TestCluster.Heartbeat(id) with
             {
                 RunningShards = [.. worker.Shards],
-                Leaders = [.. worker.Shards.Select(shard => new ShardLeaderReport(shard, cluster.Shard(shard).Replicas.First(one => one != dead)))],
+                Leaders = [.. worker.Shards.Select(shard => new ShardLeaderReport(shard, cluster.Shard(shard).Replicas.First(entry => entry != dead)))],
             }).IsAccepted.Should().BeTrue();
         }
     }
 
-    private static void Die(TestCluster cluster, ulong id)
+    private static void MarkDown(TestCluster cluster, ulong id)
     {
         var silent = new SilentWorker(id, cluster.Worker(id).LastHeartbeatUnixMs);
         cluster.UnixMs += cluster.Current.Settings.DownAfterMs;
@@ -178,9 +178,9 @@ public sealed class RebalanceOptimumTests
         return sorted.Select((load, i) => Math.Max(load - each - (i < rest ? 1 : 0), 0)).Sum();
     }
 
-    private static int LeastMovesByTryingAll(ulong[] before, int workers)
+    private static int LeastMovesByBruteForce(ulong[] before, int workers)
     {
-        var least = int.MaxValue;
+        var minMoves = int.MaxValue;
         var total = (int)Math.Pow(workers, before.Length);
         for (var placement = 0; placement < total; placement++)
         {
@@ -193,9 +193,9 @@ public sealed class RebalanceOptimumTests
                 code /= workers;
             }
 
-            least = loads.Max() - loads.Min() <= 1 ? Math.Min(least, moved) : least;
+            minMoves = loads.Max() - loads.Min() <= 1 ? Math.Min(minMoves, moved) : minMoves;
         }
 
-        return least;
+        return minMoves;
     }
 }

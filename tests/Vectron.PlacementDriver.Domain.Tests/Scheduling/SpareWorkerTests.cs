@@ -14,7 +14,7 @@ public sealed class SpareWorkerTests
     [Fact]
     public void FourthWorker_GetsItsShareAndShardsWithoutASpareWorkerAreReported()
     {
-        var (cluster, workers) = Grow();
+        var (cluster, workers) = AddFourthWorker();
         MovePlan.Whole(cluster.Current).Describe(cluster.Current).Should().ContainMatch("6 shards (*) will have no spare worker*");
 
         workers.Run(900_000);
@@ -32,7 +32,7 @@ public sealed class SpareWorkerTests
     [Fact]
     public void FifthWorker_FirstGetsTheShardsThatStillHaveASpareWorker()
     {
-        var (cluster, workers) = Grow();
+        var (cluster, workers) = AddFourthWorker();
         workers.Run(900_000);
         var unmoved = cluster.Current.Shards.Keys.Except(cluster.Worker(4).Shards).ToArray();
 
@@ -51,7 +51,7 @@ public sealed class SpareWorkerTests
         cluster.Register(4);
         cluster.Beat(4);
 
-        MovePlanner.PlanWhole(cluster.Current).Should().BeEmpty();
+        MovePlanner.PlanAll(cluster.Current).Should().BeEmpty();
     }
 
     [Theory]
@@ -62,7 +62,7 @@ public sealed class SpareWorkerTests
     [InlineData("alone", "balancing needs two eligible workers, and there is one (not eligible: 3 unhealthy)")]
     public void Rebalance_ThatMovesNothing_GivesTheReason(string cause, string reason)
     {
-        var (cluster, workers) = Grow();
+        var (cluster, workers) = AddFourthWorker();
         switch (cause)
         {
             case "reserve":
@@ -85,7 +85,7 @@ public sealed class SpareWorkerTests
         BalanceSentences.Of(cluster.Current).Should().Contain(reason);
     }
 
-    private static (TestCluster Cluster, HonestWorkers Workers) Grow()
+    private static (TestCluster Cluster, HonestWorkers Workers) AddFourthWorker()
     {
         var (cluster, workers) = MovingCluster.Create(3);
         cluster.Register(4);

@@ -8,16 +8,16 @@ namespace Vectron.PlacementDriver.Domain.Tests.Serialization;
 /// <summary>The size estimate of a large command covers the log entry that it produces.</summary>
 public sealed class EstimateTests
 {
-    private const int Many = 1_000;
+    private const int ItemCount = 1_000;
 
-    public static TheoryData<Command> Long =>
+    public static TheoryData<Command> LargeCommands =>
     [
-        Heartbeat with { RunningShards = [.. Enumerable.Repeat(ulong.MaxValue, Many)] },
-        Heartbeat with { Leaders = [.. Enumerable.Repeat(new ShardLeaderReport(ulong.MaxValue, ulong.MaxValue), Many)] },
-        Heartbeat with { Progress = [.. Enumerable.Repeat(new ShardProgressReport(ulong.MaxValue, ulong.MaxValue, ulong.MaxValue), Many)] },
-        Heartbeat with { Memberships = [.. Enumerable.Repeat(new ShardMembershipReport(ulong.MaxValue, ulong.MaxValue, [1, 2, 3]), Many)] },
-        Heartbeat with { Memberships = [new ShardMembershipReport(1, 1, [.. Enumerable.Repeat(ulong.MaxValue, Many)])] },
-        Heartbeat with { ShardLoads = [.. Enumerable.Repeat(new ShardLoad(ulong.MaxValue, ShardLoad.MaxVectors, ShardLoad.MaxMilliQueriesPerSecond), Many)] },
+        Heartbeat with { RunningShards = [.. Enumerable.Repeat(ulong.MaxValue, ItemCount)] },
+        Heartbeat with { Leaders = [.. Enumerable.Repeat(new ShardLeaderReport(ulong.MaxValue, ulong.MaxValue), ItemCount)] },
+        Heartbeat with { Progress = [.. Enumerable.Repeat(new ShardProgressReport(ulong.MaxValue, ulong.MaxValue, ulong.MaxValue), ItemCount)] },
+        Heartbeat with { Memberships = [.. Enumerable.Repeat(new ShardMembershipReport(ulong.MaxValue, ulong.MaxValue, [1, 2, 3]), ItemCount)] },
+        Heartbeat with { Memberships = [new ShardMembershipReport(1, 1, [.. Enumerable.Repeat(ulong.MaxValue, ItemCount)])] },
+        Heartbeat with { ShardLoads = [.. Enumerable.Repeat(new ShardLoad(ulong.MaxValue, ShardLoad.MaxVectors, ShardLoad.MaxMilliQueriesPerSecond), ItemCount)] },
         new RegisterWorker(
             "w:1", "w:2", [.. Enumerable.Repeat(new string('c', 255), 64)], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), string.Empty),
     ];
@@ -25,7 +25,7 @@ public sealed class EstimateTests
     private static RecordHeartbeat Heartbeat => new(1, WorkerLoad.None, [], [], [], []);
 
     [Theory]
-    [MemberData(nameof(Long))]
+    [MemberData(nameof(LargeCommands))]
     public void EstimateBytes_LargeCommand_IsAtLeastTheSizeOfItsEntry(Command command)
     {
         var entry = new ArrayBufferWriter<byte>();

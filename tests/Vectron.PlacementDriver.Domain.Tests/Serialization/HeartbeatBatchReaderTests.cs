@@ -13,9 +13,9 @@ namespace Vectron.PlacementDriver.Domain.Tests.Serialization;
 public sealed class HeartbeatBatchReaderTests
 {
     private static readonly Guid Id = new("00112233-4455-6677-8899-aabbccddeeff");
-    private static readonly RecordHeartbeat Bare = new(1, WorkerLoad.None, [], [], [], []);
+    private static readonly RecordHeartbeat EmptyHeartbeat = new(1, WorkerLoad.None, [], [], [], []);
 
-    private static readonly RecordHeartbeat Full = new(
+    private static readonly RecordHeartbeat FullHeartbeat = new(
         2,
         new WorkerLoad(long.MaxValue, 3, int.MaxValue, 4, 5, 6, 7),
         [8, ulong.MaxValue],
@@ -27,7 +27,7 @@ public sealed class HeartbeatBatchReaderTests
         Origins = [new(24, 25, true, 26), new(27, 28, false, 0)],
     };
 
-    private static readonly ImmutableArray<Proposal> Heartbeats = [new(Id, Full), new(Guid.Empty, Bare)];
+    private static readonly ImmutableArray<Proposal> Heartbeats = [new(Id, FullHeartbeat), new(Guid.Empty, EmptyHeartbeat)];
 
     [Fact]
     public void TryReadEntry_Heartbeats_GivesWhatWasWritten()
@@ -53,8 +53,8 @@ public sealed class HeartbeatBatchReaderTests
         [
             Entry([]),
             Entry([.. Heartbeats, new(Id, new DrainWorker(1))]),
-            Entry([new(Id, Bare, new IdempotencyKey("retry", new string('a', 64)))]),
-            Entry([new(Id, Bare with { Load = WorkerLoad.None with { VectorCount = -1 } })]),
+            Entry([new(Id, EmptyHeartbeat, new IdempotencyKey("retry", new string('a', 64)))]),
+            Entry([new(Id, EmptyHeartbeat with { Load = WorkerLoad.None with { VectorCount = -1 } })]),
             [.. Entry(Heartbeats), (byte)'}'],
             .. Enumerable.Range(0, Entry(Heartbeats).Length).Select(length => Entry(Heartbeats)[..length]),
         ];
@@ -66,7 +66,7 @@ public sealed class HeartbeatBatchReaderTests
     public void TryReadEntry_WithOneByteChangedAddedOrRemoved_NeverDiffersFromTheSerializer()
     {
         var parsed = 0;
-        foreach (var changed in Changes(Entry(Heartbeats)))
+        foreach (var changed in SingleByteMutations(Entry(Heartbeats)))
         {
             if (HeartbeatBatchReader.TryReadEntry(changed) is { } batch)
             {
@@ -79,7 +79,7 @@ public sealed class HeartbeatBatchReaderTests
         parsed.Should().BeGreaterThan(500);
     }
 
-    private static IEnumerable<byte[]> Changes(byte[] json)
+    private static IEnumerable<byte[]> SingleByteMutations(byte[] json)
     {
         for (var place = 0; place < json.Length; place++)
         {

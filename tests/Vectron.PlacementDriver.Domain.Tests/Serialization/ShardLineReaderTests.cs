@@ -11,18 +11,18 @@ namespace Vectron.PlacementDriver.Domain.Tests.Serialization;
 /// </summary>
 public sealed class ShardLineReaderTests
 {
-    private const string Placed =
+    private const string NewShardLine =
         """{"shard":{"id":1,"collection":"docs","dimension":4,"distance":"dot","range":{"start":0,"end":9},"epoch":1,"replicationFactor":3,"replicas":[3,1,2],"bootstrapMembers":[3,1,2],"placementReason":["replicasPlaced",3,3,5,0]}}""";
 
-    private const string Led =
+    private const string ShardWithLeaderLine =
         """{"shard":{"id":2,"collection":"d\u00F6cs","dimension":4,"distance":"cosine","range":{"start":10,"end":18446744073709551615},"epoch":7,"replicationFactor":2,"replicas":[3,4],"bootstrapMembers":[3,1],"bootstrapped":true,"leaderId":4,"leaderViews":[4,4],"placementReason":"as wished"}}""";
 
-    private const string Moving =
+    private const string UnusualShardLine =
         """{"shard":{"id":3,"collection":"docs","dimension":4,"distance":"dot","range":{"start":0,"end":9},"epoch":1,"replicationFactor":1,"replicas":[1],"bootstrapMembers":[1],"preferredLeaderId":1}}""";
 
     [Theory]
-    [InlineData(Placed)]
-    [InlineData(Led)]
+    [InlineData(NewShardLine)]
+    [InlineData(ShardWithLeaderLine)]
     public void TryRead_OrdinaryShard_MatchesTheSerializer(string line) =>
         new ShardLineReader().TryRead(Bytes(line)).Should().BeEquivalentTo(Parse(Bytes(line)).Shard);
 
@@ -31,7 +31,7 @@ public sealed class ShardLineReaderTests
     {
         var reader = new ShardLineReader();
 
-        var (first, second) = (reader.TryRead(Bytes(Placed))!, reader.TryRead(Bytes(Placed))!);
+        var (first, second) = (reader.TryRead(Bytes(NewShardLine))!, reader.TryRead(Bytes(NewShardLine))!);
 
         second.Collection.Should().BeSameAs(first.Collection);
         ReferenceEquals(second.PlacementReason, first.PlacementReason).Should().BeTrue();
@@ -39,7 +39,7 @@ public sealed class ShardLineReaderTests
     }
 
     [Theory]
-    [InlineData(Moving)]
+    [InlineData(UnusualShardLine)]
     [InlineData("""{"worker":{"id":1}}""")]
     [InlineData("")]
     public void TryRead_AnythingElse_FallsBackToTheSerializer(string line) => new ShardLineReader().TryRead(Bytes(line)).Should().BeNull();
@@ -50,7 +50,7 @@ public sealed class ShardLineReaderTests
         var reader = new ShardLineReader();
         var parsed = 0;
 
-        _ = new Mutator([Bytes(Placed), Bytes(Led)], seed: 1).Run<UnreadableStateException>(line =>
+        _ = new Mutator([Bytes(NewShardLine), Bytes(ShardWithLeaderLine)], seed: 1).Run<UnreadableStateException>(line =>
         {
             if (reader.TryRead(line) is { } shard)
             {

@@ -26,8 +26,8 @@ public sealed class SnapshotCodecTests
     {
         for (var length = 0; length < Sample.Length; length++)
         {
-            var cut = new MemoryStream(Sample, 0, length);
-            FluentActions.Invoking(() => SnapshotCodec.Read(cut)).Should().Throw<UnreadableStateException>();
+            var truncated = new MemoryStream(Sample, 0, length);
+            FluentActions.Invoking(() => SnapshotCodec.Read(truncated)).Should().Throw<UnreadableStateException>();
         }
     }
 

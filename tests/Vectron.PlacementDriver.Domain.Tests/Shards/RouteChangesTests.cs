@@ -13,21 +13,21 @@ public sealed class RouteChangesTests
     public void Find_DuringADrainMaintenanceAndRepair_ReportsEveryChange()
     {
         var (cluster, workers) = MovingCluster.Create(6);
-        var known = Routes(cluster.Current);
+        var knownRoutes = Routes(cluster.Current);
         var phases = new SortedSet<MovePhase>();
         cluster.Applied = before =>
         {
             foreach (var (old, now) in RouteChanges.Find(before, cluster.Current, cluster.Machine.LastChanges!))
             {
-                known.Remove((old ?? now)!.Shard.Id);
+                knownRoutes.Remove((old ?? now)!.Shard.Id);
                 if (now is not null)
                 {
-                    known.Add(now.Shard.Id, Describe(now));
+                    knownRoutes.Add(now.Shard.Id, Describe(now));
                 }
             }
 
             phases.UnionWith(cluster.Current.MovingShards.Select(id => cluster.Shard(id).Move!.Phase));
-            known.Should().Equal(Routes(cluster.Current));
+            knownRoutes.Should().Equal(Routes(cluster.Current));
         };
 
         cluster.Do(new DrainWorker(1)).IsAccepted.Should().BeTrue();
@@ -50,7 +50,7 @@ public sealed class RouteChangesTests
     }
 
     private static SortedDictionary<ulong, string> Routes(PlacementSnapshot state) => new(
-        state.Shards.ToDictionary(one => one.Key, one => Describe(ShardRouter.RouteOf(state, one.Value))));
+        state.Shards.ToDictionary(entry => entry.Key, entry => Describe(ShardRouter.RouteOf(state, entry.Value))));
 
     private static string Describe(ShardStatus route) =>
         $"{route.Shard.LeaderId} of {string.Join(", ", route.Shard.RouteReplicas)} at {route.Shard.RouteEpoch}, "

@@ -41,7 +41,7 @@ public sealed class ShardLeadershipTests
     public void LeaderReport_OldLeaderStepsDownAndNewLeaderReportsItself_IsAccepted()
     {
         cluster.Beat(1, (1, 1));
-        var lists = cluster.Worker(4).AssignmentsRevision;
+        var listRevision = cluster.Worker(4).AssignmentsRevision;
         var epoch = cluster.Current.AssignmentsEpoch;
 
         cluster.Beat(1, (1, 2));
@@ -49,7 +49,7 @@ public sealed class ShardLeadershipTests
         cluster.Beat(2, (1, 2));
 
         Leader.Should().Be(2);
-        cluster.Worker(4).AssignmentsRevision.Should().BeGreaterThan(lists, "the worker's assignment list shows the leader");
+        cluster.Worker(4).AssignmentsRevision.Should().BeGreaterThan(listRevision, "the worker's assignment list shows the leader");
         cluster.Current.AssignmentsEpoch.Should().Be(epoch, "a leader change gives workers no new instructions");
     }
 

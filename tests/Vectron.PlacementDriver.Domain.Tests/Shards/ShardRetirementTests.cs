@@ -77,12 +77,12 @@ public sealed class ShardRetirementTests
     [Fact]
     public void Delete_LastShardAtTheFirstLevel_ListIsEmpty()
     {
-        var first = TestCluster.WithOneShard(featureLevel: FeatureLevels.First);
-        first.Silence(1, 2, 3);
+        var level1Cluster = TestCluster.WithOneShard(featureLevel: FeatureLevels.First);
+        level1Cluster.Silence(1, 2, 3);
 
-        first.Delete("docs");
+        level1Cluster.Delete("docs");
 
-        first.ListJson(1).Should().Be("[]");
+        level1Cluster.ListJson(1).Should().Be("[]");
     }
 
     [Fact]
@@ -118,13 +118,13 @@ public sealed class ShardRetirementTests
     {
         cluster.Delete("docs");
         cluster.UnixMs += 29_999;
-        Running(1);
+        ReportRunning(1);
         cluster.Shard(1).ReleasedBy.Should().BeEmpty("the worker may not have started the shard yet");
 
         cluster.UnixMs += 1;
-        Running(1, 1);
+        ReportRunning(1, 1);
         cluster.Shard(1).ReleasedBy.Should().BeEmpty("the worker still runs the shard");
-        Running(1);
+        ReportRunning(1);
 
         cluster.Shard(1).ReleasedBy.Should().Equal(1UL);
     }
@@ -136,7 +136,7 @@ public sealed class ShardRetirementTests
         cluster.UnixMs += 60_000;
         cluster.Register(1);
 
-        Running(1);
+        ReportRunning(1);
 
         cluster.Shard(1).ReleasedBy.Should().BeEmpty("the first heartbeat after a restart lists no shards");
     }
@@ -188,6 +188,6 @@ public sealed class ShardRetirementTests
     private void Progress(ulong worker, ulong epoch) => cluster.Do(
         TestCluster.Heartbeat(worker) with { RunningShards = [1], Progress = [new ShardProgressReport(1, 0, epoch)] });
 
-    private void Running(ulong worker, params ulong[] shards) =>
+    private void ReportRunning(ulong worker, params ulong[] shards) =>
         cluster.Do(TestCluster.Heartbeat(worker) with { RunningShards = [.. shards] });
 }

@@ -9,97 +9,97 @@ namespace Vectron.PlacementDriver.Domain.Tests.Shards;
 /// <summary>A gateway tries only the worker that it picks, so a route holds only the best replicas.</summary>
 public sealed class ShardRouterTests
 {
-    private readonly OneShard one = new();
+    private readonly OneShard oneShard = new();
 
     [Fact]
-    public void Route_AllReplicasServe_IncludesAll() => one.Targets.Should().Equal(1, 2, 3);
+    public void Route_AllReplicasServe_IncludesAll() => oneShard.Targets.Should().Equal(1, 2, 3);
 
     [Fact]
     public void Route_LeavesOutSilentStoppedAndHungReplicas()
     {
-        one.Cluster.Silence(3);
-        one.Targets.Should().Equal(1, 2);
+        oneShard.Cluster.Silence(3);
+        oneShard.Targets.Should().Equal(1, 2);
 
-        one.Report(index: 150, 3);
-        one.Cluster.Do(TestCluster.Heartbeat(1));
-        one.Targets.Should().Equal(2, 3);
+        oneShard.Report(index: 150, 3);
+        oneShard.Cluster.Do(TestCluster.Heartbeat(1));
+        oneShard.Targets.Should().Equal(2, 3);
 
-        one.Cluster.Do(new MarkHungReplicas([new HungReplicas(2, [1])]));
-        one.Targets.Should().Equal(3);
+        oneShard.Cluster.Do(new MarkHungReplicas([new HungReplicas(2, [1])]));
+        oneShard.Targets.Should().Equal(3);
     }
 
     [Fact]
     public void Route_LeavesOutARestartedReplicaUntilItIsKnownToBeComplete()
     {
-        one.Cluster.Register(3);
-        one.Report(index: 160, 1, 2, 3);
-        one.Targets.Should().Equal(1, 2);
+        oneShard.Cluster.Register(3);
+        oneShard.Report(index: 160, 1, 2, 3);
+        oneShard.Targets.Should().Equal(1, 2);
 
-        one.Cluster.UnixMs += 10_000;
-        one.Report(index: 160, 3);
-        one.Targets.Should().Equal(1, 2, 3);
+        oneShard.Cluster.UnixMs += 10_000;
+        oneShard.Report(index: 160, 3);
+        oneShard.Targets.Should().Equal(1, 2, 3);
 
-        one.LetWorker3MissWrites();
-        one.Targets.Should().Equal(1, 2);
+        oneShard.LetWorker3MissWrites();
+        oneShard.Targets.Should().Equal(1, 2);
     }
 
     [Fact]
     public void Route_LeavesOutWorkersInMaintenanceUnlessAllAreInMaintenance()
     {
-        one.SetMaintenance(2);
-        one.Targets.Should().Equal(1, 3);
+        oneShard.SetMaintenance(2);
+        oneShard.Targets.Should().Equal(1, 3);
 
-        one.SetMaintenance(1);
-        one.SetMaintenance(3);
-        one.Targets.Should().Equal(1, 2, 3);
+        oneShard.SetMaintenance(1);
+        oneShard.SetMaintenance(3);
+        oneShard.Targets.Should().Equal(1, 2, 3);
     }
 
     [Fact]
     public void Route_AfterMaintenance_IncludesTheWorkerOnlyAfterItsNextHeartbeat()
     {
-        one.SetMaintenance(2);
-        one.SetMaintenance(2, on: false);
-        one.Targets.Should().Equal([1, 3], "the worker may still be stopped, which takes 30 s to detect");
+        oneShard.SetMaintenance(2);
+        oneShard.SetMaintenance(2, on: false);
+        oneShard.Targets.Should().Equal([1, 3], "the worker may still be stopped, which takes 30 s to detect");
 
-        one.Report(index: 150, 2);
+        oneShard.Report(index: 150, 2);
 
-        one.Targets.Should().Equal(1, 2, 3);
+        oneShard.Targets.Should().Equal(1, 2, 3);
     }
 
     [Fact]
     public void Route_RanksMaintenanceAboveSilentAndSilentAboveIncompleteReplicas()
     {
-        one.LetWorker3MissWrites();
-        one.SetMaintenance(1);
-        one.Cluster.Silence(2);
-        one.Targets.Should().Equal(1);
+        oneShard.LetWorker3MissWrites();
+        oneShard.SetMaintenance(1);
+        oneShard.Cluster.Silence(2);
+        oneShard.Targets.Should().Equal(1);
 
-        one.SetMaintenance(1, on: false);
-        one.Report(index: 300, 1);
-        one.Cluster.Silence(1);
-        one.Report(index: 300, 3);
-        one.Targets.Should().Equal([1, 2], "a failed call is better than a search of an empty replica");
+        oneShard.SetMaintenance(1, on: false);
+        oneShard.Report(index: 300, 1);
+        oneShard.Cluster.Silence(1);
+        oneShard.Report(index: 300, 3);
+        oneShard.Targets.Should().Equal([1, 2], "a failed call is better than a search of an empty replica");
 
-        one.Cluster.Do(new DeclareDiskLost(1));
-        one.Cluster.Do(new DeclareDiskLost(2));
-        one.Targets.Should().Equal(3);
+        oneShard.Cluster.Do(new DeclareDiskLost(1));
+        oneShard.Cluster.Do(new DeclareDiskLost(2));
+        oneShard.Targets.Should().Equal(3);
     }
 
     [Fact]
     public void Route_IncludesServingSearchOnlyWorkersUnlessMarkedOrInMaintenance()
     {
-        one.AddSearchOnly();
-        one.Targets.Should().Equal(1, 2, 3, 6);
+        oneShard.AddSearchOnly();
+        oneShard.Targets.Should().Equal(1, 2, 3, 6);
 
-        one.SetMaintenance(6);
-        one.Targets.Should().Equal(1, 2, 3);
+        oneShard.SetMaintenance(6);
+        oneShard.Targets.Should().Equal(1, 2, 3);
 
-        one.SetMaintenance(6, on: false);
-        one.Cluster.Do(TestCluster.Heartbeat(6) with { RunningShards = [1] });
-        one.Targets.Should().Equal(1, 2, 3, 6);
+        oneShard.SetMaintenance(6, on: false);
+        oneShard.Cluster.Do(TestCluster.Heartbeat(6) with { RunningShards = [1] });
+        oneShard.Targets.Should().Equal(1, 2, 3, 6);
 
-        one.Mark(6);
-        one.Targets.Should().Equal(1, 2, 3);
+        oneShard.Mark(6);
+        oneShard.Targets.Should().Equal(1, 2, 3);
     }
 
     [Fact]
@@ -137,14 +137,14 @@ public sealed class ShardRouterTests
     {
         Forecast(1).Should().Be((1, 0));
 
-        one.SetMaintenance(1);
+        oneShard.SetMaintenance(1);
         Forecast(1).Should().Be((0, 0));
 
-        one.SetMaintenance(2);
+        oneShard.SetMaintenance(2);
         Forecast(2).Should().Be((0, 1));
 
         (int Routed, int LosesQuorum) Forecast(ulong worker) =>
-            StopCheck.Of(one.State, [worker]) is var forecast ? (forecast.Routed, forecast.LosesQuorumWithMaintenance) : default;
+            StopCheck.Of(oneShard.State, [worker]) is var forecast ? (forecast.Routed, forecast.LosesQuorumWithMaintenance) : default;
     }
 
     private static IEnumerable<ulong> TargetsOf(TestCluster cluster) =>

@@ -14,7 +14,7 @@ public sealed class RestoredSplitTests
     public RestoredSplitTests()
     {
         split.Begin();
-        split.BeatAll();
+        split.HeartbeatAll();
         split.Cluster.Do(new DeclareRestore("night backup"));
         split.Cluster.UnixMs += 20_000;
     }

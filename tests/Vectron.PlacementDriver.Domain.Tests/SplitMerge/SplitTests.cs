@@ -27,28 +27,28 @@ public sealed class SplitTests
         assigned.GetProperty("shard_info").GetProperty("origins").EnumerateArray().Select(one => one.GetUInt64()).Should().Equal(1UL);
         assigned.GetProperty("bootstrap").GetBoolean().Should().BeTrue();
 
-        split.BeatAll();
+        split.HeartbeatAll();
         split.Reshape!.Phase.Should().Be(ReshapePhase.Copying, "no worker reports that the new shards have caught up");
         cluster.Shard(1).Epoch.Should().Be(1);
 
         split.Following = true;
-        split.BeatAll();
+        split.HeartbeatAll();
         split.Reshape!.Phase.Should().Be(ReshapePhase.Sealing);
         cluster.Shard(1).Should().Match<Shard>(shard => shard.Sealed && shard.Epoch == 2);
         split.Routes.Should().Equal(1UL);
         cluster.ListJson(1).Should().Contain("\"sealed\":true");
 
         split.SealedEpochOf = _ => 1;
-        split.BeatAll();
-        split.BeatAll();
+        split.HeartbeatAll();
+        split.HeartbeatAll();
         split.Reshape!.Phase.Should().Be(ReshapePhase.Sealing, "a seal at an older epoch does not count");
         cluster.Shard(1).Published.Should().BeNull("the leader has reported the new epoch");
 
         split.SealedEpochOf = origin => origin.Epoch;
-        split.BeatAll();
+        split.HeartbeatAll();
         split.Reshape.Should().BeNull();
         split.Routes.Should().Equal(2UL, 3UL);
-        split.BeatAll();
+        split.HeartbeatAll();
         cluster.Current.Shards.Keys.Should().NotContain(1UL, "all replicas have reported the epoch that retired the old shard");
         cluster.Current.NextShardId.Should().Be(4, "shard ids are never reused");
         cluster.Current.History.Entries.Select(entry => entry.Text.ToString()).Should()
@@ -63,13 +63,13 @@ public sealed class SplitTests
         split.Begin();
         split.Following = true;
         split.Silent.Add(split.Cluster.Shard(1).LeaderId);
-        split.BeatAll();
+        split.HeartbeatAll();
         split.Silent.Clear();
-        split.BeatAll();
+        split.HeartbeatAll();
 
         split.Cluster.Shard(1).Sealed.Should().BeTrue();
         var (epoch, routeEpoch) = (split.Cluster.Shard(1).Epoch, split.Cluster.Shard(1).RouteEpoch);
-        split.BeatAll();
+        split.HeartbeatAll();
 
         (epoch, routeEpoch).Should().Be((2, 1));
         split.Cluster.Shard(1).RouteEpoch.Should().Be(2);
@@ -79,7 +79,7 @@ public sealed class SplitTests
     public void Split_WorkerLacksTheCapability_IsRefusedAndNamesTheWorker()
     {
         var split = new SplittingCluster(capability: "write");
-        split.BeatAll();
+        split.HeartbeatAll();
 
         split.Plan().Should().BeEmpty();
         var outcome = split.Cluster.Do(new StartReshapes([new ReshapeStart(ReshapeKind.Split, [1], [1], 1, CodedMessage.OfText("because"))]));
@@ -93,14 +93,14 @@ public sealed class SplitTests
     {
         var split = new SplittingCluster();
         split.Cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
-        split.BeatAll();
+        split.HeartbeatAll();
 
-        const string why = "worker 1, which holds shard 1, cannot split: it does not announce the capability 'full_snapshots'";
+        const string expectedReason = "worker 1, which holds shard 1, cannot split: it does not announce the capability 'full_snapshots'";
         split.Plan().Should().BeEmpty();
-        MovePlan.Next(split.Cluster.Current).Describe(split.Cluster.Current).Should().Contain($"A split of shard 1 waits: {why}.");
+        MovePlan.Next(split.Cluster.Current).Describe(split.Cluster.Current).Should().Contain($"A split of shard 1 waits: {expectedReason}.");
         var outcome = split.Cluster.Do(new StartReshapes([new ReshapeStart(ReshapeKind.Split, [1], [1], 1, CodedMessage.OfText("because"))]));
 
-        outcome.Message.Should().Be(why);
+        outcome.Message.Should().Be(expectedReason);
     }
 
     [Fact]
@@ -113,8 +113,8 @@ public sealed class SplitTests
             split.Cluster.Register(number, "", WorkerCapability.FullSnapshots, WorkerCapability.Split);
         }
 
-        split.BeatAll();
-        split.BeatAll();
+        split.HeartbeatAll();
+        split.HeartbeatAll();
         split.Plan().Should().ContainSingle();
         split.Cluster.Put(split.Cluster.Shard(1) with { CompleteCopies = [1, 3] });
 
@@ -126,12 +126,12 @@ public sealed class SplitTests
     [Fact]
     public void Split_IsOffByDefaultAndWhilePaused()
     {
-        var off = new SplittingCluster(settings: new ClusterSettings { ShardsPerCollection = 1 });
-        off.BeatAll();
-        off.Plan().Should().BeEmpty();
+        var disabled = new SplittingCluster(settings: new ClusterSettings { ShardsPerCollection = 1 });
+        disabled.HeartbeatAll();
+        disabled.Plan().Should().BeEmpty();
 
         var paused = new SplittingCluster();
-        paused.BeatAll();
+        paused.HeartbeatAll();
         paused.Plan().Should().ContainSingle();
         paused.Cluster.Do(new PauseScheduling(SchedulingKind.Split, "not now"));
         paused.Plan().Should().BeEmpty();
@@ -143,12 +143,12 @@ public sealed class SplitTests
         var split = new SplittingCluster();
         split.Begin();
         split.Following = true;
-        split.BeatAll();
+        split.HeartbeatAll();
         split.Cluster.Shard(1).Sealed.Should().BeTrue();
 
         split.Silent.Add(3);
         split.Cluster.MarkDown(3);
-        split.BeatAll();
+        split.HeartbeatAll();
         ReshapeReview.FindDue(split.Cluster.Current, split.Cluster.UnixMs).Should().Equal(1UL);
         split.Cluster.Do(new ReviewReshapes([1]));
 
@@ -156,13 +156,13 @@ public sealed class SplitTests
         split.Routes.Should().Equal(1UL);
         split.Cluster.ListJson(1).Should().Contain("\"origins\":[1]", "a worker that first sees a new shard now still needs its origin");
         split.Cluster.Shard(1).Should().Match<Shard>(shard => !shard.Sealed && shard.Epoch == 3 && shard.ReshapeId == 0);
-        split.BeatAll();
+        split.HeartbeatAll();
         split.Cluster.Current.Shards.Keys.Should().Equal([1UL], "the new shards are removed from their workers");
         split.Silent.Clear();
-        split.BeatAll();
+        split.HeartbeatAll();
         split.Plan().Should().BeEmpty("a failed split is not retried immediately");
         split.Cluster.UnixMs += ReshapeRule.FailureCooldownMs;
-        split.BeatAll();
+        split.HeartbeatAll();
         split.Plan().Should().ContainSingle();
     }
 
@@ -181,10 +181,10 @@ public sealed class SplitTests
     {
         var split = new SplittingCluster();
         split.Begin();
-        split.BeatAll();
+        split.HeartbeatAll();
 
         split.Cluster.Delete("docs").IsAccepted.Should().BeTrue();
-        split.BeatAll();
+        split.HeartbeatAll();
 
         split.Reshape.Should().BeNull();
         split.Cluster.Current.Shards.Should().BeEmpty();
@@ -198,7 +198,7 @@ public sealed class SplitTests
         split.Finish();
         split.Cluster.Do(new UpdateSettings([new SettingValue("merge_vectors", 300)], "test"));
         split.VectorsOf = _ => 400;
-        split.BeatAll();
+        split.HeartbeatAll();
         split.Plan().Should().BeEmpty("the two shards together are above the limit");
         split.VectorsOf = _ => 100;
 
@@ -207,7 +207,7 @@ public sealed class SplitTests
 
         split.Routes.Should().Equal(4UL);
         split.Cluster.Shard(4).Range.Should().Be(new KeyRange(0, ulong.MaxValue));
-        split.BeatAll();
+        split.HeartbeatAll();
         split.Cluster.Current.Shards.Keys.Should().Equal(4UL);
         split.Plan().Should().BeEmpty("a collection never shrinks below its initial number of shards");
     }
@@ -217,9 +217,9 @@ public sealed class SplitTests
     {
         var split = new SplittingCluster();
         split.Begin();
-        split.BeatAll();
+        split.HeartbeatAll();
 
-        MovePlanner.PlanWhole(split.Cluster.Current).Should().BeEmpty();
+        MovePlanner.PlanAll(split.Cluster.Current).Should().BeEmpty();
         Explainer.Explain(split.Cluster.Current, split.Cluster.Shard(1)).Sentences.Should()
             .Contain("The phase copying started 5 s ago and waits: the leader of shard 2, worker 1, has yet to report that it follows shard 1.")
             .And.Contain("It serves meanwhile.");

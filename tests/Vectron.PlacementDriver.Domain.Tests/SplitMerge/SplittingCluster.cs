@@ -21,7 +21,7 @@ internal sealed class SplittingCluster
         }
 
         Cluster.Create("docs").IsAccepted.Should().BeTrue();
-        BeatAll();
+        HeartbeatAll();
     }
 
     public TestCluster Cluster { get; }
@@ -46,10 +46,10 @@ internal sealed class SplittingCluster
     /// Sends a heartbeat from each worker. Each heartbeat matches the worker's assignment list, and reports the first
     /// replica of each shard as the leader.
     /// </summary>
-    public void BeatAll()
+    public void HeartbeatAll()
     {
         Cluster.UnixMs += 5_000;
-        foreach (var id in Cluster.Current.Workers.Keys.Where(one => !Silent.Contains(one)))
+        foreach (var id in Cluster.Current.Workers.Keys.Where(workerId => !Silent.Contains(workerId)))
         {
             var worker = Cluster.Worker(id);
             ImmutableArray<Shard> hosted = [.. worker.Shards.Select(Cluster.Shard)];
@@ -71,7 +71,7 @@ internal sealed class SplittingCluster
     /// <summary>Starts the planned splits and merges.</summary>
     public void Begin()
     {
-        BeatAll();
+        HeartbeatAll();
         var plan = Plan();
         plan.Should().NotBeEmpty();
         Cluster.Do(new StartReshapes(plan)).Should().Be(CommandOutcome.Accepted((ulong)plan.Length));
@@ -84,7 +84,7 @@ internal sealed class SplittingCluster
         SealedEpochOf = origin => origin.Sealed ? origin.Epoch : 0;
         for (var i = 0; i < 4; i++)
         {
-            BeatAll();
+            HeartbeatAll();
         }
 
         Reshape.Should().BeNull();

@@ -141,7 +141,7 @@ public sealed class ImportClusterTests
 
         used.Do(Whole).ShouldBeRejected(
             RejectionReason.FailedPrecondition,
-            "the cluster is not empty: it has 1 workers and 0 collections, and has assigned ids up to worker 1 and shard 0; import into one with empty data directories");
+            "the cluster is not empty: it has 1 workers and 0 collections, and has assigned ids up to worker 1 and shard 0; import into a cluster with empty data directories");
         cluster.Do(Whole);
         cluster.Do(Whole with { ImportId = new string('b', 32) }).Reason.Should().Be(RejectionReason.FailedPrecondition);
     }

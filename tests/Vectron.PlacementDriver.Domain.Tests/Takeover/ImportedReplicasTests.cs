@@ -45,19 +45,19 @@ public sealed class ImportedReplicasTests
         cluster.Do(With(Shard(5, 0, ulong.MaxValue, 9, 1, 2, 7)) with { Workers = [Worker(1), Worker(2), Worker(7), Worker(8)] });
         cluster.Do(new DrainWorker(1)).Message.ToString().Should().Contain("might be empty");
 
-        Count(1, 10);
-        Count(2, 300);
+        ReportVectorCount(1, 10);
+        ReportVectorCount(2, 300);
         IsComplete(2).Should().BeFalse("worker 7 may hold more vectors");
-        Count(7, 300);
-        Count(2, 300);
-        Count(1, 10);
+        ReportVectorCount(7, 300);
+        ReportVectorCount(2, 300);
+        ReportVectorCount(1, 10);
 
         (IsComplete(1), IsComplete(2), IsComplete(7)).Should().Be((false, true, true));
         ShardRouter.RouteOf(cluster.Current, cluster.Shard(5)).Shard.LeaderId.Should().Be(2, "the leader holds fewer vectors");
 
         bool IsComplete(ulong worker) => cluster.Current.IsComplete(cluster.Shard(5), worker);
 
-        void Count(ulong worker, long vectors) => cluster.Do(TestCluster.Heartbeat(worker) with
+        void ReportVectorCount(ulong worker, long vectors) => cluster.Do(TestCluster.Heartbeat(worker) with
         {
             RunningShards = [5],
             Leaders = [new ShardLeaderReport(5, 1)],

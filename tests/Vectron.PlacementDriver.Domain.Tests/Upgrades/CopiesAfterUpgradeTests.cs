@@ -46,15 +46,15 @@ public sealed class CopiesAfterUpgradeTests
         cluster.Do(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
         cluster.Create("docs");
         cluster.Put(cluster.Shard(1) with { BootstrapMembers = [4, 5] });
-        Count(1);
-        Count(2);
+        ReportVectorCount(1);
+        ReportVectorCount(2);
         cluster.Current.IsComplete(cluster.Shard(1), 2).Should().BeFalse("worker 3 may hold more vectors");
 
-        Count(3);
+        ReportVectorCount(3);
 
         cluster.Current.IsComplete(cluster.Shard(1), 3).Should().BeTrue();
 
-        void Count(ulong worker) => cluster.Do(OneMove.Report(worker, epoch: 1, index: 300, leader: 2) with
+        void ReportVectorCount(ulong worker) => cluster.Do(OneMove.Report(worker, epoch: 1, index: 300, leader: 2) with
         {
             ShardLoads = [new ShardLoad(1, 290, 0)],
         });

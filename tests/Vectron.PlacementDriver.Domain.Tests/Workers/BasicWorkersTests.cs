@@ -30,7 +30,7 @@ public sealed class BasicWorkersTests
 
         OneMove.Members.Should().OnlyContain(id => cluster.Current.IsLive(cluster.Shard(1), id));
         ShardRouter.RouteOf(cluster.Current, cluster.Shard(1)).Targets.Select(worker => worker.Id).Should().Equal(OneMove.Members);
-        MovePlanner.PlanWhole(cluster.Current).Should().BeEmpty();
+        MovePlanner.PlanAll(cluster.Current).Should().BeEmpty();
         SteadyHeartbeat.Evaluate(cluster.Current, TestCluster.Heartbeat(1) with { Leaders = [new ShardLeaderReport(1, 2)] }, null, cluster.UnixMs)
             .Should().NotBeNull("basic workers' heartbeats need no log entry either");
     }
@@ -38,14 +38,14 @@ public sealed class BasicWorkersTests
     [Fact]
     public void Replicas_BelowTheRequiredFeatureLevel_CountAsStoppedUntilTheLevelIsRaised()
     {
-        var earlier = Create(FeatureLevels.BasicWorkers - 1);
-        Run(earlier, 600_000);
-        earlier.Current.IsDead(earlier.Shard(1), 1).Should().BeTrue();
+        var olderCluster = Create(FeatureLevels.BasicWorkers - 1);
+        Run(olderCluster, 600_000);
+        olderCluster.Current.IsDead(olderCluster.Shard(1), 1).Should().BeTrue();
 
-        earlier.Do(new RaiseFeatureLevel(FeatureLevels.BasicWorkers));
-        Run(earlier, 5_000);
+        olderCluster.Do(new RaiseFeatureLevel(FeatureLevels.BasicWorkers));
+        Run(olderCluster, 5_000);
 
-        OneMove.Members.Should().OnlyContain(id => earlier.Current.IsLive(earlier.Shard(1), id));
+        OneMove.Members.Should().OnlyContain(id => olderCluster.Current.IsLive(olderCluster.Shard(1), id));
     }
 
     [Fact]
@@ -106,7 +106,7 @@ public sealed class BasicWorkersTests
     {
         cluster.Do(new DeclareDiskLost(1));
 
-        MovePlanner.PlanWhole(cluster.Current).Should().BeEmpty();
+        MovePlanner.PlanAll(cluster.Current).Should().BeEmpty();
         cluster.Do(new StartMoves([new MoveStart(1, MoveKind.Repair, 1, 0, 1, CodedMessage.Empty)])).Message.ToString().Should().Contain(Reason);
         Explainer.Explain(cluster.Current, cluster.Shard(1)).Sentences[^1].Should().StartWith("Worker 2 " + Reason);
         MoveProgress.Of(cluster.Current).Describe(cluster.Current).Should().ContainMatch("Repairs, drains and balancing wait for the shards of workers 2 and 3*");
@@ -126,15 +126,15 @@ public sealed class BasicWorkersTests
     [Fact]
     public void Move_ToAWorkerThatTurnsOutToBeBasic_IsAbortedBeforeTheWorkerBecomesAMember()
     {
-        var moving = OneMove.Starting();
+        var movingCluster = OneMove.Starting();
 
-        moving.Beat(4, (1, 0));
-        OneMove.Beat(moving, 2, epoch: 1);
-        moving.Do(new ReviewMoves(MoveTimeouts.FindDue(moving.Current, moving.UnixMs)));
+        movingCluster.Beat(4, (1, 0));
+        OneMove.Beat(movingCluster, 2, epoch: 1);
+        movingCluster.Do(new ReviewMoves(MoveTimeouts.FindDue(movingCluster.Current, movingCluster.UnixMs)));
 
-        moving.Shard(1).Move.Should().BeNull();
-        moving.Shard(1).FormerHosts.Should().ContainSingle().Which.WasMember.Should().BeFalse();
-        moving.Do(new StartMoves([new MoveStart(1, MoveKind.Drain, 1, 4, 1, CodedMessage.Empty)])).Message.ToString().Should().Contain(Reason);
+        movingCluster.Shard(1).Move.Should().BeNull();
+        movingCluster.Shard(1).FormerHosts.Should().ContainSingle().Which.WasMember.Should().BeFalse();
+        movingCluster.Do(new StartMoves([new MoveStart(1, MoveKind.Drain, 1, 4, 1, CodedMessage.Empty)])).Message.ToString().Should().Contain(Reason);
     }
 
     [Fact]
@@ -162,21 +162,21 @@ public sealed class BasicWorkersTests
 
     private static TestCluster Create(int featureLevel)
     {
-        var created = TestCluster.WithWorkers(5, new() { ShardsPerCollection = 1, DownAfterMs = 60_000 }, featureLevel);
-        created.UnixMs += 1_000;
-        created.Create("docs");
-        Run(created, 5_000);
-        return created;
+        var newCluster = TestCluster.WithWorkers(5, new() { ShardsPerCollection = 1, DownAfterMs = 60_000 }, featureLevel);
+        newCluster.UnixMs += 1_000;
+        newCluster.Create("docs");
+        Run(newCluster, 5_000);
+        return newCluster;
     }
 
-    private static void Run(TestCluster running, long ms)
+    private static void Run(TestCluster target, long ms)
     {
-        for (var end = running.UnixMs + ms; running.UnixMs < end;)
+        for (var endUnixMs = target.UnixMs + ms; target.UnixMs < endUnixMs;)
         {
-            running.UnixMs += 5_000;
+            target.UnixMs += 5_000;
             foreach (var id in OneMove.Members)
             {
-                running.Beat(id, (1, 2)).IsAccepted.Should().BeTrue();
+                target.Beat(id, (1, 2)).IsAccepted.Should().BeTrue();
             }
         }
     }

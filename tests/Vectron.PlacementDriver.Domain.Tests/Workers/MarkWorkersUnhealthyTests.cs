@@ -68,13 +68,13 @@ public sealed class MarkWorkersUnhealthyTests
     [Fact]
     public void FindSilent_LeaderWasElectedLongEnoughAgo_FindsTheSilentWorkers()
     {
-        var since = cluster.UnixMs;
-        var last = cluster.Worker(2).LastHeartbeatUnixMs;
+        var leaderSinceMs = cluster.UnixMs;
+        var lastHeartbeatMs = cluster.Worker(2).LastHeartbeatUnixMs;
         cluster.UnixMs += 1_000;
         cluster.Beat(1);
 
-        LivenessCheck.FindSilent(cluster.Current, since + 30_000, since).Should().Equal(new SilentWorker(2, last));
-        LivenessCheck.FindSilent(cluster.Current, since + 29_999, since).Should().BeEmpty();
+        LivenessCheck.FindSilent(cluster.Current, leaderSinceMs + 30_000, leaderSinceMs).Should().Equal(new SilentWorker(2, lastHeartbeatMs));
+        LivenessCheck.FindSilent(cluster.Current, leaderSinceMs + 29_999, leaderSinceMs).Should().BeEmpty();
     }
 
     [Fact]

@@ -12,12 +12,12 @@ public sealed class OfShardTests
     public void Find_PresentAndMissingIds_ReadsFewElements(int count)
     {
         var reads = 0;
-        Counted[] odd = [.. Enumerable.Range(0, count).Select(i => new Counted((2 * (ulong)i) + 1, () => reads++))];
+        Counted[] oddIds = [.. Enumerable.Range(0, count).Select(i => new Counted((2 * (ulong)i) + 1, () => reads++))];
 
         for (var id = 0UL; id <= 2 * (ulong)count; id++)
         {
             reads = 0;
-            (IOfShard.Find<Counted>(odd, id)?.Id).Should().Be(id % 2 == 1 ? id : null);
+            (IOfShard.Find<Counted>(oddIds, id)?.Id).Should().Be(id % 2 == 1 ? id : null);
             reads.Should().BeLessThanOrEqualTo(10);
         }
     }

@@ -114,16 +114,16 @@ public sealed class RecordHeartbeatTests
     public void Apply_MissingLists_IsRefused()
     {
         var cluster = TestCluster.WithWorkers(1);
-        var beat = TestCluster.Heartbeat(1);
-        RecordHeartbeat[] broken =
+        var valid = TestCluster.Heartbeat(1);
+        RecordHeartbeat[] invalid =
         [
-            beat with { RunningShards = default },
-            beat with { Leaders = default },
-            beat with { Memberships = default },
-            beat with { Memberships = [default] },
-            beat with { Progress = default },
+            valid with { RunningShards = default },
+            valid with { Leaders = default },
+            valid with { Memberships = default },
+            valid with { Memberships = [default] },
+            valid with { Progress = default },
         ];
 
-        broken.Select(one => cluster.Do(one).Reason).Should().AllBeEquivalentTo(RejectionReason.InvalidArgument);
+        invalid.Select(heartbeat => cluster.Do(heartbeat).Reason).Should().AllBeEquivalentTo(RejectionReason.InvalidArgument);
     }
 }

@@ -46,27 +46,27 @@ public sealed class RegisterWorkerTests
     [Fact]
     public void Apply_WorkerWithReplicasRestarts_KeepsItsReplicasAndHealth()
     {
-        var busy = TestCluster.WithOneShard();
-        var list = busy.ListJson(1);
-        var epoch = busy.Current.AssignmentsEpoch;
+        var withReplicas = TestCluster.WithOneShard();
+        var list = withReplicas.ListJson(1);
+        var epoch = withReplicas.Current.AssignmentsEpoch;
 
-        busy.Register(1).Id.Should().Be(1);
+        withReplicas.Register(1).Id.Should().Be(1);
 
-        busy.Worker(1).Shards.Should().Equal(1UL);
-        busy.Worker(1).State.Should().Be(WorkerState.Joining);
-        busy.Worker(1).Healthy.Should().BeTrue();
-        busy.ListJson(1).Should().Be(list);
-        busy.Current.AssignmentsEpoch.Should().Be(epoch, "no assignment changed");
+        withReplicas.Worker(1).Shards.Should().Equal(1UL);
+        withReplicas.Worker(1).State.Should().Be(WorkerState.Joining);
+        withReplicas.Worker(1).Healthy.Should().BeTrue();
+        withReplicas.ListJson(1).Should().Be(list);
+        withReplicas.Current.AssignmentsEpoch.Should().Be(epoch, "no assignment changed");
     }
 
     [Fact]
     public void Apply_WorkerWithReplicasAsSearchOnly_IsRefused()
     {
-        var busy = TestCluster.WithOneShard();
+        var withReplicas = TestCluster.WithOneShard();
 
-        busy.Register(1, "", WorkerCapability.SearchOnly).Reason.Should().Be(RejectionReason.FailedPrecondition);
+        withReplicas.Register(1, "", WorkerCapability.SearchOnly).Reason.Should().Be(RejectionReason.FailedPrecondition);
 
-        busy.Worker(1).IsSearchOnly.Should().BeFalse();
+        withReplicas.Worker(1).IsSearchOnly.Should().BeFalse();
     }
 
     [Fact]
@@ -121,29 +121,29 @@ public sealed class RegisterWorkerTests
     {
         get
         {
-            var good = TestCluster.Registration(1);
+            var valid = TestCluster.Registration(1);
             return new TheoryData<string, RegisterWorker>
             {
-                { "worker grpc_address is required", good with { GrpcAddress = "" } },
-                { "worker raft_address is required", good with { RaftAddress = "" } },
-                { "worker grpc_address 'host' must be host:port with a port from 1 to 65535", good with { GrpcAddress = "host" } },
-                { "worker raft_address ':1' must be", good with { RaftAddress = ":1" } },
-                { "worker raft_address 'h:0' must be", good with { RaftAddress = "h:0" } },
-                { "worker raft_address 'h:65536' must be", good with { RaftAddress = "h:65536" } },
-                { "worker raft_address 'h:+1' must be", good with { RaftAddress = "h:+1" } },
-                { "worker raft_address 'h h:1' must be", good with { RaftAddress = "h h:1" } },
-                { "worker raft_address 'http://h:1' must be", good with { RaftAddress = "http://h:1" } },
-                { "worker raft_address '::1:1' must be", good with { RaftAddress = "::1:1" } },
-                { "has 256 bytes, at most 255 are allowed", good with { RaftAddress = new string('h', 254) + ":1" } },
-                { "worker capability is required", good with { Capabilities = [""] } },
-                { "worker capability is required", good with { Capabilities = [null!] } },
-                { "worker has 65 capabilities", good with { Capabilities = [.. Enumerable.Repeat("a", 65)] } },
-                { "worker capabilities are missing", good with { Capabilities = default } },
-                { "worker cpu_cores -1", good with { Resources = new WorkerResources(-1, 0, 0) } },
-                { "worker memory_bytes -1", good with { Resources = new WorkerResources(0, -1, 0) } },
-                { "worker disk_bytes -1", good with { Resources = new WorkerResources(0, 0, -1) } },
-                { "worker zone 'a\\u0000'", good with { Location = new WorkerLocation("", "a\0", "") } },
-                { "worker data_incarnation", good with { DataIncarnation = new string('d', 256) } },
+                { "worker grpc_address is required", valid with { GrpcAddress = "" } },
+                { "worker raft_address is required", valid with { RaftAddress = "" } },
+                { "worker grpc_address 'host' must be host:port with a port from 1 to 65535", valid with { GrpcAddress = "host" } },
+                { "worker raft_address ':1' must be", valid with { RaftAddress = ":1" } },
+                { "worker raft_address 'h:0' must be", valid with { RaftAddress = "h:0" } },
+                { "worker raft_address 'h:65536' must be", valid with { RaftAddress = "h:65536" } },
+                { "worker raft_address 'h:+1' must be", valid with { RaftAddress = "h:+1" } },
+                { "worker raft_address 'h h:1' must be", valid with { RaftAddress = "h h:1" } },
+                { "worker raft_address 'http://h:1' must be", valid with { RaftAddress = "http://h:1" } },
+                { "worker raft_address '::1:1' must be", valid with { RaftAddress = "::1:1" } },
+                { "has 256 bytes, at most 255 are allowed", valid with { RaftAddress = new string('h', 254) + ":1" } },
+                { "worker capability is required", valid with { Capabilities = [""] } },
+                { "worker capability is required", valid with { Capabilities = [null!] } },
+                { "worker has 65 capabilities", valid with { Capabilities = [.. Enumerable.Repeat("a", 65)] } },
+                { "worker capabilities are missing", valid with { Capabilities = default } },
+                { "worker cpu_cores -1", valid with { Resources = new WorkerResources(-1, 0, 0) } },
+                { "worker memory_bytes -1", valid with { Resources = new WorkerResources(0, -1, 0) } },
+                { "worker disk_bytes -1", valid with { Resources = new WorkerResources(0, 0, -1) } },
+                { "worker zone 'a\\u0000'", valid with { Location = new WorkerLocation("", "a\0", "") } },
+                { "worker data_incarnation", valid with { DataIncarnation = new string('d', 256) } },
             };
         }
     }

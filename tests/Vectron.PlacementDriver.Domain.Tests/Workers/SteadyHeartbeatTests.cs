@@ -96,7 +96,7 @@ public sealed class SteadyHeartbeatTests
         var heardUnixMs = cluster.UnixMs + 5_000;
         cluster.UnixMs += 10_000;
         cluster.Do(Beat() with { WorkerId = 3 });
-        var known = cluster.Worker(3);
+        var worker3Before = cluster.Worker(3);
 
         cluster.Do(new RecordSteadyBeats(
             cluster.UnixMs,
@@ -108,7 +108,7 @@ public sealed class SteadyHeartbeatTests
         renewed.LastHeartbeatUnixMs.Should().Be(heardUnixMs);
         renewed.ShardLoads.Should().Equal(new ShardLoad(1, 9, 0));
         renewed.Indexes!.Value.Should().Equal(new ReplicaIndex(1, 8));
-        cluster.Worker(3).Should().BeSameAs(known);
+        cluster.Worker(3).Should().BeSameAs(worker3Before);
     }
 
     [Fact]

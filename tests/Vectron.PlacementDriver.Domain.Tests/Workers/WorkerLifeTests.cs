@@ -122,8 +122,8 @@ public sealed class WorkerLifeTests
     [Theory]
     [InlineData(0, RejectionReason.InvalidArgument)]
     [InlineData(-5, RejectionReason.InvalidArgument)]
-    [InlineData(SetWorkerMaintenance.LongestMs + 1, RejectionReason.InvalidArgument)]
-    [InlineData(SetWorkerMaintenance.LongestMs, null)]
+    [InlineData(SetWorkerMaintenance.MaxDurationMs + 1, RejectionReason.InvalidArgument)]
+    [InlineData(SetWorkerMaintenance.MaxDurationMs, null)]
     [InlineData(1, null)]
     public void Maintenance_EndTime_MustBeInTheFutureAndWithinTheLimit(long aheadMs, RejectionReason? expected) =>
         cluster.Do(new SetWorkerMaintenance(2, cluster.UnixMs + aheadMs)).Reason.Should().Be(expected);
@@ -167,11 +167,11 @@ public sealed class WorkerLifeTests
             cluster.Beat(id);
         }
 
-        var held = cluster.Worker(1).Shards.Count(id => cluster.Shard(id).Replicas.All(replica => replica <= 3));
+        var stuckReplicas = cluster.Worker(1).Shards.Count(id => cluster.Shard(id).Replicas.All(replica => replica <= 3));
         var outcome = cluster.Do(new DrainWorker(1));
 
         outcome.Reason.Should().Be(RejectionReason.FailedPrecondition);
-        outcome.Message.Should().Contain($"{held} of its {cluster.Worker(1).Shards.Count} replicas have nowhere to go")
+        outcome.Message.Should().Contain($"{stuckReplicas} of its {cluster.Worker(1).Shards.Count} replicas have nowhere to go")
             .And.Contain("1 unhealthy").And.Contain("add a worker");
         cluster.Worker(1).IsDraining.Should().BeFalse();
     }
@@ -193,9 +193,9 @@ public sealed class WorkerLifeTests
         cluster.Do(new RemoveWorker(4)).IsAccepted.Should().BeTrue();
 
         cluster.Current.Workers.Should().NotContainKey(4);
-        var beat = cluster.Beat(4);
-        beat.Reason.Should().Be(RejectionReason.NotFound);
-        beat.Message.Should().Be("worker '4' was removed by an operator: it must register again");
+        var heartbeatOutcome = cluster.Beat(4);
+        heartbeatOutcome.Reason.Should().Be(RejectionReason.NotFound);
+        heartbeatOutcome.Message.Should().Be("worker '4' was removed by an operator: it must register again");
         cluster.Do(new RemoveWorker(4)).Reason.Should().Be(RejectionReason.NotFound);
         cluster.Register(4).Id.Should().Be(4, "a worker cannot start on its old disk under a new id");
         cluster.Beat(4).IsAccepted.Should().BeTrue();
@@ -208,9 +208,9 @@ public sealed class WorkerLifeTests
         cluster.Register(5, "zone-5", "gpu");
         cluster.Beat(5);
         cluster.MarkDown(5);
-        var last = cluster.Worker(5).LastHeartbeatUnixMs;
-        LivenessCheck.FindForgettable(cluster.Current, last + 86_399_999, 0).Should().BeEmpty();
-        cluster.UnixMs = last + 86_400_000;
+        var lastHeartbeatMs = cluster.Worker(5).LastHeartbeatUnixMs;
+        LivenessCheck.FindForgettable(cluster.Current, lastHeartbeatMs + 86_399_999, 0).Should().BeEmpty();
+        cluster.UnixMs = lastHeartbeatMs + 86_400_000;
 
         cluster.Do(new ForgetWorkers(LivenessCheck.FindForgettable(cluster.Current, cluster.UnixMs, cluster.UnixMs - 30_000)));
 

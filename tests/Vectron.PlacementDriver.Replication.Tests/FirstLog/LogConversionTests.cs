@@ -36,14 +36,14 @@ public sealed class LogConversionTests : IDisposable
             file.SetLength(1L << 43);
         }
 
-        await using (var kept = await OpenedLog.OpenAsync(folder.Path))
+        await using (var unconverted = await OpenedLog.OpenAsync(folder.Path))
         {
-            await AppendAsync(kept, 2);
+            await AppendAsync(unconverted, 2);
             Directory.Exists(LogPath).Should().BeFalse();
         }
 
         File.Delete(large);
-        await RequireConversionAsync(entries: 2);
+        await AssertConvertsAsync(entries: 2);
     }
 
     // The process was killed during its first start, and the next start was configured to use the first release's
@@ -55,7 +55,7 @@ public sealed class LogConversionTests : IDisposable
         _ = Directory.CreateDirectory(LogPath);
         File.WriteAllBytes(Path.Combine(LogPath, "end"), []);
 
-        await RequireConversionAsync(entries: 1);
+        await AssertConvertsAsync(entries: 1);
     }
 
     // The cleanup must happen before the node checks whether the disk is full.
@@ -69,7 +69,7 @@ public sealed class LogConversionTests : IDisposable
         DataDirectory.Open(folder.Path, 7, 1).Dispose();
 
         Directory.Exists(unfinished).Should().BeFalse();
-        await RequireConversionAsync(entries: 1);
+        await AssertConvertsAsync(entries: 1);
     }
 
     // Otherwise the first release would report the old log's files as lost, and advise emptying the directory.
@@ -82,10 +82,10 @@ public sealed class LogConversionTests : IDisposable
         readAsFirstRelease().Should().Be(new DirectoryMarker(HasMembers: false));
         File.ReadAllText(Path.Combine(NodePath, "marker.json")).Should().EndWith("""{"has_members":false}""");
 
-        await RequireConversionAsync(entries: 1);
+        await AssertConvertsAsync(entries: 1);
 
         readAsFirstRelease.Should().Throw<DataDirectoryException>().WithMessage("*run the newer program");
-        await RequireConversionAsync(entries: 1);
+        await AssertConvertsAsync(entries: 1);
     }
 
     // Without entries, the converted log is a single frame that holds the node's vote. Only the snapshot shows that
@@ -94,7 +94,7 @@ public sealed class LogConversionTests : IDisposable
     public async Task Open_WithDamageInAConvertedLogWithoutEntries_IsRefused()
     {
         await MakeFirstLogAsync(hasSnapshot: true);
-        await RequireConversionAsync(entries: 1);
+        await AssertConvertsAsync(entries: 1);
         var segment = Directory.GetFiles(LogPath, "*.log").Single();
         var bytes = File.ReadAllBytes(segment);
         bytes[^1] ^= 4;
@@ -119,13 +119,13 @@ public sealed class LogConversionTests : IDisposable
                 Term = 1 + (index / 1000),
                 Content = Encoding.UTF8.GetBytes($"{index}=1".PadRight(index % 100 == 0 ? 1 << 20 : 1)),
             });
-            foreach (var some in entries.Chunk(500))
+            foreach (var chunk in entries.Chunk(500))
             {
-                await first.Log.AppendAsync(new LogEntryProducer<BinaryLogEntry>(some), first.Log.LastEntryIndex + 1, skipCommitted: false);
+                await first.Log.AppendAsync(new LogEntryProducer<BinaryLogEntry>(chunk), first.Log.LastEntryIndex + 1, skipCommitted: false);
             }
         }
 
-        await RequireConversionAsync(Count);
+        await AssertConvertsAsync(Count);
 
         var segments = Directory.GetFiles(LogPath, "*.log");
         segments.Should().HaveCountGreaterThan(1);
@@ -166,7 +166,7 @@ public sealed class LogConversionTests : IDisposable
         await first.Machine.Snapshotting;
     }
 
-    private async Task RequireConversionAsync(int entries)
+    private async Task AssertConvertsAsync(int entries)
     {
         await using var converted = await OpenedLog.OpenAsync(folder.Path);
         (await converted.ReadTermsAsync()).Should().HaveCount(entries);

@@ -16,7 +16,7 @@ public sealed class LogSealFuzzTests(ITestOutputHelper output)
         var record = LogSealRecord.Empty with { Sequence = 3, LastIndex = 9, CommitIndex = 8, Term = 2 };
         record.Encode(bytes);
 
-        var (tried, taken) = new Mutator([bytes], seed: 1).Run<ArgumentException>(input =>
+        var (tried, accepted) = new Mutator([bytes], seed: 1).Run<ArgumentException>(input =>
         {
             Array.Resize(ref input, LogSealRecord.Size);
             if (LogSealRecord.Decode(input) is { } read)
@@ -26,7 +26,7 @@ public sealed class LogSealFuzzTests(ITestOutputHelper output)
             }
         });
 
-        output.WriteLine($"{tried} inputs, {taken} taken");
+        output.WriteLine($"{tried} inputs, {accepted} accepted");
         tried.Should().BePositive();
     }
 }

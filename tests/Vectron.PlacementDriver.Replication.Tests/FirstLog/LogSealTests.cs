@@ -32,16 +32,16 @@ public sealed class LogSealTests : IDisposable
             seal.BeginReplacement(9);
         }
 
-        using var again = LogSeal.Open(SealPath);
+        using var reopened = LogSeal.Open(SealPath);
 
-        again.Current.Should().BeEquivalentTo(new { LastIndex = 9, CommitIndex = 8, Term = 3, IsReplacing = true });
-        again.Current.Vote.Length.Should().Be(28);
+        reopened.Current.Should().BeEquivalentTo(new { LastIndex = 9, CommitIndex = 8, Term = 3, IsReplacing = true });
+        reopened.Current.Vote.Length.Should().Be(28);
     }
 
     [Theory]
     [InlineData(0)]
     [InlineData(4096)]
-    public void Open_WithOneRecordTorn_ReturnsTheOtherRecord(int place)
+    public void Open_WithOneRecordTorn_ReturnsTheOtherRecord(int recordOffset)
     {
         using (var seal = LogSeal.Open(SealPath))
         {
@@ -49,16 +49,16 @@ public sealed class LogSealTests : IDisposable
             seal.Reach(11, 8, 2, since: 0);
         }
 
-        Flip(SealPath, place + 20);
+        FlipBit(SealPath, recordOffset + 20);
 
-        using var again = LogSeal.Open(SealPath);
-        again.Current.LastIndex.Should().BeInRange(10, 11);
+        using var reopened = LogSeal.Open(SealPath);
+        reopened.Current.LastIndex.Should().BeInRange(10, 11);
     }
 
     [Theory]
     [InlineData(0)]
     [InlineData(4096)]
-    public void Open_WithOneRecordLostDuringAReplacement_ExcludesTheReplacedEntries(int place)
+    public void Open_WithOneRecordLostDuringAReplacement_ExcludesTheReplacedEntries(int recordOffset)
     {
         using (var seal = LogSeal.Open(SealPath))
         {
@@ -66,16 +66,16 @@ public sealed class LogSealTests : IDisposable
             seal.BeginReplacement(1);
         }
 
-        Flip(SealPath, place + 20);
+        FlipBit(SealPath, recordOffset + 20);
 
-        using var again = LogSeal.Open(SealPath);
-        again.Current.Should().BeEquivalentTo(new { LastIndex = 1, IsReplacing = true });
+        using var reopened = LogSeal.Open(SealPath);
+        reopened.Current.Should().BeEquivalentTo(new { LastIndex = 1, IsReplacing = true });
     }
 
     [Theory]
     [InlineData(0)]
     [InlineData(4096)]
-    public void Open_WithOneRecordLostAfterAReplacement_TruncatesNothing(int place)
+    public void Open_WithOneRecordLostAfterAReplacement_TruncatesNothing(int recordOffset)
     {
         using (var seal = LogSeal.Open(SealPath))
         {
@@ -83,10 +83,10 @@ public sealed class LogSealTests : IDisposable
             seal.EndReplacement(3);
         }
 
-        Flip(SealPath, place + 20);
+        FlipBit(SealPath, recordOffset + 20);
 
-        using var again = LogSeal.Open(SealPath);
-        again.Current.Should().BeEquivalentTo(new { LastIndex = 3, IsReplacing = false });
+        using var reopened = LogSeal.Open(SealPath);
+        reopened.Current.Should().BeEquivalentTo(new { LastIndex = 3, IsReplacing = false });
     }
 
     [Fact]
@@ -122,7 +122,7 @@ public sealed class LogSealTests : IDisposable
     public void Open_WithBothRecordsTorn_IsRefusedNamingTheFile()
     {
         LogSeal.Open(SealPath).Dispose();
-        Flip(SealPath, 20);
+        FlipBit(SealPath, 20);
 
         var act = () => LogSeal.Open(SealPath);
 
@@ -175,7 +175,7 @@ public sealed class LogSealTests : IDisposable
     public void Run_CheckpointOfAnotherVersion_IsRefusedNamingTheFile()
     {
         LogFiles.WriteCheckpoint(CheckpointPath, commitIndex: 0, lastIndex: 0);
-        Flip(CheckpointPath, 0);
+        FlipBit(CheckpointPath, 0);
 
         var act = () => LogCheck.Run(folder.Path, LogSealRecord.Empty, NullLogger.Instance);
 
@@ -211,7 +211,7 @@ public sealed class LogSealTests : IDisposable
         act.Should().NotThrow();
     }
 
-    private static void Flip(string path, int position)
+    private static void FlipBit(string path, int position)
     {
         var bytes = File.ReadAllBytes(path);
         bytes[position] ^= 1;

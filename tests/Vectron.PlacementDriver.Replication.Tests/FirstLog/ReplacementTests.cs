@@ -35,8 +35,8 @@ public sealed class ReplacementTests : IDisposable
             File.Copy(file, target);
         }
 
-        await using var again = await OpenedLog.OpenAsync(copy.Path, FeatureLevels.First);
-        (await again.ReadTermsAsync()).Should().Equal(1, 2, 2);
+        await using var reopened = await OpenedLog.OpenAsync(copy.Path, FeatureLevels.First);
+        (await reopened.ReadTermsAsync()).Should().Equal(1, 2, 2);
     }
 
     // The log writes the new entries first and its new end afterwards. The power fails between the two.
@@ -44,7 +44,7 @@ public sealed class ReplacementTests : IDisposable
     public async Task Open_AfterAPowerFailureDuringAReplacement_DoesNotRestoreReplacedEntries()
     {
         byte[] seal = [], checkpoint = [];
-        await using (var opened = await OpenedLog.OpenAsync(folder.Path, FeatureLevels.First, KeepSealAsync))
+        await using (var opened = await OpenedLog.OpenAsync(folder.Path, FeatureLevels.First, CaptureSealAsync))
         {
             await AppendAsync(opened.Log, 1, [1, 1, 1, 1, 1]);
             checkpoint = await File.ReadAllBytesAsync(CheckpointPath);
@@ -54,16 +54,16 @@ public sealed class ReplacementTests : IDisposable
         await File.WriteAllBytesAsync(CheckpointPath, checkpoint);
         await File.WriteAllBytesAsync(SealPath, seal);
 
-        await using (var again = await OpenedLog.OpenAsync(folder.Path, FeatureLevels.First))
+        await using (var reopened = await OpenedLog.OpenAsync(folder.Path, FeatureLevels.First))
         {
-            (await again.ReadTermsAsync()).Should().Equal(1);
-            await AppendAsync(again.Log, 2, [2, 2, 2]);
+            (await reopened.ReadTermsAsync()).Should().Equal(1);
+            await AppendAsync(reopened.Log, 2, [2, 2, 2]);
         }
 
         await using var last = await OpenedLog.OpenAsync(folder.Path, FeatureLevels.First);
         (await last.ReadTermsAsync()).Should().Equal([1, 2, 2, 2], "entries acknowledged after the restart are kept");
 
-        async Task KeepSealAsync(CancellationToken cancellationToken)
+        async Task CaptureSealAsync(CancellationToken cancellationToken)
         {
             var bytes = await File.ReadAllBytesAsync(SealPath, cancellationToken);
             seal = LogSealRecord.Decode(bytes) is { IsReplacing: true } ? bytes : seal;
@@ -75,25 +75,25 @@ public sealed class ReplacementTests : IDisposable
     [Fact]
     public async Task Append_AfterACancelledReplacement_IsKept()
     {
-        var waits = 0;
-        await using (var opened = await OpenedLog.OpenAsync(folder.Path, FeatureLevels.First, GiveUpOnceAsync))
+        var flushCount = 0;
+        await using (var opened = await OpenedLog.OpenAsync(folder.Path, FeatureLevels.First, CancelOnceAsync))
         {
             await AppendAsync(opened.Log, 1, [1, 1, 1]);
-            waits = 1;
-            var givenUp = () => AppendAsync(opened.Log, 2, [2]);
-            await givenUp.Should().ThrowAsync<OperationCanceledException>();
+            flushCount = 1;
+            var cancelledAppend = () => AppendAsync(opened.Log, 2, [2]);
+            await cancelledAppend.Should().ThrowAsync<OperationCanceledException>();
 
             _ = await opened.Log.AppendAsync(Entry(3), CancellationToken.None);
             await ((DurableLog)opened.Log).FlushAsync();
             LogSealRecord.Decode(await File.ReadAllBytesAsync(SealPath))!.IsReplacing.Should().BeFalse();
         }
 
-        await using var again = await OpenedLog.OpenAsync(folder.Path, FeatureLevels.First);
-        (await again.ReadTermsAsync()).Should().Equal(1, 2, 3);
+        await using var reopened = await OpenedLog.OpenAsync(folder.Path, FeatureLevels.First);
+        (await reopened.ReadTermsAsync()).Should().Equal(1, 2, 3);
 
         // The first flush happens before the replacement, and the second flush completes the replacement.
-        Task GiveUpOnceAsync(CancellationToken cancellationToken) =>
-            waits > 0 && ++waits == 3 ? Task.FromCanceled(new CancellationToken(canceled: true)) : Task.CompletedTask;
+        Task CancelOnceAsync(CancellationToken cancellationToken) =>
+            flushCount > 0 && ++flushCount == 3 ? Task.FromCanceled(new CancellationToken(canceled: true)) : Task.CompletedTask;
     }
 
     private static BinaryLogEntry Entry(long term) => new() { Term = term, Content = "a=1"u8.ToArray() };

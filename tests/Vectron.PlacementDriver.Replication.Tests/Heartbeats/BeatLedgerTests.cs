@@ -21,9 +21,9 @@ public sealed class BeatLedgerTests
     {
         machine.Restore(PlacementSnapshot.Empty with { FeatureLevel = FeatureLevels.Newest });
         Apply(Registration);
-        Apply(Beat(0));
+        Apply(Heartbeat(0));
         Apply(new CreateCollection("docs", 4, Distance.Dot));
-        Apply(Beat(0));
+        Apply(Heartbeat(0));
     }
 
     private static RegisterWorker Registration { get; } = new(
@@ -32,9 +32,9 @@ public sealed class BeatLedgerTests
     [Fact]
     public void FindDue_WithRegularHeartbeats_WritesTheTimeOncePerInterval()
     {
-        Hear(Beat(0), after: 5_000);
+        ReceiveHeartbeat(Heartbeat(0), afterMs: 5_000);
         ledger.FindDue(machine.Current, unixMs).Should().BeNull();
-        Hear(Beat(0), after: 5_000);
+        ReceiveHeartbeat(Heartbeat(0), afterMs: 5_000);
 
         var due = ledger.FindDue(machine.Current, unixMs + 100)!;
 
@@ -52,8 +52,8 @@ public sealed class BeatLedgerTests
         log.Restore(machine.Current);
         foreach (var rate in (ReadOnlySpan<long>)[80_000, 40_000, 90_000])
         {
-            Hear(Beat(rate), after: 5_000);
-            log.Apply(new CommandBatch(unixMs, [new Proposal(Guid.Empty, Beat(rate))]), log.Current.AppliedIndex + 1);
+            ReceiveHeartbeat(Heartbeat(rate), afterMs: 5_000);
+            log.Apply(new CommandBatch(unixMs, [new Proposal(Guid.Empty, Heartbeat(rate))]), log.Current.AppliedIndex + 1);
         }
 
         Apply(ledger.FindDue(machine.Current, unixMs)!);
@@ -64,10 +64,10 @@ public sealed class BeatLedgerTests
     [Fact]
     public void FindNeededBy_ARegistration_WritesTheLatestReplicaProgress()
     {
-        Hear(Beat(0) with { Progress = [new ShardProgressReport(1, 7, 1)] }, after: 1_000);
+        ReceiveHeartbeat(Heartbeat(0) with { Progress = [new ShardProgressReport(1, 7, 1)] }, afterMs: 1_000);
 
-        ledger.FindNeededBy(machine.Current, [new Proposal(Guid.Empty, Beat(0))], unixMs).Should().BeNull();
-        Apply(ledger.FindNeededBy(machine.Current, [new Proposal(Guid.Empty, Registration)], unixMs)!);
+        ledger.FindRequiredBefore(machine.Current, [new Proposal(Guid.Empty, Heartbeat(0))], unixMs).Should().BeNull();
+        Apply(ledger.FindRequiredBefore(machine.Current, [new Proposal(Guid.Empty, Registration)], unixMs)!);
         Apply(Registration);
 
         machine.Current.Workers[WorkerId].EarlierIndexes!.Value.Should().Equal(new ReplicaIndex(1, 7));
@@ -76,11 +76,11 @@ public sealed class BeatLedgerTests
     [Fact]
     public void StillSilent_WithABufferedHeartbeat_OmitsTheWorker()
     {
-        ImmutableArray<SilentWorker> found = [new SilentWorker(WorkerId, unixMs), new SilentWorker(2, unixMs)];
+        ImmutableArray<SilentWorker> silentWorkers = [new SilentWorker(WorkerId, unixMs), new SilentWorker(2, unixMs)];
 
-        Hear(Beat(0), after: 1);
+        ReceiveHeartbeat(Heartbeat(0), afterMs: 1);
 
-        ledger.StillSilent(machine.Current, found).Should().Equal(new SilentWorker(2, found[1].LastHeartbeatUnixMs));
+        ledger.StillSilent(machine.Current, silentWorkers).Should().Equal(new SilentWorker(2, silentWorkers[1].LastHeartbeatUnixMs));
     }
 
     [Theory]
@@ -88,17 +88,17 @@ public sealed class BeatLedgerTests
     [InlineData(false)]
     public void StillSilent_WhenTheLastHeartbeatCanNeverBeWritten_IncludesTheWorker(bool registersAgain)
     {
-        var last = ledger.Evaluate(machine.Current, Beat(0), key: null, unixMs + 40_001)!;
+        var last = ledger.Evaluate(machine.Current, Heartbeat(0), key: null, unixMs + 40_001)!;
         unixMs += 40_000;
         Apply(registersAgain ? Registration : new MarkWorkersUnhealthy([new SilentWorker(WorkerId, unixMs - 40_000)]));
         ledger.Take(last);
         var written = machine.Current.Workers[WorkerId];
         written.IsServing.Should().BeFalse();
 
-        ImmutableArray<SilentWorker> found = [new SilentWorker(WorkerId, written.LastHeartbeatUnixMs)];
+        ImmutableArray<SilentWorker> silentWorkers = [new SilentWorker(WorkerId, written.LastHeartbeatUnixMs)];
 
         ledger.FindDue(machine.Current, unixMs + 600_000).Should().BeNull();
-        ledger.StillSilent(machine.Current, found).Should().Equal(found, "a worker that dies now must eventually be marked as down");
+        ledger.StillSilent(machine.Current, silentWorkers).Should().Equal(silentWorkers, "a worker that dies now must eventually be marked as down");
     }
 
     [Fact]
@@ -106,11 +106,11 @@ public sealed class BeatLedgerTests
     {
         for (var index = 1UL; index <= 6; index++)
         {
-            Hear(Beat(0) with
+            ReceiveHeartbeat(Heartbeat(0) with
             {
                 Load = WorkerLoad.None with { CpuMilliPercent = index % 2 == 0 ? 0 : 50_000 },
                 Progress = [new ShardProgressReport(1, index, 1)],
-            }, after: IntervalMs);
+            }, afterMs: IntervalMs);
             Apply(ledger.FindDue(machine.Current, unixMs)!);
         }
 
@@ -118,7 +118,7 @@ public sealed class BeatLedgerTests
     }
 
     [Fact]
-    public void FindDue_OfLargeLoads_WritesThemInSeveralEntries()
+    public void FindDue_WithLargeLoadReports_SplitsThemAcrossEntries()
     {
         ImmutableArray<ShardLoad> loads = [.. Enumerable.Range(1, 10_000).Select(id => new ShardLoad((ulong)id, 1, 1))];
         var workers = Enumerable.Range(1, 8).Select(id => machine.Current.Workers[WorkerId] with { Id = (ulong)id }).ToArray();
@@ -143,11 +143,11 @@ public sealed class BeatLedgerTests
     {
         var key = new IdempotencyKey("key", new string('a', 64));
 
-        ledger.Evaluate(machine.Current, Beat(0), key: null, unixMs).Should().NotBeNull();
-        ledger.Evaluate(machine.Current, Beat(0), key, unixMs).Should().BeNull();
+        ledger.Evaluate(machine.Current, Heartbeat(0), key: null, unixMs).Should().NotBeNull();
+        ledger.Evaluate(machine.Current, Heartbeat(0), key, unixMs).Should().BeNull();
     }
 
-    private RecordHeartbeat Beat(long milliQueries)
+    private RecordHeartbeat Heartbeat(long milliQueries)
     {
         var shards = machine.Current.Workers.GetValueOrDefault(WorkerId)?.Shards ?? [];
         return new RecordHeartbeat(
@@ -157,9 +157,9 @@ public sealed class BeatLedgerTests
         };
     }
 
-    private void Hear(RecordHeartbeat heartbeat, long after)
+    private void ReceiveHeartbeat(RecordHeartbeat heartbeat, long afterMs)
     {
-        unixMs += after;
+        unixMs += afterMs;
         ledger.Take(ledger.Evaluate(machine.Current, heartbeat, key: null, unixMs)!);
     }
 

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Heartbeats;
 /// <summary>Tests which heartbeats the leader answers without a log entry.</summary>
 public sealed class SteadyHeartbeatsTests
 {
-    private const long HeardUnixMs = 1_000_000;
+    private const long LastHeartbeatUnixMs = 1_000_000;
 
     private readonly PlacementStateMachine machine = new();
     private readonly RecordHeartbeat heartbeat = new(1, WorkerLoad.None, [], [], [], []);
@@ -19,7 +19,7 @@ public sealed class SteadyHeartbeatsTests
     {
         machine.Restore(PlacementSnapshot.Empty with { FeatureLevel = FeatureLevels.Newest });
         var registration = new RegisterWorker("worker:1", "worker:2", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), "");
-        _ = machine.Apply(new CommandBatch(HeardUnixMs, [new Domain.Proposal(Guid.Empty, registration), new Domain.Proposal(Guid.Empty, heartbeat)]), 1);
+        _ = machine.Apply(new CommandBatch(LastHeartbeatUnixMs, [new Domain.Proposal(Guid.Empty, registration), new Domain.Proposal(Guid.Empty, heartbeat)]), 1);
     }
 
     // The leader may just have marked the worker as silent, in an entry that is not applied yet.
@@ -28,7 +28,7 @@ public sealed class SteadyHeartbeatsTests
     [InlineData(30_000, false)]
     public async Task Heartbeat_AfterTheUnhealthyTimeout_NeedsALogEntry(long silentMs, bool isSteady)
     {
-        var time = new SettableTimeProvider(DateTimeOffset.FromUnixTimeMilliseconds(HeardUnixMs + silentMs));
+        var time = new SettableTimeProvider(DateTimeOffset.FromUnixTimeMilliseconds(LastHeartbeatUnixMs + silentMs));
         var clock = new ClusterClock(time, () => machine.Current.ClockUnixMs);
         var heartbeats = new SteadyHeartbeats(new LoneLeader(), () => machine.Current, clock, new BeatLedger(), TimeProvider.System);
         var appended = ImmutableArray<Domain.Proposal>.Empty;

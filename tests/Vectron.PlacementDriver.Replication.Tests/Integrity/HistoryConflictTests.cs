@@ -21,7 +21,7 @@ public sealed class HistoryConflictTests
     [InlineData(1, 2, new long[] { 2 })] // A second leader in the same term wrote a different entry.
     public async Task Append_ConflictingWithACommittedEntry_DisablesTheNode(long prevIndex, long prevTerm, long[] terms)
     {
-        await using var follower = await StartCommittedAsync();
+        await using var follower = await StartWithCommittedEntriesAsync();
 
         var append = () => follower.AppendAsync(3, prevIndex, prevTerm, 1, [.. terms.Select(term => Entry(term, "other=1"))]);
 
@@ -31,9 +31,9 @@ public sealed class HistoryConflictTests
         follower.Node.Log.Says("Critical", "salvage").Should().BeTrue();
         await follower.Node.RestartAsync();
         follower.Node.State.Values.Keys.Should().Equal("a", "b", "c");
-        var fitting = () => follower.Node.Connect().AppendEntriesAsync(
+        var matchingAppend = () => follower.Node.Connect().AppendEntriesAsync(
             follower.Request(3, 3, 2, 3), Replication.Transport.PeerMetadata.Write(follower.Caller)).ResponseAsync;
-        (await fitting.Should().ThrowAsync<RpcException>()).Which.Status.Detail.Should().Be(refusal.Detail);
+        (await matchingAppend.Should().ThrowAsync<RpcException>()).Which.Status.Detail.Should().Be(refusal.Detail);
     }
 
     [Theory]
@@ -42,7 +42,7 @@ public sealed class HistoryConflictTests
     [InlineData(9, 1)]
     public async Task Snapshot_ThatContradictsACommittedEntry_IsRefused(long index, long term)
     {
-        await using var follower = await StartCommittedAsync();
+        await using var follower = await StartWithCommittedEntriesAsync();
 
         var install = () => InstallAsync(follower, index, term);
 
@@ -55,48 +55,48 @@ public sealed class HistoryConflictTests
     [InlineData(FeatureLevels.SegmentLog)]
     public async Task Snapshot_FromAPossiblyDifferentHistory_IsInstalledAfterABackup(int featureLevel)
     {
-        await using var follower = await StartCommittedAsync(featureLevel);
+        await using var follower = await StartWithCommittedEntriesAsync(featureLevel);
 
         _ = await InstallAsync(follower, 9, 3);
 
         follower.Node.State.Values.Keys.Should().Equal("other");
-        var copy = Copies(follower).Should().ContainSingle().Subject;
+        var copy = BackupFolders(follower).Should().ContainSingle().Subject;
         follower.Node.Log.Says("Warning", copy, "salvage").Should().BeTrue();
         await follower.Node.StopAsync();
         using var root = new TestFolder();
         Directory.Move(copy, Path.Combine(root.Path, "node-2"));
-        await using var kept = await OpenedLog.OpenAsync(root.Path, featureLevel, nodeId: 2);
-        _ = await kept.Log.CommitAsync(kept.Log.LastEntryIndex, CancellationToken.None);
-        await kept.Log.WaitForApplyAsync(3, CancellationToken.None);
-        kept.State.Values.Keys.Should().Equal("a", "b", "c");
+        await using var backupLog = await OpenedLog.OpenAsync(root.Path, featureLevel, nodeId: 2);
+        _ = await backupLog.Log.CommitAsync(backupLog.Log.LastEntryIndex, CancellationToken.None);
+        await backupLog.Log.WaitForApplyAsync(3, CancellationToken.None);
+        backupLog.State.Values.Keys.Should().Equal("a", "b", "c");
     }
 
     [Fact]
     public async Task Snapshot_WithTheLogsLastTerm_NeedsNoBackup()
     {
-        await using var follower = await StartCommittedAsync();
+        await using var follower = await StartWithCommittedEntriesAsync();
 
         _ = await InstallAsync(follower, 9, 2);
 
         follower.Node.State.Values.Keys.Should().Equal("other");
-        Copies(follower).Should().BeEmpty();
+        BackupFolders(follower).Should().BeEmpty();
     }
 
     [Fact]
     public async Task Backups_AfterManySnapshots_AreLimitedToTheNewestTwo()
     {
-        await using var follower = await StartCommittedAsync();
+        await using var follower = await StartWithCommittedEntriesAsync();
 
         for (var term = 3; term <= 6; term++)
         {
             _ = await InstallAsync(follower, 10 * term, term);
         }
 
-        Copies(follower).Select(copy => Path.GetFileName(copy).TrimStart('0')).Should().BeEquivalentTo("40", "50");
-        Copies(follower).Should().OnlyContain(copy => Directory.GetFiles(Path.Combine(copy, "snapshots")).Length == 1);
+        BackupFolders(follower).Select(copy => Path.GetFileName(copy).TrimStart('0')).Should().BeEquivalentTo("40", "50");
+        BackupFolders(follower).Should().OnlyContain(copy => Directory.GetFiles(Path.Combine(copy, "snapshots")).Length == 1);
     }
 
-    private static async Task<LoneFollower> StartCommittedAsync(int featureLevel = FeatureLevels.Newest)
+    private static async Task<LoneFollower> StartWithCommittedEntriesAsync(int featureLevel = FeatureLevels.Newest)
     {
         var follower = await StartAsync(node => node.Options = node.Options with { MaxFeatureLevel = featureLevel });
         _ = await follower.AppendAsync(2, 0, 0, 3, Entry(2, "a=1"), Entry(2, "b=1"), Entry(2, "c=1"));
@@ -110,6 +110,6 @@ public sealed class HistoryConflictTests
         return follower.InstallAsync(new InstallSnapshotRequest { Header = follower.Header(Math.Max(3, term), index, term, bytes.Length) }, Chunk(bytes));
     }
 
-    private static string[] Copies(LoneFollower follower) =>
+    private static string[] BackupFolders(LoneFollower follower) =>
         Path.Combine(follower.Node.Folder, "replaced") is var folder && Directory.Exists(folder) ? Directory.GetDirectories(folder) : [];
 }

@@ -55,7 +55,7 @@ public sealed class StateComparisonTests : IAsyncLifetime
     public async Task DifferentEventHistory_AtLevel2_IsNotAMismatch()
     {
         await RaiseLevelAsync();
-        Change(nodes.First(node => node != Leader), state => state with { History = HistoryLedger.Empty });
+        ChangeState(nodes.First(node => node != Leader), state => state with { History = HistoryLedger.Empty });
 
         var index = (await ProposeAsync(Registration(1))).Snapshot.AppliedIndex;
         await Until.True(() => Leader.Log.Says("Debug 2403 ", $"entry {index} ", "equal on 3"));
@@ -108,9 +108,9 @@ public sealed class StateComparisonTests : IAsyncLifetime
     public async Task TwoDifferentStates_WithoutAMajority_AreReportedButNotQuarantined()
     {
         var leader = Leader;
-        var gone = nodes.First(node => node != leader);
-        await gone.DisposeAsync();
-        nodes = nodes.Remove(gone);
+        var stopped = nodes.First(node => node != leader);
+        await stopped.DisposeAsync();
+        nodes = nodes.Remove(stopped);
         Corrupt(nodes.Single(node => node != leader));
         _ = await ProposeAsync(Registration(1));
 
@@ -123,9 +123,9 @@ public sealed class StateComparisonTests : IAsyncLifetime
         $"localhost:{6200 + number}", $"localhost:{7200 + number}", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), "");
 
     // Simulates a flipped bit in memory, or a command that two versions apply differently.
-    private static void Corrupt(HostNode node) => Change(node, state => state with { NextWorkerId = state.NextWorkerId + 1 });
+    private static void Corrupt(HostNode node) => ChangeState(node, state => state with { NextWorkerId = state.NextWorkerId + 1 });
 
-    private static void Change(HostNode node, Func<PlacementSnapshot, PlacementSnapshot> change)
+    private static void ChangeState(HostNode node, Func<PlacementSnapshot, PlacementSnapshot> change)
     {
         var state = node.Host.Current;
         using var bytes = new MemoryStream();

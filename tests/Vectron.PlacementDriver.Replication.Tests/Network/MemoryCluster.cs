@@ -11,7 +11,7 @@ internal sealed class MemoryCluster : IAsyncDisposable
     private readonly ConcurrentDictionary<ulong, TimeSpan> writeTimes = new();
 
     // Cuts slow writes short when the test ends.
-    private readonly ManualResetEventSlim ending = new();
+    private readonly ManualResetEventSlim testEnded = new();
 
     // A slow write blocks its thread, and here the nodes share one pool.
     static MemoryCluster() => ThreadPool.SetMinThreads(32, 32);
@@ -24,7 +24,7 @@ internal sealed class MemoryCluster : IAsyncDisposable
             Timings = new RaftTimings(),
             SnapshotInterval = snapshotInterval,
             Dial = (peer, cancellationToken) => Network.DialAsync(options.Address.Port, peer.Port, cancellationToken),
-            BeforeLogWrite = () => ending.Wait(writeTimes.GetValueOrDefault(options.NodeId)),
+            BeforeLogWrite = () => testEnded.Wait(writeTimes.GetValueOrDefault(options.NodeId)),
         });
         foreach (var node in Nodes)
         {
@@ -67,25 +67,25 @@ internal sealed class MemoryCluster : IAsyncDisposable
     /// leader.
     /// </summary>
     /// <exception cref="TimeoutException">Nothing was acknowledged within <see cref="Until.Limit"/>.</exception>
-    public async Task<TestNode> CommitAsync(IReadOnlyCollection<TestNode> among, string key)
+    public async Task<TestNode> CommitAsync(IReadOnlyCollection<TestNode> candidates, string key)
     {
         using var limit = new CancellationTokenSource(Until.Limit);
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(10));
         while (!limit.IsCancellationRequested && await timer.WaitForNextTickAsync(CancellationToken.None))
         {
-            if (among.FirstOrDefault(node => node.Raft.IsLeader) is { } leader && await leader.PutAsync(key, "1") is not null)
+            if (candidates.FirstOrDefault(node => node.Raft.IsLeader) is { } leader && await leader.PutAsync(key, "1") is not null)
             {
                 return leader;
             }
         }
 
-        throw new TimeoutException($"nodes {string.Join(", ", among.Select(node => node.Options.NodeId))} did not commit {key}\n{Logs}");
+        throw new TimeoutException($"nodes {string.Join(", ", candidates.Select(node => node.Options.NodeId))} did not commit {key}\n{Logs}");
     }
 
     public async ValueTask DisposeAsync()
     {
-        ending.Set();
+        testEnded.Set();
         await cluster.DisposeAsync();
-        ending.Dispose();
+        testEnded.Dispose();
     }
 }

@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Network;
 /// </summary>
 internal sealed class MemoryNetwork(int seed = 0) : IConnectionListenerFactory
 {
-    private static readonly TimeSpan CutCheck = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan PartitionPollInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly Random random = new(seed);
     private readonly ConcurrentDictionary<int, Listener> listeners = new();
@@ -48,22 +48,22 @@ internal sealed class MemoryNetwork(int seed = 0) : IConnectionListenerFactory
             throw new SocketException((int)SocketError.ConnectionRefused);
         }
 
-        _ = CarryAsync(connection, connection.FromClient, connection.ToServer, from, to);
-        _ = CarryAsync(connection, connection.FromServer, connection.ToClient, to, from);
+        _ = ForwardAsync(connection, connection.FromClient, connection.ToServer, from, to);
+        _ = ForwardAsync(connection, connection.FromServer, connection.ToClient, to, from);
         return connection.Client;
     }
 
     public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default) =>
         new(listeners[((IPEndPoint)endpoint).Port] = new Listener(endpoint));
 
-    private static async Task ReadAsync(PipeReader source, ChannelWriter<(byte[], Task)> inFlight, Func<Task> travel, CancellationToken closed)
+    private static async Task ReadAsync(PipeReader source, ChannelWriter<(byte[], Task)> inFlight, Func<Task> startDelay, CancellationToken closed)
     {
         try
         {
             for (var isOpen = true; isOpen;)
             {
                 var read = await source.ReadAsync(closed);
-                _ = inFlight.TryWrite((System.Buffers.BuffersExtensions.ToArray(read.Buffer), travel()));
+                _ = inFlight.TryWrite((System.Buffers.BuffersExtensions.ToArray(read.Buffer), startDelay()));
                 source.AdvanceTo(read.Buffer.End);
                 isOpen = !read.IsCompleted;
             }
@@ -76,17 +76,17 @@ internal sealed class MemoryNetwork(int seed = 0) : IConnectionListenerFactory
         inFlight.Complete();
     }
 
-    private async Task CarryAsync(MemoryConnection connection, PipeReader source, PipeWriter target, int from, int to)
+    private async Task ForwardAsync(MemoryConnection connection, PipeReader source, PipeWriter target, int from, int to)
     {
         var inFlight = Channel.CreateUnbounded<(byte[] Bytes, Task Arrival)>();
-        var reading = ReadAsync(source, inFlight.Writer, () => Task.Delay(Delay + (Jitter * Draw())), connection.ConnectionClosed);
+        var reading = ReadAsync(source, inFlight.Writer, () => Task.Delay(Delay + (Jitter * NextRandom())), connection.ConnectionClosed);
         try
         {
             await foreach (var (bytes, arrival) in inFlight.Reader.ReadAllAsync())
             {
                 await arrival;
                 await WaitWhileCutAsync(from, to, connection.ConnectionClosed);
-                if (Draw() < Loss)
+                if (NextRandom() < Loss)
                 {
                     break;
                 }
@@ -109,11 +109,11 @@ internal sealed class MemoryNetwork(int seed = 0) : IConnectionListenerFactory
     {
         while (cuts.ContainsKey((from, to)))
         {
-            await Task.Delay(CutCheck, cancellationToken);
+            await Task.Delay(PartitionPollInterval, cancellationToken);
         }
     }
 
-    private double Draw()
+    private double NextRandom()
     {
         lock (random)
         {

@@ -16,29 +16,29 @@ public sealed class RandomFaultTests(ITestOutputHelper output)
 {
     private const int Steps = 12;
 
-    private static readonly int First = Number("VECTRON_SEED", 1);
+    private static readonly int First = ReadIntVariable("VECTRON_SEED", 1);
 
     [Theory]
     [InlineData(3)]
     [InlineData(5)]
-    public Task LiveMajority_AfterRandomFaults_CommitsAndHasEveryAcknowledgedWrite(int size) => PlayAsync(size, First);
+    public Task LiveMajority_AfterRandomFaults_CommitsAndHasEveryAcknowledgedWrite(int size) => RunSeedAsync(size, First);
 
     [Theory]
     [InlineData(3)]
     [InlineData(5)]
     [Trait("Category", "Long")]
-    public async Task LiveMajority_AfterTheFaultsOfMoreSeeds_CommitsAndHasEveryAcknowledgedWrite(int size)
+    public async Task LiveMajority_WithMoreSeeds_CommitsAndHasEveryAcknowledgedWrite(int size)
     {
-        foreach (var seed in Enumerable.Range(First + 1, Number("VECTRON_NETWORK_RUNS", 4)))
+        foreach (var seed in Enumerable.Range(First + 1, ReadIntVariable("VECTRON_NETWORK_RUNS", 4)))
         {
-            await PlayAsync(size, seed);
+            await RunSeedAsync(size, seed);
         }
     }
 
-    private static async Task HarmAsync(MemoryCluster cluster, Random random)
+    private static async Task InjectFaultAsync(MemoryCluster cluster, Random random)
     {
-        var (any, other) = (cluster.Nodes[random.Next(cluster.Nodes.Length)], cluster.Nodes[random.Next(cluster.Nodes.Length)]);
-        var node = random.Next(2) == 0 ? any : cluster.Nodes.FirstOrDefault(Leads) ?? any;
+        var (randomNode, other) = (cluster.Nodes[random.Next(cluster.Nodes.Length)], cluster.Nodes[random.Next(cluster.Nodes.Length)]);
+        var node = random.Next(2) == 0 ? randomNode : cluster.Nodes.FirstOrDefault(IsRunningLeader) ?? randomNode;
         var amount = random.NextDouble();
         switch (random.Next(8))
         {
@@ -76,13 +76,13 @@ public sealed class RandomFaultTests(ITestOutputHelper output)
     }
 
     // Do not await each write, because a partitioned leader never answers.
-    private static async Task WriteAsync(MemoryCluster cluster, ConcurrentQueue<string> acknowledged, CancellationToken end)
+    private static async Task WriteAsync(MemoryCluster cluster, ConcurrentQueue<string> acknowledged, CancellationToken stopWriting)
     {
         var writes = new List<Task>();
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(40));
-        while (!end.IsCancellationRequested && await timer.WaitForNextTickAsync(CancellationToken.None))
+        while (!stopWriting.IsCancellationRequested && await timer.WaitForNextTickAsync(CancellationToken.None))
         {
-            foreach (var leader in cluster.Nodes.Where(Leads))
+            foreach (var leader in cluster.Nodes.Where(IsRunningLeader))
             {
                 writes.Add(PutAsync(leader, $"key{writes.Count}"));
             }
@@ -99,12 +99,12 @@ public sealed class RandomFaultTests(ITestOutputHelper output)
         }
     }
 
-    private static bool Leads(TestNode node) => node.Runs && node.Raft.IsLeader;
+    private static bool IsRunningLeader(TestNode node) => node.Runs && node.Raft.IsLeader;
 
-    private static int Number(string variable, int otherwise) =>
-        int.TryParse(Environment.GetEnvironmentVariable(variable), CultureInfo.InvariantCulture, out var number) ? number : otherwise;
+    private static int ReadIntVariable(string variable, int defaultValue) =>
+        int.TryParse(Environment.GetEnvironmentVariable(variable), CultureInfo.InvariantCulture, out var number) ? number : defaultValue;
 
-    private async Task PlayAsync(int size, int seed)
+    private async Task RunSeedAsync(int size, int seed)
     {
         output.WriteLine($"seed {seed}");
         var random = new Random((seed * 8) + size);
@@ -117,16 +117,16 @@ public sealed class RandomFaultTests(ITestOutputHelper output)
 
         await cluster.StartAsync();
         var acknowledged = new ConcurrentQueue<string>(["first"]);
-        using var end = new CancellationTokenSource();
-        var writing = WriteAsync(cluster, acknowledged, end.Token);
+        using var stopWriting = new CancellationTokenSource();
+        var writing = WriteAsync(cluster, acknowledged, stopWriting.Token);
         for (var step = 0; step < Steps; step++)
         {
             await Task.Delay(random.Next(1_200)); // Let the current faults last for a while.
-            await HarmAsync(cluster, random);
+            await InjectFaultAsync(cluster, random);
         }
 
         // Leave only a bare majority, on slow disks in every second run. The other nodes are stopped or hang.
-        await end.CancelAsync();
+        await stopWriting.CancelAsync();
         await HealAsync(cluster, TimeSpan.FromMilliseconds(seed % 2 * 250));
         var nodes = cluster.Nodes.ToArray();
         random.Shuffle(nodes);
@@ -137,9 +137,9 @@ public sealed class RandomFaultTests(ITestOutputHelper output)
             await (random.Next(2) == 0 ? lost.DisposeAsync() : ValueTask.CompletedTask);
         }
 
-        var began = TimeProvider.System.GetTimestamp();
+        var startedAt = TimeProvider.System.GetTimestamp();
         _ = await cluster.CommitAsync(majority, "last");
-        output.WriteLine($"committed after {TimeProvider.System.GetElapsedTime(began).TotalSeconds:F1} s; {acknowledged.Count} writes before");
+        output.WriteLine($"committed after {TimeProvider.System.GetElapsedTime(startedAt).TotalSeconds:F1} s; {acknowledged.Count} writes were acknowledged earlier");
 
         // The background writer may complete its last write after the write above.
         await writing;

@@ -23,14 +23,14 @@ internal sealed class Faults : Interceptor
     public override async Task<TResponse> UnaryServerHandler<TRequest, TResponse>(
         TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> continuation)
     {
-        await PassAsync(context);
+        await ApplyFaultsAsync(context);
         return await continuation(request, context);
     }
 
     public override async Task<TResponse> ClientStreamingServerHandler<TRequest, TResponse>(
         IAsyncStreamReader<TRequest> requestStream, ServerCallContext context, ClientStreamingServerMethod<TRequest, TResponse> continuation)
     {
-        await PassAsync(context);
+        await ApplyFaultsAsync(context);
         return await continuation(requestStream, context);
     }
 
@@ -39,11 +39,11 @@ internal sealed class Faults : Interceptor
         IAsyncStreamReader<TRequest> requestStream, IServerStreamWriter<TResponse> responseStream, ServerCallContext context,
         DuplexStreamingServerMethod<TRequest, TResponse> continuation) =>
         continuation(
-            new PassedStream<TRequest>(requestStream, () => PassAsync(context, "AppendEntries")), new SeenAnswers<TResponse>(responseStream, this), context);
+            new PassedStream<TRequest>(requestStream, () => ApplyFaultsAsync(context, "AppendEntries")), new SeenAnswers<TResponse>(responseStream, this), context);
 
-    private Task PassAsync(ServerCallContext context) => PassAsync(context, context.Method.Split('/')[^1]);
+    private Task ApplyFaultsAsync(ServerCallContext context) => ApplyFaultsAsync(context, context.Method.Split('/')[^1]);
 
-    private async Task PassAsync(ServerCallContext context, string method)
+    private async Task ApplyFaultsAsync(ServerCallContext context, string method)
     {
         if (CutOff || (CutOffFrom != 0 && PeerMetadata.Read(context.RequestHeaders).From == CutOffFrom))
         {
@@ -69,19 +69,19 @@ internal sealed class Faults : Interceptor
         }
     }
 
-    private sealed class PassedStream<T>(IAsyncStreamReader<T> stream, Func<Task> passAsync) : IAsyncStreamReader<T>
+    private sealed class PassedStream<T>(IAsyncStreamReader<T> stream, Func<Task> applyFaultsAsync) : IAsyncStreamReader<T>
     {
         public T Current => stream.Current;
 
         public async Task<bool> MoveNext(CancellationToken cancellationToken)
         {
-            var isThere = await stream.MoveNext(cancellationToken);
-            if (isThere)
+            var hasNext = await stream.MoveNext(cancellationToken);
+            if (hasNext)
             {
-                await passAsync();
+                await applyFaultsAsync();
             }
 
-            return isThere;
+            return hasNext;
         }
     }
 }

@@ -47,13 +47,13 @@ internal sealed class HostNode(ReplicationOptions options) : IAsyncDisposable
     /// <summary>Creates and starts three nodes.</summary>
     public static async Task<ImmutableArray<HostNode>> StartThreeAsync(string folder)
     {
-        var nodes = PlanThree(folder);
+        var nodes = CreateThree(folder);
         await Task.WhenAll(nodes.Select(node => node.StartAsync()));
         return nodes;
     }
 
     /// <summary>Creates three nodes without starting them.</summary>
-    public static ImmutableArray<HostNode> PlanThree(string folder)
+    public static ImmutableArray<HostNode> CreateThree(string folder)
     {
         var members = TestCluster.NewMembers(3);
         return [.. members.Select(member => new HostNode(new ReplicationOptions

@@ -11,11 +11,11 @@ public sealed class MemberSurveyTests
     [Fact]
     public void Describe_OfARejectedCertificate_GivesOnlyTheInnerReason()
     {
-        const string Why = "node 3 was refused: the certificate 'CN=n3' (serial 01) is valid from 2025-01-01 to 2025-12-31 only";
-        var carried = new HttpRequestException("An exception occurred while invoking the PlaintextStreamFilter.", new AuthenticationException(Why));
+        const string Reason = "node 3 was refused: the certificate 'CN=n3' (serial 01) is valid from 2025-01-01 to 2025-12-31 only";
+        var wrapped = new HttpRequestException("An exception occurred while invoking the PlaintextStreamFilter.", new AuthenticationException(Reason));
 
-        MemberSurvey.Describe(Failure(StatusCode.Internal, carried)).Should().Be(Why);
-        MemberSurvey.Describe(Failure(StatusCode.Unavailable, carried)).Should().Be(Why);
+        MemberSurvey.Describe(Failure(StatusCode.Internal, wrapped)).Should().Be(Reason);
+        MemberSurvey.Describe(Failure(StatusCode.Unavailable, wrapped)).Should().Be(Reason);
     }
 
     [Theory]
@@ -41,8 +41,8 @@ public sealed class MemberSurveyTests
     [Theory]
     [InlineData("this is node 1 (a1), the caller, node 2, knows it as a2: its data directory is not the one that was admitted. Restore that directory, or readmit node 1 with incarnation a1", true)]
     [InlineData("this is node 1 (a1), the caller, node 2, means node 3: correct the addresses", false)]
-    public void IsOfOtherDirectory_ForAFirstReleaseRefusal_MatchesTheText(string words, bool expected) =>
-        CallGuard.IsDirectoryMismatch(new RpcException(new Status(StatusCode.FailedPrecondition, words))).Should().Be(expected);
+    public void IsDirectoryMismatch_WithAFirstReleaseError_MatchesTheText(string detail, bool expected) =>
+        CallGuard.IsDirectoryMismatch(new RpcException(new Status(StatusCode.FailedPrecondition, detail))).Should().Be(expected);
 
     private static RpcException Failure(StatusCode code, Exception? cause) => new(new Status(code, "detail", cause!));
 }

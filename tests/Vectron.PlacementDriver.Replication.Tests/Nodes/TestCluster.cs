@@ -15,7 +15,7 @@ internal sealed class TestCluster : IAsyncDisposable
         ElectionTimeoutMin = TimeSpan.FromMilliseconds(2000),
         ElectionTimeoutMax = TimeSpan.FromMilliseconds(3000),
         HeartbeatInterval = TimeSpan.FromMilliseconds(200),
-        WaitingNotice = TimeSpan.FromMilliseconds(200),
+        WaitingLogInterval = TimeSpan.FromMilliseconds(200),
         Hello = TimeSpan.FromSeconds(5),
     };
 
@@ -37,9 +37,9 @@ internal sealed class TestCluster : IAsyncDisposable
 
     public ImmutableArray<TestNode> Nodes { get; }
 
-    public TestNode Leader => Nodes.First(Leads);
+    public TestNode Leader => Nodes.First(IsRunningLeader);
 
-    public IEnumerable<TestNode> Followers => Nodes.Where(node => node.Runs && !Leads(node));
+    public IEnumerable<TestNode> Followers => Nodes.Where(node => node.Runs && !IsRunningLeader(node));
 
     public static async Task<TestCluster> StartAsync(int size, Func<ReplicationOptions, ReplicationOptions>? adjust = null)
     {
@@ -105,14 +105,14 @@ internal sealed class TestCluster : IAsyncDisposable
     /// <summary>
     /// Keeps writing until a condition holds. Use it for effects that only an applied entry triggers.
     /// </summary>
-    public async Task PutUntilAsync(Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string what = "")
+    public async Task PutUntilAsync(Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string conditionText = "")
     {
         using var limit = new CancellationTokenSource(Until.Limit);
         for (var i = 0; !condition(); i++)
         {
             if (limit.IsCancellationRequested)
             {
-                throw new TimeoutException($"not within {Until.Limit}: {what}");
+                throw new TimeoutException($"condition not met within {Until.Limit}: {conditionText}");
             }
 
             await PutAsync(1, $"until{i}-");
@@ -129,7 +129,7 @@ internal sealed class TestCluster : IAsyncDisposable
         folder.Dispose();
     }
 
-    private static bool Leads(TestNode node) => node.Runs && node.Raft.IsLeader;
+    private static bool IsRunningLeader(TestNode node) => node.Runs && node.Raft.IsLeader;
 
     public static ImmutableArray<InitialMember> NewMembers(int count) =>
         [.. FreePorts.Take(count).Select((port, i) => new InitialMember((ulong)(i + 1), PeerAddress.Parse($"localhost:{port}")))];

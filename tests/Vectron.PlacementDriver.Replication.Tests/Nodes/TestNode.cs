@@ -36,7 +36,7 @@ internal sealed class TestNode : IAsyncDisposable
     public Func<CancellationToken, Task>? BeforeFlush { get; set; }
 
     /// <summary>The node id in every caller's simulated certificate; null for callers without a certificate.</summary>
-    public ulong? ProvenCaller { get; set; }
+    public ulong? CertificateNodeId { get; set; }
 
     /// <summary>Replaces the listening sockets; null to listen on loopback.</summary>
     public IConnectionListenerFactory? Listeners { get; set; }
@@ -145,7 +145,7 @@ internal sealed class TestNode : IAsyncDisposable
         var app = builder.Build();
         _ = app.Use((context, next) =>
         {
-            if (ProvenCaller is { } caller)
+            if (CertificateNodeId is { } caller)
             {
                 context.Features.Set(new AuthenticatedNode(caller));
             }

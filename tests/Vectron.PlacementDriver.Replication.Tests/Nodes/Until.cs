@@ -7,12 +7,12 @@ internal static class Until
 {
     public static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(2);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(2);
 
-    public static async Task True(Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string what = "")
+    public static async Task True(Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string conditionText = "")
     {
         using var limit = new CancellationTokenSource(Limit);
-        using var timer = new PeriodicTimer(Pause);
+        using var timer = new PeriodicTimer(PollInterval);
         while (!condition())
         {
             try
@@ -21,7 +21,7 @@ internal static class Until
             }
             catch (OperationCanceledException)
             {
-                throw new TimeoutException($"not within {Limit}: {what}");
+                throw new TimeoutException($"condition not met within {Limit}: {conditionText}");
             }
         }
     }

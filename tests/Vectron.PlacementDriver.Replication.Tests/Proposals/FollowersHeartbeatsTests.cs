@@ -17,7 +17,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Proposals;
 public sealed class FollowersHeartbeatsTests : IAsyncDisposable
 {
     private readonly Channel<Batch> batches = Channel.CreateUnbounded<Batch>();
-    private readonly ConcurrentQueue<Batch> all = [];
+    private readonly ConcurrentQueue<Batch> allBatches = [];
     private readonly LeaderWatch leaders = new();
     private readonly ProposalQueue queue = new(100, TimeProvider.System);
     private readonly ProposalBatcher batcher;
@@ -54,25 +54,25 @@ public sealed class FollowersHeartbeatsTests : IAsyncDisposable
     [Fact]
     public async Task OtherProposal_IsSentAtOnceWithTheWaitingHeartbeats()
     {
-        using var early = Enqueue(Heartbeat(1));
-        _ = await NextAsync(); // The leader does not answer this one.
+        using var inFlight = Enqueue(Heartbeat(1));
+        _ = await NextAsync(); // The leader does not answer this batch.
         using var waiting = Enqueue(Heartbeat(2));
 
         using var removal = Enqueue(new RemoveWorker(3));
-        var taken = await NextAsync();
-        taken.Answer();
+        var secondBatch = await NextAsync();
+        secondBatch.Answer();
 
-        taken.Proposals.Select(proposal => proposal.Command).Should().SatisfyRespectively(
+        secondBatch.Proposals.Select(proposal => proposal.Command).Should().SatisfyRespectively(
             heartbeat => heartbeat.Should().BeOfType<RecordHeartbeat>(), other => other.Should().BeOfType<RemoveWorker>());
         await Task.WhenAll(waiting.Completion, removal.Completion).WaitAsync(Until.Limit);
-        early.IsCompleted.Should().BeFalse();
+        inFlight.IsCompleted.Should().BeFalse();
     }
 
     [Fact]
     public async Task Stop_WithACancelledToken_RefusesTheWaitingHeartbeats()
     {
-        using var early = Enqueue(Heartbeat(1));
-        _ = await NextAsync(); // The leader does not answer this one.
+        using var inFlight = Enqueue(Heartbeat(1));
+        _ = await NextAsync(); // The leader does not answer this batch.
         using var waiting = Enqueue(Heartbeat(2));
 
         var stopping = batcher.StopAsync(new CancellationToken(canceled: true));
@@ -86,7 +86,7 @@ public sealed class FollowersHeartbeatsTests : IAsyncDisposable
     private Task<ProposeResponse> Take(ProposeRequest request)
     {
         var batch = new Batch(CommandBatchCodec.ReadProposals(new ReadOnlySequence<byte>(request.Proposals.Memory)));
-        all.Enqueue(batch);
+        allBatches.Enqueue(batch);
         _ = batches.Writer.TryWrite(batch);
         return batch.Response;
     }
@@ -95,7 +95,7 @@ public sealed class FollowersHeartbeatsTests : IAsyncDisposable
 
     private void AnswerAll()
     {
-        foreach (var batch in all)
+        foreach (var batch in allBatches)
         {
             batch.Answer();
         }

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Proposals;
 /// <summary>A caller that waits for a leader gets the reason for the failure before its own deadline expires.</summary>
 public sealed class LeaderWaitTests : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan WaitTime = TimeSpan.FromSeconds(1);
 
     private readonly LeaderWatch leaders = new();
     private readonly ForwardingFollower node = new();
@@ -26,39 +26,39 @@ public sealed class LeaderWaitTests : IDisposable
     [InlineData(60, 40, true)]
     [InlineData(4_900, 100_000, false)]
     [InlineData(5_100, 100_000, true)]
-    public void Wait_EndsWithTheLimitOrShortlyBeforeTheDeadline(int waitedMs, int leftMs, bool isOver)
+    public void Wait_EndsAtTheTimeoutOrShortlyBeforeTheDeadline(int waitedMs, int leftMs, bool isOver)
     {
         var clock = new SettableTimeProvider(DateTimeOffset.UnixEpoch);
-        var began = clock.GetTimestamp();
+        var startedAt = clock.GetTimestamp();
         clock.Advance(TimeSpan.FromMilliseconds(waitedMs));
 
-        ProposalBatcher.IsOverdue(began, clock.GetUtcNow().UtcDateTime.AddMilliseconds(leftMs), clock).Should().Be(isOver);
+        ProposalBatcher.IsOverdue(startedAt, clock.GetUtcNow().UtcDateTime.AddMilliseconds(leftMs), clock).Should().Be(isOver);
     }
 
     [Fact]
-    public void HasNoneFor_CountsFromTheLossOfTheLeader()
+    public void IsLeaderlessFor_CountsFromTheLossOfTheLeader()
     {
         var clock = new SettableTimeProvider(DateTimeOffset.UnixEpoch);
         using var watch = new LeaderWatch(clock);
-        clock.Advance(Patience * 2);
-        watch.IsLeaderlessFor(Patience).Should().BeTrue("a node begins without a leader");
+        clock.Advance(WaitTime * 2);
+        watch.IsLeaderlessFor(WaitTime).Should().BeTrue("a node begins without a leader");
 
         watch.Signal(hasLeader: true);
-        clock.Advance(Patience * 2);
-        watch.IsLeaderlessFor(Patience).Should().BeFalse();
+        clock.Advance(WaitTime * 2);
+        watch.IsLeaderlessFor(WaitTime).Should().BeFalse();
 
         watch.Signal(hasLeader: false);
-        watch.IsLeaderlessFor(Patience).Should().BeFalse("an election may be under way");
-        clock.Advance(Patience * 2);
+        watch.IsLeaderlessFor(WaitTime).Should().BeFalse("an election may be under way");
+        clock.Advance(WaitTime * 2);
         watch.Signal(hasLeader: false);
-        watch.IsLeaderlessFor(Patience).Should().BeTrue("a lost election changes nothing");
+        watch.IsLeaderlessFor(WaitTime).Should().BeTrue("a lost election changes nothing");
     }
 
     [Fact]
     public async Task Read_WithoutALeader_FailsWithTheReasonBeforeItsDeadline()
     {
         var barrier = new ReadBarrier(node, new ReplicatedPlacement(new StateDigests()), leaders, () => "no leader", time);
-        var deadline = DateTime.UtcNow + Patience;
+        var deadline = DateTime.UtcNow + WaitTime;
 
         var read = () => barrier.ReadAsync(deadline, CancellationToken.None).AsTask().WaitAsync(Until.Limit);
 
@@ -69,14 +69,14 @@ public sealed class LeaderWaitTests : IDisposable
     public async Task Write_WithoutALeader_FailsWithTheReasonBeforeItsDeadline()
     {
         var queue = new ProposalQueue(10, time);
-        await using var pump = Start(queue);
-        using var patient = queue.Enqueue(NewProposal(), CancellationToken.None);
-        using var hurried = queue.Enqueue(NewProposal(), trace: null, DateTime.UtcNow + Patience, CancellationToken.None);
+        await using var batcher = Start(queue);
+        using var withoutDeadline = queue.Enqueue(NewProposal(), CancellationToken.None);
+        using var withDeadline = queue.Enqueue(NewProposal(), trace: null, DateTime.UtcNow + WaitTime, CancellationToken.None);
 
-        var write = () => hurried.Completion.WaitAsync(Until.Limit);
+        var write = () => withDeadline.Completion.WaitAsync(Until.Limit);
 
         (await write.Should().ThrowAsync<ReplicaException>().WithMessage("no leader")).Which.Kind.Should().Be(ReplicaFailure.Unavailable);
-        patient.IsCompleted.Should().BeFalse("a caller without a deadline keeps waiting");
+        withoutDeadline.IsCompleted.Should().BeFalse("a caller without a deadline keeps waiting");
     }
 
     [Theory]
@@ -85,16 +85,16 @@ public sealed class LeaderWaitTests : IDisposable
     public async Task Write_BehindWritesWithoutADeadline_FailsWithTheReasonBeforeItsDeadline(int slots, bool areHeartbeats)
     {
         var queue = new ProposalQueue(10, time);
-        await using var pump = Start(queue);
+        await using var batcher = Start(queue);
         for (var slot = 0; slot < slots; slot++)
         {
             _ = queue.Enqueue(NewProposal(areHeartbeats), CancellationToken.None);
             await Until.True(() => queue.Count == 0);
         }
 
-        using var hurried = queue.Enqueue(NewProposal(areHeartbeats), trace: null, DateTime.UtcNow + Patience, CancellationToken.None);
+        using var withDeadline = queue.Enqueue(NewProposal(areHeartbeats), trace: null, DateTime.UtcNow + WaitTime, CancellationToken.None);
 
-        var write = () => hurried.Completion.WaitAsync(Until.Limit);
+        var write = () => withDeadline.Completion.WaitAsync(Until.Limit);
         await write.Should().ThrowAsync<ReplicaException>().WithMessage("no leader");
     }
 
@@ -103,9 +103,9 @@ public sealed class LeaderWaitTests : IDisposable
 
     private ProposalBatcher Start(ProposalQueue queue)
     {
-        var pump = node.CreateBatcher(queue, leaders, time);
-        pump.Start();
-        return pump;
+        var batcher = node.CreateBatcher(queue, leaders, time);
+        batcher.Start();
+        return batcher;
     }
 
     /// <summary>A clock so slow that only a caller's deadline can end a wait during the test.</summary>

@@ -55,32 +55,32 @@ public sealed class PendingBatchTests
         await using var cluster = await TestCluster.StartAsync(3);
         await cluster.PutAsync(3);
         await cluster.WaitUntilInSyncAsync();
-        var old = cluster.Leader;
-        old.State.OnApplied = entry => (entry.Context as PendingBatch)?.Offer(
+        var oldLeader = cluster.Leader;
+        oldLeader.State.OnApplied = entry => (entry.Context as PendingBatch)?.Offer(
             entry.Term, entry.Index, BatchOf(Encoding.UTF8.GetString(entry.Payload)), Outcomes);
-        var pending = PendingFor(old.Raft.LeadershipTerm, "lost=1");
-        var last = old.Raft.LastIndex;
+        var pending = PendingFor(oldLeader.Raft.LeadershipTerm, "lost=1");
+        var last = oldLeader.Raft.LastIndex;
 
-        cluster.SetIsolated(old, isolated: true);
+        cluster.SetIsolated(oldLeader, isolated: true);
         using var limit = new CancellationTokenSource(Until.Limit);
         // The next leader's first entry is empty and never reaches the state. Add a filler entry, so that the next
         // leader's second entry replaces our batch.
-        var before = old.Raft.ReplicateAsync("before=1"u8.ToArray(), old.Raft.LeadershipTerm, context: null, limit.Token);
-        await Until.True(() => old.Raft.LastIndex == last + 1);
-        var proposed = old.Raft.ReplicateAsync("lost=1"u8.ToArray(), old.Raft.LeadershipTerm, pending, limit.Token);
-        await Until.True(() => old.Raft.LastIndex == last + 2);
-        await Until.True(() => cluster.Nodes.Any(node => node != old && node.Raft.IsLeader));
-        var next = cluster.Nodes.First(node => node != old && node.Raft.IsLeader);
-        (await next.PutAsync("won", "1")).Should().NotBeNull();
-        cluster.SetIsolated(old, isolated: false);
-        await Until.True(() => old.State.Values.ContainsKey("won"));
+        var filler = oldLeader.Raft.ReplicateAsync("before=1"u8.ToArray(), oldLeader.Raft.LeadershipTerm, context: null, limit.Token);
+        await Until.True(() => oldLeader.Raft.LastIndex == last + 1);
+        var proposed = oldLeader.Raft.ReplicateAsync("lost=1"u8.ToArray(), oldLeader.Raft.LeadershipTerm, pending, limit.Token);
+        await Until.True(() => oldLeader.Raft.LastIndex == last + 2);
+        await Until.True(() => cluster.Nodes.Any(node => node != oldLeader && node.Raft.IsLeader));
+        var newLeader = cluster.Nodes.First(node => node != oldLeader && node.Raft.IsLeader);
+        (await newLeader.PutAsync("won", "1")).Should().NotBeNull();
+        cluster.SetIsolated(oldLeader, isolated: false);
+        await Until.True(() => oldLeader.State.Values.ContainsKey("won"));
 
-        _ = await before;
+        _ = await filler;
         (await proposed).Should().NotBe(ReplicationOutcome.NotLeader, "the entry did reach the log");
         pending.Applied.Should().BeNull();
-        old.State.Values.Should().NotContainKey("lost");
-        old.State.Applied.Should().ContainSingle(entry => entry.Index == last + 2)
-            .Which.Term.Should().Be(next.Raft.LeadershipTerm, "another leader's entry replaced ours");
+        oldLeader.State.Values.Should().NotContainKey("lost");
+        oldLeader.State.Applied.Should().ContainSingle(entry => entry.Index == last + 2)
+            .Which.Term.Should().Be(newLeader.Raft.LeadershipTerm, "another leader's entry replaced ours");
     }
 
     private static PendingBatch PendingFor(long term, string payload) => new(term, IdOf(payload));

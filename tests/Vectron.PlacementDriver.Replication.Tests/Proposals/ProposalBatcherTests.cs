@@ -14,12 +14,12 @@ public sealed class ProposalBatcherTests
         var node = new ForwardingFollower(_ => throw new ObjectDisposedException("the channel"));
         using var leaders = new LeaderWatch();
         var queue = new ProposalQueue(10, TimeProvider.System);
-        await using var pump = node.CreateBatcher(queue, leaders, TimeProvider.System);
+        await using var batcher = node.CreateBatcher(queue, leaders, TimeProvider.System);
         var command = new RecordHeartbeat(1, WorkerLoad.None, [], [], [], []);
         using var first = queue.Enqueue(new Domain.Proposal(Guid.NewGuid(), command), CancellationToken.None);
         using var second = queue.Enqueue(new Domain.Proposal(Guid.NewGuid(), command), CancellationToken.None);
 
-        pump.Start();
+        batcher.Start();
 
         foreach (var pending in (PendingProposal[])[first, second])
         {

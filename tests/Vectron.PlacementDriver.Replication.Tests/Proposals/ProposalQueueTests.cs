@@ -21,9 +21,9 @@ public sealed class ProposalQueueTests
     {
         Fill(Capacity / 2, Creation);
 
-        var more = () => queue.Enqueue(New(Creation), CancellationToken.None);
+        var enqueue = () => queue.Enqueue(NewProposal(Creation), CancellationToken.None);
 
-        more.Should().Throw<ReplicaException>().Which.Kind.Should().Be(ReplicaFailure.Overloaded);
+        enqueue.Should().Throw<ReplicaException>().Which.Kind.Should().Be(ReplicaFailure.Overloaded);
     }
 
     [Fact]
@@ -41,9 +41,9 @@ public sealed class ProposalQueueTests
     {
         Fill(Capacity, Heartbeat);
 
-        var more = () => queue.Enqueue(New(Heartbeat), CancellationToken.None);
+        var enqueue = () => queue.Enqueue(NewProposal(Heartbeat), CancellationToken.None);
 
-        more.Should().Throw<ReplicaException>().Which.Kind.Should().Be(ReplicaFailure.Overloaded);
+        enqueue.Should().Throw<ReplicaException>().Which.Kind.Should().Be(ReplicaFailure.Overloaded);
     }
 
     [Fact]
@@ -69,17 +69,17 @@ public sealed class ProposalQueueTests
     public void Enqueue_BeyondTheByteCapacity_IsRefusedUntilSomeAreTaken()
     {
         var many = new ProposalQueue(int.MaxValue, TimeProvider.System);
-        var fit = ProposalQueue.ByteCapacity / LongHeartbeat.EstimateBytes();
-        for (var i = 0; i < fit; i++)
+        var countThatFits = ProposalQueue.ByteCapacity / LongHeartbeat.EstimateBytes();
+        for (var i = 0; i < countThatFits; i++)
         {
-            _ = many.Enqueue(New(LongHeartbeat), CancellationToken.None);
+            _ = many.Enqueue(NewProposal(LongHeartbeat), CancellationToken.None);
         }
 
-        var more = () => many.Enqueue(New(LongHeartbeat), CancellationToken.None);
+        var enqueue = () => many.Enqueue(NewProposal(LongHeartbeat), CancellationToken.None);
 
-        more.Should().Throw<ReplicaException>().Which.Kind.Should().Be(ReplicaFailure.Overloaded);
+        enqueue.Should().Throw<ReplicaException>().Which.Kind.Should().Be(ReplicaFailure.Overloaded);
         _ = many.Take(1);
-        more.Should().NotThrow();
+        enqueue.Should().NotThrow();
     }
 
     [Fact]
@@ -90,19 +90,19 @@ public sealed class ProposalQueueTests
 
         foreach (var command in (Command[])[Heartbeat, Creation])
         {
-            var more = () => queue.Enqueue(New(command), CancellationToken.None);
+            var enqueue = () => queue.Enqueue(NewProposal(command), CancellationToken.None);
 
-            more.Should().Throw<ReplicaException>().Which.Kind.Should().Be(ReplicaFailure.Unavailable);
+            enqueue.Should().Throw<ReplicaException>().Which.Kind.Should().Be(ReplicaFailure.Unavailable);
         }
     }
 
-    private static Proposal New(Command command) => new(Guid.NewGuid(), command);
+    private static Proposal NewProposal(Command command) => new(Guid.NewGuid(), command);
 
     private void Fill(int count, Command command)
     {
         for (var i = 0; i < count; i++)
         {
-            _ = queue.Enqueue(New(command), CancellationToken.None);
+            _ = queue.Enqueue(NewProposal(command), CancellationToken.None);
         }
     }
 }

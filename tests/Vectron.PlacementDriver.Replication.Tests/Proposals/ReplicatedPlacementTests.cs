@@ -40,20 +40,20 @@ public sealed class ReplicatedPlacementTests
     [Theory]
     [InlineData(0, 1, null)]
     [InlineData(2, 2, null)]
-    [InlineData(0, 2, "node 4 (version 0.1.0) supports feature levels up to 1, and the cluster is at 2: *")]
-    public void FindLevelFault_OfAJoiningNode_ReportsTheMissingLevel(uint supported, int level, string? expected)
+    [InlineData(0, 2, "node 4 (version 0.1.0) supports feature levels up to 1, but the cluster is at level 2: *")]
+    public void FindFeatureLevelProblem_ForAJoiningNode_ReportsTheMissingLevel(uint supported, int level, string? expected)
     {
         var node = new NodeIdentity { NodeId = 4, Version = "0.1.0", MaxFeatureLevel = supported };
 
-        var fault = PeerHello.FindFeatureLevelProblem(node, level);
+        var problem = PeerHello.FindFeatureLevelProblem(node, level);
 
         if (expected is null)
         {
-            fault.Should().BeNull();
+            problem.Should().BeNull();
         }
         else
         {
-            fault.Should().Match(expected);
+            problem.Should().Match(expected);
         }
     }
 }

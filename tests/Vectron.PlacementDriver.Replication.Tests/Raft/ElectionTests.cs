@@ -13,21 +13,21 @@ public sealed class ElectionTests
     {
         await using var cluster = await TestCluster.StartAsync(3);
         await cluster.WaitUntilInSyncAsync();
-        var (gone, longer, ahead) = (cluster.Leader, cluster.Followers.First(), cluster.Followers.Last());
-        var (term, last) = (gone.Raft.Term, gone.Raft.LastIndex);
-        var (toLonger, toAhead) = (longer.From(gone), ahead.From(gone));
-        longer.Faults.CutOffFrom = ahead.Options.NodeId;
-        ahead.Faults.CutOffFrom = longer.Options.NodeId;
-        await gone.StopAsync();
-        _ = await longer.Connect().AppendEntriesAsync(
-            new AppendEntriesRequest { Term = term, PrevIndex = last, PrevTerm = term, Sequence = 1L << 40, Entries = { Entry(term, "only=here") } }, toLonger);
-        _ = await ahead.Connect().AppendEntriesAsync(new AppendEntriesRequest { Term = term + 5, PrevIndex = last, PrevTerm = term, Sequence = 1 }, toAhead);
-        (longer.Raft.LastIndex, longer.Raft.Term, ahead.Raft.LastIndex, ahead.Raft.Term).Should().Be((last + 1, term, last, term + 5));
+        var (oldLeader, longerLogNode, laterTermNode) = (cluster.Leader, cluster.Followers.First(), cluster.Followers.Last());
+        var (term, last) = (oldLeader.Raft.Term, oldLeader.Raft.LastIndex);
+        var (longerLogHeaders, laterTermHeaders) = (longerLogNode.From(oldLeader), laterTermNode.From(oldLeader));
+        longerLogNode.Faults.CutOffFrom = laterTermNode.Options.NodeId;
+        laterTermNode.Faults.CutOffFrom = longerLogNode.Options.NodeId;
+        await oldLeader.StopAsync();
+        _ = await longerLogNode.Connect().AppendEntriesAsync(
+            new AppendEntriesRequest { Term = term, PrevIndex = last, PrevTerm = term, Sequence = 1L << 40, Entries = { Entry(term, "only=here") } }, longerLogHeaders);
+        _ = await laterTermNode.Connect().AppendEntriesAsync(new AppendEntriesRequest { Term = term + 5, PrevIndex = last, PrevTerm = term, Sequence = 1 }, laterTermHeaders);
+        (longerLogNode.Raft.LastIndex, longerLogNode.Raft.Term, laterTermNode.Raft.LastIndex, laterTermNode.Raft.Term).Should().Be((last + 1, term, last, term + 5));
 
-        (longer.Faults.CutOffFrom, ahead.Faults.CutOffFrom) = (0, 0);
+        (longerLogNode.Faults.CutOffFrom, laterTermNode.Faults.CutOffFrom) = (0, 0);
 
-        await Until.True(() => ahead.State.Values.ContainsKey("only"));
-        cluster.Leader.Should().BeSameAs(longer);
+        await Until.True(() => laterTermNode.State.Values.ContainsKey("only"));
+        cluster.Leader.Should().BeSameAs(longerLogNode);
     }
 
     [Fact]
@@ -70,12 +70,12 @@ public sealed class ElectionTests
         await using var cluster = await StartWithoutElectionsAsync(() => Interlocked.Increment(ref writes));
         var (voter, candidate, rival) = (cluster.Nodes[0], cluster.Nodes[1], cluster.Nodes[2]);
 
-        (await AskAsync(voter, candidate, term: 5)).Granted.Should().BeTrue();
+        (await RequestVoteAsync(voter, candidate, term: 5)).Granted.Should().BeTrue();
 
         writes.Should().Be(1);
         await voter.RestartAsync();
-        (await AskAsync(voter, rival, term: 5)).Granted.Should().BeFalse();
-        (await AskAsync(voter, candidate, term: 5)).Granted.Should().BeTrue();
+        (await RequestVoteAsync(voter, rival, term: 5)).Granted.Should().BeFalse();
+        (await RequestVoteAsync(voter, candidate, term: 5)).Granted.Should().BeTrue();
     }
 
     [Fact]
@@ -85,10 +85,10 @@ public sealed class ElectionTests
         var (voter, behind, rival) = (cluster.Nodes[0], cluster.Nodes[1], cluster.Nodes[2]);
         _ = await voter.Connect().AppendEntriesAsync(new AppendEntriesRequest { Term = 1, Sequence = 1, Entries = { Entry(1, "a=1") } }, voter.From(rival));
 
-        (await AskAsync(voter, behind, term: 5)).Granted.Should().BeFalse();
+        (await RequestVoteAsync(voter, behind, term: 5)).Granted.Should().BeFalse();
 
         voter.Raft.Term.Should().Be(5);
-        (await AskAsync(voter, rival, term: 5, lastIndex: 1)).Granted.Should().BeTrue();
+        (await RequestVoteAsync(voter, rival, term: 5, lastIndex: 1)).Granted.Should().BeTrue();
     }
 
     [Fact]
@@ -97,12 +97,12 @@ public sealed class ElectionTests
         var stall = new Stall();
         await using var cluster = await StartWithoutElectionsAsync(() => stall.Wait().GetAwaiter().GetResult());
         var (voter, candidate, rival) = (cluster.Nodes[0], cluster.Nodes[1], cluster.Nodes[2]);
-        var vote = AskAsync(voter, candidate, term: 1);
+        var vote = RequestVoteAsync(voter, candidate, term: 1);
         await stall.Entered;
 
-        var during = await voter.Connect().PreVoteAsync(new VoteRequest { AskedToStand = true, Term = 1 }, voter.From(rival));
+        var preVote = await voter.Connect().PreVoteAsync(new VoteRequest { AskedToStand = true, Term = 1 }, voter.From(rival));
 
-        (during.Outcome, vote.IsCompleted).Should().Be((PreVoteOutcome.RejectedByFollower, false));
+        (preVote.Outcome, vote.IsCompleted).Should().Be((PreVoteOutcome.RejectedByFollower, false));
         stall.Release();
         (await vote).Granted.Should().BeTrue();
         (await voter.Connect().PreVoteAsync(new VoteRequest { AskedToStand = true, Term = 1 }, voter.From(rival))).Outcome.Should().Be(PreVoteOutcome.Accepted);
@@ -112,13 +112,13 @@ public sealed class ElectionTests
     public async Task Leader_WhoseDiskHangs_ReportsNoLeadershipOnceAnotherIsElected()
     {
         var stall = new Stall();
-        var hung = 0UL;
+        var hungNodeId = 0UL;
         await using var cluster = await TestCluster.StartAsync(3, options => options with
         {
-            BeforeLogWrite = () => (Volatile.Read(ref hung) == options.NodeId ? stall.Wait() : Task.CompletedTask).GetAwaiter().GetResult(),
+            BeforeLogWrite = () => (Volatile.Read(ref hungNodeId) == options.NodeId ? stall.Wait() : Task.CompletedTask).GetAwaiter().GetResult(),
         });
         var leader = cluster.Leader;
-        Volatile.Write(ref hung, leader.Options.NodeId);
+        Volatile.Write(ref hungNodeId, leader.Options.NodeId);
         var write = leader.PutAsync("a", "1");
 
         await Until.True(() => leader.Raft.Term > leader.Raft.LeadershipTerm);
@@ -141,6 +141,6 @@ public sealed class ElectionTests
         return cluster;
     }
 
-    private static Task<VoteResponse> AskAsync(TestNode voter, TestNode candidate, long term, long lastIndex = 0) => voter.Connect().VoteAsync(
+    private static Task<VoteResponse> RequestVoteAsync(TestNode voter, TestNode candidate, long term, long lastIndex = 0) => voter.Connect().VoteAsync(
         new VoteRequest { Term = term, LastIndex = lastIndex, LastTerm = lastIndex, AskedToStand = true }, voter.From(candidate)).ResponseAsync;
 }

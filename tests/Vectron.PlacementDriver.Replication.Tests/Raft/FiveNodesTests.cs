@@ -33,7 +33,7 @@ public sealed class FiveNodesTests
     }
 
     [Fact]
-    public async Task Append_OfOnlyTheFirstPartOfManyEntries_IsNotCountedByDotNext()
+    public async Task Append_ThatSendsOnlySomeEntries_IsNotCountedByDotNext()
     {
         await using var cluster = await TestCluster.StartAsync(5);
         var leader = cluster.Leader.Raft;
@@ -54,22 +54,22 @@ public sealed class FiveNodesTests
     {
         await using var cluster = await TestCluster.StartAsync(5);
         var leader = cluster.Leader;
-        var (late, hung, stall) = (cluster.Followers.First(), cluster.Followers.Skip(2).ToArray(), new Stall());
-        late.Faults.Before = method => method == "AppendEntries"
+        var (lagging, hung, stall) = (cluster.Followers.First(), cluster.Followers.Skip(2).ToArray(), new Stall());
+        lagging.Faults.Before = method => method == "AppendEntries"
             ? throw new RpcException(new Status(StatusCode.Unavailable, "away")) : Task.CompletedTask;
         _ = await Task.WhenAll(Enumerable.Range(0, 16_000).Select(i => leader.PutAsync($"key{i}", "1")));
-        late.Faults.Before = null;
-        var member = leader.Raft.Engine.Members.Single(member => member.Identity.NodeId == late.Options.NodeId);
+        lagging.Faults.Before = null;
+        var member = leader.Raft.Engine.Members.Single(member => member.Identity.NodeId == lagging.Options.NodeId);
         await Until.True(() => member.MatchIndex == leader.Raft.LastIndex);
         Array.ForEach(hung, node => node.Faults.Before = method => method == "AppendEntries" ? stall.Wait() : Task.CompletedTask);
 
-        var began = Stopwatch.GetTimestamp();
+        var startedAt = Stopwatch.GetTimestamp();
         for (var round = 0; round < 3; round++)
         {
             await leader.Raft.Engine.ForceReplicationAsync();
         }
 
-        Stopwatch.GetElapsedTime(began).Should().BeLessThan(TestCluster.Timings.Append);
+        Stopwatch.GetElapsedTime(startedAt).Should().BeLessThan(TestCluster.Timings.Append);
         stall.Release();
     }
 

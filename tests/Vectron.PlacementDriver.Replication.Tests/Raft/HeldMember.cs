@@ -13,9 +13,9 @@ namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 /// <summary>A fake member whose requests the test answers one by one.</summary>
 internal sealed class HeldMember : IElector, IPeerCalls
 {
-    private readonly List<(AppendEntriesRequest Request, TaskCompletionSource<AppendEntriesResponse> Answer)> asked = [];
+    private readonly List<(AppendEntriesRequest Request, TaskCompletionSource<AppendEntriesResponse> Answer)> calls = [];
     private long sequence;
-    private int answered;
+    private int answeredCount;
 
     public HeldMember(ulong node, IRaftEngine engine, TimeProvider time)
     {
@@ -34,12 +34,12 @@ internal sealed class HeldMember : IElector, IPeerCalls
     public AppendSender Sender { get; }
 
     /// <summary>The requests so far, each formatted as "prevIndex/prevTerm: entries".</summary>
-    public IEnumerable<string> Requests => asked.Select(each => Describe(each.Request));
+    public IEnumerable<string> Requests => calls.Select(each => Describe(each.Request));
 
     public Task<AppendEntriesResponse> AppendEntriesAsync(AppendEntriesRequest request, CancellationToken cancellationToken)
     {
         var answer = new TaskCompletionSource<AppendEntriesResponse>();
-        asked.Add((request, answer));
+        calls.Add((request, answer));
         return answer.Task;
     }
 
@@ -51,9 +51,9 @@ internal sealed class HeldMember : IElector, IPeerCalls
 
     /// <summary>Answers the oldest unanswered request.</summary>
     public void Answer(AppendOutcome outcome = AppendOutcome.ReplicatedWithLeaderTerm) =>
-        asked[answered].Answer.SetResult(new AppendEntriesResponse { Outcome = outcome, Term = asked[answered++].Request.Term });
+        calls[answeredCount].Answer.SetResult(new AppendEntriesResponse { Outcome = outcome, Term = calls[answeredCount++].Request.Term });
 
-    public void Fail() => asked[answered++].Answer.SetException(new RpcException(new Status(StatusCode.Unavailable, "gone")));
+    public void Fail() => calls[answeredCount++].Answer.SetException(new RpcException(new Status(StatusCode.Unavailable, "gone")));
 
     public Task<long?> AskTermAsync() => throw new NotSupportedException();
 

@@ -24,7 +24,7 @@ internal sealed class LeadersLog : IRaftEngine
     {
         get
         {
-            BeforeCommitIsRead?.Invoke();
+            BeforeCommitIndexRead?.Invoke();
             return commitIndex;
         }
     }
@@ -37,7 +37,7 @@ internal sealed class LeadersLog : IRaftEngine
     public Func<Task>? BeforeRead { get; set; }
 
     /// <summary>Simulates another thread that runs just before the commit index is read.</summary>
-    public Action? BeforeCommitIsRead { get; set; }
+    public Action? BeforeCommitIndexRead { get; set; }
 
     /// <summary>Makes reads report that a snapshot has replaced the entries.</summary>
     public bool IsCompacted { get; set; }

@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 public sealed class LeadershipTransferTests
 {
     // These timeouts are longer than any transfer in the tests, so no node starts an election by itself.
-    private static readonly RaftTimings Patient = TestCluster.Timings with
+    private static readonly RaftTimings SlowTimings = TestCluster.Timings with
     {
         ElectionTimeoutMin = TimeSpan.FromSeconds(8),
         ElectionTimeoutMax = TimeSpan.FromSeconds(10),
@@ -26,16 +26,16 @@ public sealed class LeadershipTransferTests
     [InlineData(5)]
     public async Task HandOver_OfTheLeader_DoesNotWaitForAnElectionTimeout(int size)
     {
-        await using var cluster = await TestCluster.StartAsync(size, options => options with { Timings = Patient });
+        await using var cluster = await TestCluster.StartAsync(size, options => options with { Timings = SlowTimings });
         await cluster.PutAsync(5);
-        var old = cluster.Leader;
-        var term = old.Raft.LeadershipTerm;
+        var oldLeader = cluster.Leader;
+        var term = oldLeader.Raft.LeadershipTerm;
 
-        using var sooner = new CancellationTokenSource(Patient.ElectionTimeoutMin);
-        (await old.Raft.LeadershipTransfer.RunAsync(sooner.Token)).Should().BeTrue("the successor starts an election, and the old leader votes for it");
+        using var beforeElectionTimeout = new CancellationTokenSource(SlowTimings.ElectionTimeoutMin);
+        (await oldLeader.Raft.LeadershipTransfer.RunAsync(beforeElectionTimeout.Token)).Should().BeTrue("the successor starts an election, and the old leader votes for it");
 
         await cluster.WaitForLeaderAsync();
-        cluster.Leader.Should().NotBeSameAs(old);
+        cluster.Leader.Should().NotBeSameAs(oldLeader);
         cluster.Leader.Raft.LeadershipTerm.Should().Be(term + 1, "the first election was won");
         await cluster.PutAsync(1, "after");
     }
@@ -46,11 +46,11 @@ public sealed class LeadershipTransferTests
         await using var cluster = await TestCluster.StartAsync(3);
         for (var turn = 0; turn < 4; turn++)
         {
-            var old = cluster.Leader;
+            var oldLeader = cluster.Leader;
             using var limit = new CancellationTokenSource(Until.Limit);
-            (await old.Raft.LeadershipTransfer.TransferAsync(limit.Token)).Should().BeTrue();
+            (await oldLeader.Raft.LeadershipTransfer.TransferAsync(limit.Token)).Should().BeTrue();
             await cluster.WaitForLeaderAsync();
-            cluster.Leader.Should().NotBeSameAs(old);
+            cluster.Leader.Should().NotBeSameAs(oldLeader);
             await cluster.PutAsync(3, $"turn{turn}-");
         }
 
@@ -62,14 +62,14 @@ public sealed class LeadershipTransferTests
     public async Task Transfer_RequestedTwiceConcurrently_HappensOnce()
     {
         await using var cluster = await TestCluster.StartAsync(3);
-        var (old, term) = (cluster.Leader, cluster.Leader.Raft.LeadershipTerm);
+        var (oldLeader, term) = (cluster.Leader, cluster.Leader.Raft.LeadershipTerm);
         using var limit = new CancellationTokenSource(Until.Limit);
 
-        var transfers = Enumerable.Range(0, 4).Select(_ => old.Raft.LeadershipTransfer.TransferAsync(limit.Token)).ToArray();
+        var transfers = Enumerable.Range(0, 4).Select(_ => oldLeader.Raft.LeadershipTransfer.TransferAsync(limit.Token)).ToArray();
 
         (await Task.WhenAll(transfers)).Should().AllBeEquivalentTo(true);
         await cluster.WaitForLeaderAsync();
-        cluster.Leader.Should().NotBeSameAs(old);
+        cluster.Leader.Should().NotBeSameAs(oldLeader);
         cluster.Leader.Raft.LeadershipTerm.Should().Be(term + 1);
         await cluster.PutAsync(3);
     }
@@ -78,29 +78,29 @@ public sealed class LeadershipTransferTests
     public async Task HandOver_WhileAnotherTransferIsCancelled_StillSucceeds()
     {
         await using var cluster = await TestCluster.StartAsync(3);
-        var (old, stall) = (cluster.Leader, new Stall());
+        var (oldLeader, stall) = (cluster.Leader, new Stall());
         foreach (var follower in cluster.Followers)
         {
             follower.Faults.Before = method => method == "AppendEntries" ? stall.Wait() : Task.CompletedTask;
         }
 
         await stall.Entered;
-        using var impatient = new CancellationTokenSource();
+        using var cancellation = new CancellationTokenSource();
         using var limit = new CancellationTokenSource(Until.Limit);
-        var givenUp = old.Raft.LeadershipTransfer.TransferAsync(impatient.Token);
-        var stop = old.Raft.LeadershipTransfer.RunAsync(limit.Token);
-        await impatient.CancelAsync();
-        (await givenUp).Should().BeFalse();
+        var cancelledTransfer = oldLeader.Raft.LeadershipTransfer.TransferAsync(cancellation.Token);
+        var shutdownTransfer = oldLeader.Raft.LeadershipTransfer.RunAsync(limit.Token);
+        await cancellation.CancelAsync();
+        (await cancelledTransfer).Should().BeFalse();
         stall.Release();
 
-        (await stop).Should().BeTrue();
+        (await shutdownTransfer).Should().BeTrue();
     }
 
     [Fact]
     public async Task Transfer_UnderWrites_LeavesNoOutcomeUnknown()
     {
         await using var cluster = await TestCluster.StartAsync(3);
-        var old = cluster.Leader;
+        var oldLeader = cluster.Leader;
         var outcomes = new ConcurrentQueue<ReplicationOutcome>();
         var writers = Enumerable.Range(0, 8).Select(writer => Task.Run(async () =>
         {
@@ -108,15 +108,15 @@ public sealed class LeadershipTransferTests
             for (var i = 0; outcome == ReplicationOutcome.IndexApplied; i++)
             {
                 var payload = $"w{writer}-{i}=1";
-                outcome = await old.Raft.ReplicateAsync(
-                    Encoding.UTF8.GetBytes(payload), old.Raft.LeadershipTerm, new Proposal(payload), CancellationToken.None);
+                outcome = await oldLeader.Raft.ReplicateAsync(
+                    Encoding.UTF8.GetBytes(payload), oldLeader.Raft.LeadershipTerm, new Proposal(payload), CancellationToken.None);
                 outcomes.Enqueue(outcome);
             }
         })).ToArray();
         await Until.True(() => outcomes.Count > 50);
 
         using var limit = new CancellationTokenSource(Until.Limit);
-        (await old.Raft.LeadershipTransfer.TransferAsync(limit.Token)).Should().BeTrue();
+        (await oldLeader.Raft.LeadershipTransfer.TransferAsync(limit.Token)).Should().BeTrue();
         await Task.WhenAll(writers);
 
         outcomes.Should().OnlyContain(outcome => outcome != ReplicationOutcome.Unknown);
@@ -129,18 +129,18 @@ public sealed class LeadershipTransferTests
     public async Task HandOver_WhenStandForElectionFails_FallsBackToTheElectionTimeout()
     {
         await using var cluster = await TestCluster.StartAsync(3);
-        var old = cluster.Leader;
+        var oldLeader = cluster.Leader;
         foreach (var follower in cluster.Followers)
         {
             follower.Faults.Before = method => method == "StandForElection"
-                ? throw Lost() : Task.CompletedTask;
+                ? throw LostCall() : Task.CompletedTask;
         }
 
         using var limit = new CancellationTokenSource(Until.Limit);
-        (await old.Raft.LeadershipTransfer.RunAsync(limit.Token)).Should().BeTrue("a follower's election timeout elects the next leader");
+        (await oldLeader.Raft.LeadershipTransfer.RunAsync(limit.Token)).Should().BeTrue("a follower's election timeout elects the next leader");
 
         await cluster.WaitForLeaderAsync();
-        old.Log.Lines.Should().Contain(line => line.Contains("did not start an election at once", StringComparison.Ordinal));
+        oldLeader.Log.Lines.Should().Contain(line => line.Contains("did not start an election at once", StringComparison.Ordinal));
         await cluster.PutAsync(1);
     }
 
@@ -148,27 +148,27 @@ public sealed class LeadershipTransferTests
     public async Task Transfer_WhenTheSuccessorDies_LetsTheOldLeaderBeElectedAgain()
     {
         await using var cluster = await TestCluster.StartAsync(3);
-        var old = cluster.Leader;
-        var (successor, late) = (cluster.Followers.First(), cluster.Followers.Last());
-        late.Faults.Before = method => method == "AppendEntries" ? throw Lost() : Task.CompletedTask;
+        var oldLeader = cluster.Leader;
+        var (successor, lagging) = (cluster.Followers.First(), cluster.Followers.Last());
+        lagging.Faults.Before = method => method == "AppendEntries" ? throw LostCall() : Task.CompletedTask;
         await cluster.PutAsync(1);
         successor.Faults.Before = method =>
         {
             if (method == "StandForElection")
             {
                 cluster.SetIsolated(successor, true);
-                throw Lost();
+                throw LostCall();
             }
 
             return Task.CompletedTask;
         };
 
         // Use the node's lifetime token, as after a failed snapshot, so that no caller cancels the wait.
-        var transferred = await old.Raft.LeadershipTransfer.TransferAsync(old.Raft.Lifetime).WaitAsync(Until.Limit);
+        var transferred = await oldLeader.Raft.LeadershipTransfer.TransferAsync(oldLeader.Raft.Lifetime).WaitAsync(Until.Limit);
 
         transferred.Should().BeFalse();
-        late.Faults.Before = null; // Reset only now: an append in flight could have let this node catch up.
-        await Until.True(() => old.Raft.IsLeader);
+        lagging.Faults.Before = null; // Reset only now: an append in flight could have let this node catch up.
+        await Until.True(() => oldLeader.Raft.IsLeader);
         await cluster.PutAsync(1, "after");
     }
 
@@ -179,7 +179,7 @@ public sealed class LeadershipTransferTests
         var engine = cluster.Leader.Raft.Engine;
         var before = engine.ElectionTimeout;
         using var elections = new ElectionControl(engine);
-        var (first, second) = (elections.VoteAtOnce(), elections.VoteAtOnce());
+        var (first, second) = (elections.VoteImmediately(), elections.VoteImmediately());
 
         first.Dispose();
         second.Dispose();
@@ -194,8 +194,8 @@ public sealed class LeadershipTransferTests
         var (leader, follower) = (cluster.Leader, cluster.Followers.First());
         var term = leader.Raft.LeadershipTerm;
 
-        (await AskToStandAsync(follower, leader, term - 1)).Should().BeFalse();
-        (await AskToStandAsync(leader, follower, term)).Should().BeFalse("the node is the leader");
+        (await RequestElectionAsync(follower, leader, term - 1)).Should().BeFalse();
+        (await RequestElectionAsync(leader, follower, term)).Should().BeFalse("the node is the leader");
 
         leader.Raft.IsLeader.Should().BeTrue();
         leader.Raft.LeadershipTerm.Should().Be(term);
@@ -209,7 +209,7 @@ public sealed class LeadershipTransferTests
         await follower.Raft.QuarantineAsync(
             new StateMismatch(1, "00", "11"), CancellationToken.None);
 
-        (await AskToStandAsync(follower, leader, leader.Raft.LeadershipTerm)).Should().BeFalse();
+        (await RequestElectionAsync(follower, leader, leader.Raft.LeadershipTerm)).Should().BeFalse();
     }
 
     [Fact]
@@ -225,8 +225,8 @@ public sealed class LeadershipTransferTests
         leader.Raft.IsLeader.Should().BeFalse();
     }
 
-    private static RpcException Lost() => new(new Status(StatusCode.Unavailable, "lost by the test"));
+    private static RpcException LostCall() => new(new Status(StatusCode.Unavailable, "lost by the test"));
 
-    private static async Task<bool> AskToStandAsync(TestNode node, TestNode caller, long term) =>
+    private static async Task<bool> RequestElectionAsync(TestNode node, TestNode caller, long term) =>
         (await node.Connect().StandForElectionAsync(new StandForElectionRequest { Term = term }, node.From(caller))).Standing;
 }

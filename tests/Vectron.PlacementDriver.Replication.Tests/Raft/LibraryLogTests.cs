@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 public sealed class LibraryLogTests
 {
     // Short timeouts are safe here, because no other node is running.
-    private static readonly RaftTimings Impatient = TestCluster.Timings with
+    private static readonly RaftTimings FastTimings = TestCluster.Timings with
     {
         ElectionTimeoutMin = TimeSpan.FromMilliseconds(100),
         ElectionTimeoutMax = TimeSpan.FromMilliseconds(200),
@@ -18,17 +18,17 @@ public sealed class LibraryLogTests
     public async Task Log_OfANodeWithoutAMajority_DoesNotGrowWithEachElection()
     {
         await using var cluster = await TestCluster.StartAsync(3);
-        var left = cluster.Nodes[0];
+        var survivor = cluster.Nodes[0];
         await cluster.Nodes[1].StopAsync();
         await cluster.Nodes[2].StopAsync();
-        left.Options = left.Options with { Timings = Impatient };
-        await left.RestartAsync();
-        await ElectionsAsync(left, 3);
+        survivor.Options = survivor.Options with { Timings = FastTimings };
+        await survivor.RestartAsync();
+        await WaitForElectionsAsync(survivor, 3);
 
-        var before = CountVisibleLines(left);
-        await ElectionsAsync(left, 10);
+        var before = CountVisibleLines(survivor);
+        await WaitForElectionsAsync(survivor, 10);
 
-        CountVisibleLines(left).Should().Be(before);
+        CountVisibleLines(survivor).Should().Be(before);
     }
 
     [Fact]
@@ -46,11 +46,11 @@ public sealed class LibraryLogTests
     private static int CountVisibleLines(TestNode node) => node.Log.Lines.Count(line => !line.StartsWith(nameof(LogLevel.Debug), StringComparison.Ordinal));
 
     // DotNext logs each election at debug level, so count those lines.
-    private static async Task ElectionsAsync(TestNode node, int count)
+    private static async Task WaitForElectionsAsync(TestNode node, int count)
     {
-        var before = Votes();
-        await Until.True(() => Votes() >= before + count);
+        var before = CountElections();
+        await Until.True(() => CountElections() >= before + count);
 
-        int Votes() => node.Log.Lines.Count(line => line.Contains("74006", StringComparison.Ordinal) || line.Contains("74002", StringComparison.Ordinal));
+        int CountElections() => node.Log.Lines.Count(line => line.Contains("74006", StringComparison.Ordinal) || line.Contains("74002", StringComparison.Ordinal));
     }
 }

@@ -14,14 +14,14 @@ public sealed class LifeTests
         await cluster.Followers.Last().StopAsync();
         await cluster.PutAsync(1, "before");
         var term = leader.Raft.LeadershipTerm;
-        var slowness = TestCluster.Timings.ElectionTimeoutMin * 0.7;
-        var held = 0;
-        follower.Faults.Before = method => method == "AppendEntries" && Interlocked.Increment(ref held) == 1
-            ? Task.Delay(slowness) : Task.CompletedTask;
+        var delay = TestCluster.Timings.ElectionTimeoutMin * 0.7;
+        var appendCount = 0;
+        follower.Faults.Before = method => method == "AppendEntries" && Interlocked.Increment(ref appendCount) == 1
+            ? Task.Delay(delay) : Task.CompletedTask;
 
         (await leader.PutAsync("meanwhile", "1")).Should().NotBeNull("one slow flush must not end the leadership");
 
-        held.Should().BePositive();
+        appendCount.Should().BePositive();
         leader.Raft.LeadershipTerm.Should().Be(term);
         leader.Raft.IsLeader.Should().BeTrue();
     }
@@ -67,12 +67,12 @@ public sealed class LifeTests
     {
         await using var cluster = await TestCluster.StartAsync(3);
         await cluster.PutAsync(10, "before");
-        var old = cluster.Leader;
+        var oldLeader = cluster.Leader;
 
-        await old.StopAsync();
+        await oldLeader.StopAsync();
         await cluster.WaitForLeaderAsync();
         await cluster.PutAsync(10, "after");
-        await old.StartAsync();
+        await oldLeader.StartAsync();
         await cluster.WaitForLeaderAsync();
         await cluster.WaitUntilInSyncAsync();
 
@@ -98,14 +98,14 @@ public sealed class LifeTests
     {
         await using var cluster = await TestCluster.StartAsync(3);
         await cluster.PutAsync(5);
-        var old = cluster.Leader;
+        var oldLeader = cluster.Leader;
 
         using var limit = new CancellationTokenSource(Until.Limit);
-        (await old.Raft.LeadershipTransfer.RunAsync(limit.Token)).Should().BeTrue();
+        (await oldLeader.Raft.LeadershipTransfer.RunAsync(limit.Token)).Should().BeTrue();
 
-        old.Raft.IsLeader.Should().BeFalse();
+        oldLeader.Raft.IsLeader.Should().BeFalse();
         await cluster.WaitForLeaderAsync();
-        cluster.Leader.Should().NotBeSameAs(old);
+        cluster.Leader.Should().NotBeSameAs(oldLeader);
         (await cluster.Leader.PutAsync("next", "1")).Should().NotBeNull();
     }
 

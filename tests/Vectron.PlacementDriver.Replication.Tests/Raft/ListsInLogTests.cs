@@ -19,14 +19,14 @@ public sealed class ListsInLogTests
     public async Task Start_WithUnappliedMemberLists_UsesTheSecondNewest(int lists, int members, int level)
     {
         await using var follower = await LoneFollower.StartAsync(node => node.Options = node.Options with { MaxFeatureLevel = level });
-        var three = MemberConfiguration.Decode(follower.Members(), "the list").Sorted.ToImmutableArray();
-        _ = await follower.AppendAsync(1, 0, 0, 1, Entry(three));
+        var initialMembers = MemberConfiguration.Decode(follower.Members(), "the list").Sorted.ToImmutableArray();
+        _ = await follower.AppendAsync(1, 0, 0, 1, Entry(initialMembers));
         await Until.True(() => follower.Node.Raft.Local.Members.Count == 3);
 
         // The leader had committed all lists but the last, and the node was killed before it could apply them.
-        _ = await follower.AppendAsync(1, 1, 1, 1, [.. Enumerable.Range(1, lists).SelectMany(more => new[]
+        _ = await follower.AppendAsync(1, 1, 1, 1, [.. Enumerable.Range(1, lists).SelectMany(addedCount => new[]
         {
-            LoneFollower.Entry(1, $"key{more}=1"), Entry([.. three, .. Enumerable.Range(4, more).Select(Newcomer)]),
+            LoneFollower.Entry(1, $"key{addedCount}=1"), Entry([.. initialMembers, .. Enumerable.Range(4, addedCount).Select(Newcomer)]),
         })]);
         await follower.Node.RestartAsync();
 
@@ -39,16 +39,16 @@ public sealed class ListsInLogTests
     public async Task Append_OfAListWhileThePreviousIsUnapplied_AdoptsThePreviousList()
     {
         await using var follower = await LoneFollower.StartAsync();
-        var three = MemberConfiguration.Decode(follower.Members(), "the list").Sorted.ToImmutableArray();
-        _ = await follower.AppendAsync(1, 0, 0, 1, Entry(three));
+        var initialMembers = MemberConfiguration.Decode(follower.Members(), "the list").Sorted.ToImmutableArray();
+        _ = await follower.AppendAsync(1, 0, 0, 1, Entry(initialMembers));
         await Until.True(() => follower.Node.Raft.Local.Members.Count == 3);
         var applying = new Stall();
         follower.Node.State.OnApplied = _ => applying.Wait().GetAwaiter().GetResult();
 
         // An entry of this size is applied in the background.
         var large = LoneFollower.Entry(1, $"key={new string('x', 100_000)}");
-        _ = await follower.AppendAsync(1, 1, 1, 1, large, Entry([.. three, Newcomer(4)]));
-        _ = await follower.AppendAsync(1, 3, 1, 3, Entry([.. three, Newcomer(4), Newcomer(5)]));
+        _ = await follower.AppendAsync(1, 1, 1, 1, large, Entry([.. initialMembers, Newcomer(4)]));
+        _ = await follower.AppendAsync(1, 3, 1, 3, Entry([.. initialMembers, Newcomer(4), Newcomer(5)]));
 
         follower.Node.Raft.Engine.Members.Should().HaveCount(4);
         applying.Release();

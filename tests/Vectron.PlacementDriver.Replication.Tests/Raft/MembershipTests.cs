@@ -56,20 +56,20 @@ public sealed class MembershipTests
 
         // Adding a member writes three entries, and the last is the member list. The caller cancels while only the
         // leader has that entry.
-        var (list, stall) = (leader.Raft.LastIndex + 3, new Stall());
+        var (memberListIndex, stall) = (leader.Raft.LastIndex + 3, new Stall());
         foreach (var follower in cluster.Followers)
         {
-            follower.Faults.Before = method => method == "AppendEntries" && leader.Raft.LastIndex >= list ? stall.Wait() : Task.CompletedTask;
+            follower.Faults.Before = method => method == "AppendEntries" && leader.Raft.LastIndex >= memberListIndex ? stall.Wait() : Task.CompletedTask;
         }
 
         using var interrupted = new CancellationTokenSource();
         var adding = leader.Raft.Membership.AddAsync(fourth.Raft.Local.Identity, interrupted.Token);
-        await Until.True(() => leader.Raft.LastIndex == list);
+        await Until.True(() => leader.Raft.LastIndex == memberListIndex);
         await interrupted.CancelAsync();
         await ((Func<Task>)(() => adding)).Should().ThrowAsync<OperationCanceledException>();
 
         var removing = leader.Raft.Membership.RemoveAsync(removed.Options.NodeId, limit.Token);
-        await Until.True(() => leader.Raft.LastIndex > list);
+        await Until.True(() => leader.Raft.LastIndex > memberListIndex);
         stall.Release();
 
         (await removing).Should().Be(MemberChangeOutcome.Done);
@@ -93,9 +93,9 @@ public sealed class MembershipTests
         await using var cluster = await TestCluster.StartAsync(3);
         await cluster.PutAsync(3);
 
-        var proven = await cluster.Leader.Raft.ProveLeadershipAsync(witness: default, CancellationToken.None);
+        var readIndex = await cluster.Leader.Raft.ProveLeadershipAsync(witness: default, CancellationToken.None);
 
-        proven.Should().Be(cluster.Leader.Raft.CommitIndex);
+        readIndex.Should().Be(cluster.Leader.Raft.CommitIndex);
         foreach (var follower in cluster.Followers)
         {
             (await follower.Raft.ProveLeadershipAsync(witness: default, CancellationToken.None)).Should().BeNull();
@@ -106,38 +106,38 @@ public sealed class MembershipTests
     public async Task ProveLeadership_OfAPartitionedLeader_ReturnsNoIndex()
     {
         await using var cluster = await TestCluster.StartAsync(3);
-        var old = cluster.Leader;
+        var oldLeader = cluster.Leader;
         foreach (var node in cluster.Followers)
         {
             node.Faults.CutOff = true;
         }
 
         using var limit = new CancellationTokenSource(Until.Limit);
-        (await old.Raft.ProveLeadershipAsync(witness: default, limit.Token)).Should().BeNull();
+        (await oldLeader.Raft.ProveLeadershipAsync(witness: default, limit.Token)).Should().BeNull();
     }
 
     [Fact]
     public async Task ProveLeadership_WhileEveryFollowersDiskStalls_DoesNotWaitForTheDisks()
     {
         var stall = new Stall();
-        var armed = false;
+        var isStalling = false;
         await using var cluster = new TestCluster(3);
         foreach (var node in cluster.Nodes)
         {
-            node.BeforeFlush = _ => armed ? stall.Wait() : Task.CompletedTask;
+            node.BeforeFlush = _ => isStalling ? stall.Wait() : Task.CompletedTask;
         }
 
         await Task.WhenAll(cluster.Nodes.Select(node => node.StartAsync()));
         await cluster.WaitForLeaderAsync();
         var leader = cluster.Leader;
-        armed = true;
+        isStalling = true;
         var write = leader.PutAsync("key", "value");
         await stall.Entered;
 
-        var proven = await leader.Raft.ProveLeadershipAsync(witness: default, CancellationToken.None);
+        var readIndex = await leader.Raft.ProveLeadershipAsync(witness: default, CancellationToken.None);
 
-        (proven, write.IsCompleted).Should().Be((leader.Raft.CommitIndex, false));
-        armed = false;
+        (readIndex, write.IsCompleted).Should().Be((leader.Raft.CommitIndex, false));
+        isStalling = false;
         stall.Release();
         await write;
     }
@@ -153,10 +153,10 @@ public sealed class MembershipTests
             node.Faults.CutOff = true;
         }
 
-        var proven = await leader.ProveLeadershipAsync(
+        var readIndex = await leader.ProveLeadershipAsync(
             new TermWitness(follower.Options.NodeId, leader.LeadershipTerm), CancellationToken.None);
 
-        proven.Should().Be(leader.CommitIndex);
+        readIndex.Should().Be(leader.CommitIndex);
     }
 
     [Fact]
@@ -170,10 +170,10 @@ public sealed class MembershipTests
             node.Faults.CutOff = true;
         }
 
-        var proven = await leader.ProveLeadershipAsync(
+        var readIndex = await leader.ProveLeadershipAsync(
             new TermWitness(follower.Options.NodeId, leader.LeadershipTerm + 1), CancellationToken.None);
 
-        proven.Should().BeNull();
+        readIndex.Should().BeNull();
     }
 
     [Fact]
@@ -194,10 +194,10 @@ public sealed class MembershipTests
     public async Task Call_ToAStoppedMember_ThrowsTheExceptionsThatDotNextExpects()
     {
         await using var cluster = await TestCluster.StartAsync(3);
-        var gone = cluster.Followers.First();
+        var stopped = cluster.Followers.First();
         var leader = cluster.Leader;
-        await gone.StopAsync();
-        var member = leader.Raft.Engine.Members.Single(other => other.Identity.NodeId == gone.Options.NodeId);
+        await stopped.StopAsync();
+        var member = leader.Raft.Engine.Members.Single(other => other.Identity.NodeId == stopped.Options.NodeId);
         using var cancelled = new CancellationTokenSource();
         await cancelled.CancelAsync();
 

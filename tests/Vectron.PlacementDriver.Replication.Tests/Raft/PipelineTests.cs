@@ -114,14 +114,14 @@ public sealed partial class PipelineTests
 
         var round = first.RoundAsync(5, 1, 5, (5, "b"), (5, "c"));
         first.Requests.Should().Equal("0/0: a/5", "1/5: b/5", "2/5: c/5");
-        var beat = first.RoundAsync(5, 1, 5, (5, "b"), (5, "c"));
+        var heartbeat = first.RoundAsync(5, 1, 5, (5, "b"), (5, "c"));
         first.Requests.Last().Should().Be("3/5:", "a heartbeat after the last sent entry confirms all of them");
 
         first.Answer();
         first.Answer();
         first.Answer();
         (await round).Value.Result.Should().Be(DotNext.Net.Cluster.Consensus.Raft.HeartbeatResult.ReplicatedWithLeaderTerm);
-        _ = await beat;
+        _ = await heartbeat;
     }
 
     [Fact]
@@ -173,7 +173,7 @@ public sealed partial class PipelineTests
     public async Task CommitIndex_OfANewerLeader_IsNotSentInThisTerm()
     {
         await ReplicateFirstEntryAsync(first);
-        log.BeforeCommitIsRead = () => log.Term = 6; // A later leader's entry replaces "b" and is committed.
+        log.BeforeCommitIndexRead = () => log.Term = 6; // A later leader's entry replaces "b" and is committed.
 
         Append("b");
 

@@ -38,7 +38,7 @@ public sealed class VoteRoundsTests
     public async Task Deadline_AfterLateAnswers_DoublesUpToALimitAndResetsWithALeader()
     {
         await using var cluster = await TestCluster.StartAsync(1);
-        var late = new MemberUnavailableException(cluster.Leader.Raft.Leader!, "late", new RpcException(new Status(StatusCode.DeadlineExceeded, "")));
+        var timeoutError = new MemberUnavailableException(cluster.Leader.Raft.Leader!, "late", new RpcException(new Status(StatusCode.DeadlineExceeded, "")));
         var deadlines = new List<double>();
 
         for (var round = 0; round < 6; round++)
@@ -55,7 +55,7 @@ public sealed class VoteRoundsTests
             });
             foreach (var member in (int[])[1, 2])
             {
-                await FluentActions.Awaiting(() => AskAsync(member, _ => Task.FromException<string>(late))).Should().ThrowAsync<MemberUnavailableException>();
+                await FluentActions.Awaiting(() => AskAsync(member, _ => Task.FromException<string>(timeoutError))).Should().ThrowAsync<MemberUnavailableException>();
             }
         }
 

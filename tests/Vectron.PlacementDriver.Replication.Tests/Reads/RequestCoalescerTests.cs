@@ -11,22 +11,22 @@ public sealed class RequestCoalescerTests
     [Fact]
     public async Task Join_WhileARoundIsInProgress_GetsTheResultOfTheNextRound()
     {
-        var begun = new SemaphoreSlim(0);
-        var goOn = new SemaphoreSlim(0);
+        var started = new SemaphoreSlim(0);
+        var proceed = new SemaphoreSlim(0);
         var count = 0;
         var rounds = new RequestCoalescer<int>(async () =>
         {
             var number = Interlocked.Increment(ref count);
-            begun.Release();
-            (await goOn.WaitAsync(Limit)).Should().BeTrue();
+            started.Release();
+            (await proceed.WaitAsync(Limit)).Should().BeTrue();
             return number;
         });
         var first = rounds.JoinAsync(CancellationToken.None);
-        (await begun.WaitAsync(Limit)).Should().BeTrue();
+        (await started.WaitAsync(Limit)).Should().BeTrue();
 
         var second = rounds.JoinAsync(CancellationToken.None);
         var third = rounds.JoinAsync(CancellationToken.None);
-        goOn.Release(2);
+        proceed.Release(2);
 
         (await Task.WhenAll(first, second, third).WaitAsync(Limit)).Should().Equal(1, 2, 2);
     }
@@ -75,16 +75,16 @@ public sealed class RequestCoalescerTests
     [Fact]
     public async Task Join_CancelledByOneCaller_DoesNotAffectTheOthers()
     {
-        var goOn = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var rounds = new RequestCoalescer<int>(() => goOn.Task);
-        using var patience = new CancellationTokenSource();
-        var impatient = rounds.JoinAsync(patience.Token);
-        var patient = rounds.JoinAsync(CancellationToken.None);
+        var proceed = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var rounds = new RequestCoalescer<int>(() => proceed.Task);
+        using var cancellation = new CancellationTokenSource();
+        var cancelledCall = rounds.JoinAsync(cancellation.Token);
+        var otherCall = rounds.JoinAsync(CancellationToken.None);
 
-        await patience.CancelAsync();
+        await cancellation.CancelAsync();
 
-        await ((Func<Task>)(() => impatient)).Should().ThrowAsync<OperationCanceledException>();
-        goOn.SetResult(7);
-        (await patient.WaitAsync(Limit)).Should().Be(7);
+        await ((Func<Task>)(() => cancelledCall)).Should().ThrowAsync<OperationCanceledException>();
+        proceed.SetResult(7);
+        (await otherCall.WaitAsync(Limit)).Should().Be(7);
     }
 }

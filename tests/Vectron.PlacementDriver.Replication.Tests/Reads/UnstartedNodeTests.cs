@@ -12,7 +12,7 @@ public sealed class UnstartedNodeTests
     public async Task Calls_WhileTheFirstStartWaitsForOtherNodes_AreRefusedAtOnce()
     {
         using var folder = new TestFolder();
-        await using var node = HostNode.PlanThree(folder.Path)[0];
+        await using var node = HostNode.CreateThree(folder.Path)[0];
         await node.StartAsync();
         await Until.True(() => node.Host.Status.WaitingFor.Contains("does not answer", StringComparison.Ordinal));
 

@@ -11,10 +11,10 @@ namespace Vectron.PlacementDriver.Replication.Tests.Schedules;
 /// <summary>Race tests for the hand-offs between callers, the batcher, the state machine and readers.</summary>
 public sealed class HandOffTests
 {
-    private const int Times = 3_000;
+    private const int Repetitions = 3_000;
 
     [Fact]
-    public void Queue_ClosedWhileProposalsArrive_TakesOrRefusesEachProposalOnce() => Race.Run(Times, () =>
+    public void Queue_ClosedWhileProposalsArrive_AcceptsOrRefusesEachProposalOnce() => Race.Run(Repetitions, () =>
     {
         var queue = new ProposalQueue(4, TimeProvider.System);
         var (accepted, refused) = (0, 0);
@@ -34,32 +34,32 @@ public sealed class HandOffTests
             }
         }
 
-        var taken = 0;
-        return ([Enqueue, Enqueue, queue.Close, () => taken += queue.Take(2).Count], () =>
+        var dequeued = 0;
+        return ([Enqueue, Enqueue, queue.Close, () => dequeued += queue.Take(2).Count], () =>
         {
             (accepted + refused).Should().Be(6);
-            (taken + queue.Take(int.MaxValue).Count).Should().Be(accepted);
+            (dequeued + queue.Take(int.MaxValue).Count).Should().Be(accepted);
             queue.WaitAsync(CancellationToken.None).AsTask().IsCompleted.Should().BeTrue("the queue is closed and empty");
         }
         );
     });
 
     [Fact]
-    public void Proposal_CompletedWhileItIsCancelled_EndsWithOneResult() => Race.Run(Times, () =>
+    public void Proposal_CompletedWhileItIsCancelled_EndsWithOneResult() => Race.Run(Repetitions, () =>
     {
-        var patience = new CancellationTokenSource();
-        var pending = new PendingProposal(NewProposal(), 0, patience.Token);
-        return ([patience.Cancel, () => pending.Complete(default), () => pending.Fail(new ReplicaException(ReplicaFailure.OutcomeUnknown, "lost"))], () =>
+        var cancellation = new CancellationTokenSource();
+        var pending = new PendingProposal(NewProposal(), 0, cancellation.Token);
+        return ([cancellation.Cancel, () => pending.Complete(default), () => pending.Fail(new ReplicaException(ReplicaFailure.OutcomeUnknown, "lost"))], () =>
         {
             pending.IsCompleted.Should().BeTrue();
             pending.Dispose();
-            patience.Dispose();
+            cancellation.Dispose();
         }
         );
     });
 
     [Fact]
-    public void Batch_ReadWhileItsOutcomeIsSet_ShowsAllOrNothing() => Race.Run(Times, () =>
+    public void Batch_ReadWhileItsOutcomeIsSet_ShowsAllOrNothing() => Race.Run(Repetitions, () =>
     {
         var proposal = NewProposal();
         var pending = new PendingBatch(term: 3, proposal.Id);
@@ -75,7 +75,7 @@ public sealed class HandOffTests
     });
 
     [Fact]
-    public void LeaderToken_TakenBeforeALeaderChange_IsCancelled() => Race.Run(Times, () =>
+    public void LeaderToken_TakenBeforeALeaderChange_IsCancelled() => Race.Run(Repetitions, () =>
     {
         var watch = new LeaderWatch();
         var leader = 1;
@@ -99,10 +99,10 @@ public sealed class HandOffTests
     [Fact]
     public async Task Round_JoinedByManyThreads_AlwaysStartsAfterTheCall()
     {
-        var begun = 0;
+        var startedRounds = 0;
         var round = new RequestCoalescer<int>(async () =>
         {
-            var number = Interlocked.Increment(ref begun);
+            var number = Interlocked.Increment(ref startedRounds);
             await Task.Yield();
             return number;
         });
@@ -110,7 +110,7 @@ public sealed class HandOffTests
         {
             for (var i = 0; i < 20_000; i++)
             {
-                var before = Volatile.Read(ref begun);
+                var before = Volatile.Read(ref startedRounds);
                 (await round.JoinAsync(CancellationToken.None)).Should().BeGreaterThan(before);
             }
         })));

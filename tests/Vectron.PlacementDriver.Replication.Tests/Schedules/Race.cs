@@ -5,11 +5,11 @@ namespace Vectron.PlacementDriver.Replication.Tests.Schedules;
 /// <summary>Starts several threads at the same moment, each after a short random spin, to provoke races.</summary>
 internal static class Race
 {
-    private const int LongestSpin = 400;
-    private const int LeastTimes = 100;
+    private const int MaxSpins = 400;
+    private const int MinRepetitions = 100;
 
     // Limit the time, because a race takes a thousand times as long when threads have to wait for a processor.
-    private static readonly TimeSpan Enough = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(1);
 
     /// <summary>Runs a race many times.</summary>
     /// <param name="times">The number of repetitions. A slow machine runs fewer.</param>
@@ -20,16 +20,16 @@ internal static class Race
     {
         var random = new Random(1);
         var (racers, check) = prepare();
-        using var line = new Barrier(racers.Length + 1);
+        using var barrier = new Barrier(racers.Length + 1);
         var spins = new int[racers.Length];
         Exception? failure = null;
-        var isOver = false;
+        var isDone = false;
         var threads = Enumerable.Range(0, racers.Length).Select(i => new Thread(() =>
         {
             while (true)
             {
-                line.SignalAndWait();
-                if (Volatile.Read(ref isOver))
+                barrier.SignalAndWait();
+                if (Volatile.Read(ref isDone))
                 {
                     return;
                 }
@@ -46,20 +46,20 @@ internal static class Race
                     failure ??= e;
                 }
 
-                line.SignalAndWait();
+                barrier.SignalAndWait();
             }
         })).ToList();
         threads.ForEach(thread => thread.Start());
-        var began = Stopwatch.GetTimestamp();
-        for (var time = 0; time < times && (time < LeastTimes || Stopwatch.GetElapsedTime(began) < Enough); time++)
+        var startedAt = Stopwatch.GetTimestamp();
+        for (var repetition = 0; repetition < times && (repetition < MinRepetitions || Stopwatch.GetElapsedTime(startedAt) < TimeLimit); repetition++)
         {
             for (var i = 0; i < spins.Length; i++)
             {
-                spins[i] = random.Next(LongestSpin);
+                spins[i] = random.Next(MaxSpins);
             }
 
-            line.SignalAndWait();
-            line.SignalAndWait();
+            barrier.SignalAndWait();
+            barrier.SignalAndWait();
             try
             {
                 check();
@@ -74,8 +74,8 @@ internal static class Race
             (racers, check) = prepare();
         }
 
-        Volatile.Write(ref isOver, true);
-        line.SignalAndWait();
+        Volatile.Write(ref isDone, true);
+        barrier.SignalAndWait();
         threads.ForEach(thread => thread.Join());
         failure.Should().BeNull();
     }

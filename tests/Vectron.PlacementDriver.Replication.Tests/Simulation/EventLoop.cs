@@ -43,17 +43,17 @@ internal sealed class EventLoop(int seed) : IThreadPoolWorkItem
     /// <summary>Schedules an event. Events with the same time run in a seeded random order.</summary>
     public SimulatedEvent Schedule(TimeSpan delay, SimulatedProcess? owner, string what, long detail, Action action)
     {
-        var later = new SimulatedEvent(owner, what, detail, action);
-        events.Enqueue(later, (Now + Math.Max(0, delay.Ticks), Random.Next()));
-        return later;
+        var scheduled = new SimulatedEvent(owner, what, detail, action);
+        events.Enqueue(scheduled, (Now + Math.Max(0, delay.Ticks), Random.Next()));
+        return scheduled;
     }
 
     /// <summary>Waits in virtual time, independently of any simulated process.</summary>
     public Task Delay(TimeSpan delay)
     {
-        var over = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        _ = Schedule(delay, null, "wait", 0, over.SetResult);
-        return over.Task;
+        var elapsed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _ = Schedule(delay, null, "wait", 0, elapsed.SetResult);
+        return elapsed.Task;
     }
 
     /// <summary>Runs until no events are left or something fails. Do not call it from a pool thread.</summary>
@@ -78,14 +78,14 @@ internal sealed class EventLoop(int seed) : IThreadPoolWorkItem
     /// </summary>
     public void Preempt(SimulatedProcess process)
     {
-        if (preempting || !Chance(0.02) || !events.TryPeek(out var next, out var place)
-            || next.Owner != process || place.Time > Now + TimeSpan.TicksPerMillisecond)
+        if (preempting || !Chance(0.02) || !events.TryPeek(out var next, out var priority)
+            || next.Owner != process || priority.Time > Now + TimeSpan.TicksPerMillisecond)
         {
             return;
         }
 
         preempting = true;
-        Happen(events.Dequeue(), place.Time);
+        RunEvent(events.Dequeue(), priority.Time);
         preempting = false;
     }
 
@@ -93,13 +93,13 @@ internal sealed class EventLoop(int seed) : IThreadPoolWorkItem
     {
         while (ThreadPool.PendingWorkItemCount == 0)
         {
-            if (Failure is not null || !events.TryDequeue(out var next, out var place))
+            if (Failure is not null || !events.TryDequeue(out var next, out var priority))
             {
                 ended.Set();
                 return;
             }
 
-            Happen(next, place.Time);
+            RunEvent(next, priority.Time);
         }
 
         // Continue after the work that is already queued.
@@ -120,7 +120,7 @@ internal sealed class EventLoop(int seed) : IThreadPoolWorkItem
         }
     }
 
-    private void Happen(SimulatedEvent next, long time)
+    private void RunEvent(SimulatedEvent next, long time)
     {
         if (next.IsCancelled || next.Owner is { IsAlive: false })
         {
@@ -134,7 +134,7 @@ internal sealed class EventLoop(int seed) : IThreadPoolWorkItem
             return;
         }
 
-        Note(next);
+        RecordInTrace(next);
         try
         {
             next.Action();
@@ -147,19 +147,19 @@ internal sealed class EventLoop(int seed) : IThreadPoolWorkItem
         }
     }
 
-    private void Note(SimulatedEvent next)
+    private void RecordInTrace(SimulatedEvent next)
     {
         Count++;
-        Mix((ulong)Now);
-        Mix((ulong)next.Detail);
-        Mix(next.Owner?.NodeId ?? 0);
+        AddToHash((ulong)Now);
+        AddToHash((ulong)next.Detail);
+        AddToHash(next.Owner?.NodeId ?? 0);
         foreach (var character in next.What)
         {
-            Mix(character);
+            AddToHash(character);
         }
 
         Narrator?.Invoke($"{Now / 10_000.0,10:F3} ms  node {next.Owner?.NodeId}  {next.What} {next.Detail}");
     }
 
-    private void Mix(ulong value) => Trace = unchecked((Trace ^ value) * FnvPrime);
+    private void AddToHash(ulong value) => Trace = unchecked((Trace ^ value) * FnvPrime);
 }

@@ -19,9 +19,9 @@ internal static class Program
 
         if (Environment.ProcessorCount != 1)
         {
-            using var alone = Process.Start(SimulationProcess.StartInfo(arguments));
-            alone!.WaitForExit();
-            return alone.ExitCode;
+            using var child = Process.Start(SimulationProcess.StartInfo(arguments));
+            child!.WaitForExit();
+            return child.ExitCode;
         }
 
         _ = ThreadPool.SetMinThreads(1, 1);

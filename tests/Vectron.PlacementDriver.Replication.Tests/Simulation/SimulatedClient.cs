@@ -30,7 +30,7 @@ internal sealed class SimulatedClient(EventLoop loop, SimulatedCluster cluster, 
     }
 
     /// <summary>Tries a write several times, and returns whether it was acknowledged.</summary>
-    public async Task<bool> WriteSoonAsync()
+    public async Task<bool> WriteWithRetriesAsync()
     {
         for (var attempt = 0; attempt < 6; attempt++)
         {
@@ -57,7 +57,7 @@ internal sealed class SimulatedClient(EventLoop loop, SimulatedCluster cluster, 
         {
             if (await ProposeAsync(new RemoveWorker(registered.Outcome.Id), key) is { } removed)
             {
-                audit.Require(removed.Outcome.IsAccepted, $"the removal under key {key.Value} was carried out twice: {removed.Outcome.Message}");
+                audit.Require(removed.Outcome.IsAccepted, $"the removal under key {key.Value} was applied twice: {removed.Outcome.Message}");
                 return;
             }
 
@@ -80,11 +80,11 @@ internal sealed class SimulatedClient(EventLoop loop, SimulatedCluster cluster, 
         }
 
         var (id, floor) = (audit.NewId(), audit.Floor);
-        using var patience = new CancellationTokenSource();
-        var limit = loop.Schedule(loop.Chance(0.1) ? loop.Between(1, 300) : TimeSpan.FromSeconds(20), null, "gives up", number, patience.Cancel);
+        using var cancellation = new CancellationTokenSource();
+        var limit = loop.Schedule(loop.Chance(0.1) ? loop.Between(1, 300) : TimeSpan.FromSeconds(20), null, "gives up", number, cancellation.Cancel);
         try
         {
-            using var pending = node.Queue.Enqueue(new Domain.Proposal(id, command, key), patience.Token);
+            using var pending = node.Queue.Enqueue(new Domain.Proposal(id, command, key), cancellation.Token);
             _ = await Task.WhenAny(pending.Completion, node.Process.Death);
             if (!node.Process.IsAlive)
             {

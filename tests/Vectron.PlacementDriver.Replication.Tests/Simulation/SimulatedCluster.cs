@@ -51,11 +51,11 @@ internal sealed class SimulatedCluster
     }
 
     /// <summary>Stops a node gracefully. The answers that it sends while stopping are still delivered.</summary>
-    public async Task StopAsync(ulong member, TimeSpan patience)
+    public async Task StopAsync(ulong member, TimeSpan timeout)
     {
         if (nodes.TryGetValue(member, out var node))
         {
-            _ = await Task.WhenAny(node.StopAsync(patience), node.Process.Death);
+            _ = await Task.WhenAny(node.StopAsync(timeout), node.Process.Death);
             await loop.Delay(TimeSpan.FromMilliseconds(1));
             if (nodes.GetValueOrDefault(member) == node)
             {

@@ -3,7 +3,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 /// <summary>A node's persistent state, which survives the death of its process.</summary>
 internal sealed class SimulatedDisk(EventLoop loop)
 {
-    private readonly TimeSpan slowest = loop.Between(0.5, 30);
+    private readonly TimeSpan maxFlushTime = loop.Between(0.5, 30);
     private int truncations;
 
     public long Term { get; set; }
@@ -34,20 +34,20 @@ internal sealed class SimulatedDisk(EventLoop loop)
     /// <summary>Completes when the current log is on disk. Never completes if the process dies first.</summary>
     public Task FlushAsync(SimulatedProcess process, int commit)
     {
-        var (end, version) = (Log.Count, truncations);
-        var over = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var (lastIndex, version) = (Log.Count, truncations);
+        var flushDone = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var stall = TimeSpan.FromTicks(Math.Max(0, StalledUntil - loop.Now));
-        _ = loop.Schedule(stall + loop.Between(0.05, slowest.TotalMilliseconds), process, "flushed", end, () =>
+        _ = loop.Schedule(stall + loop.Between(0.05, maxFlushTime.TotalMilliseconds), process, "flushed", lastIndex, () =>
         {
             if (version == truncations)
             {
-                Flushed = Math.Max(Flushed, Math.Min(end, Log.Count));
+                Flushed = Math.Max(Flushed, Math.Min(lastIndex, Log.Count));
                 Commit = Math.Max(Commit, Math.Min(commit, Flushed));
             }
 
-            over.SetResult();
+            flushDone.SetResult();
         });
-        return over.Task;
+        return flushDone.Task;
     }
 
     /// <summary>Discards the unflushed entries, as a crash does.</summary>

@@ -8,9 +8,9 @@ namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 /// </summary>
 internal sealed class SimulatedElections
 {
-    private const double Lower = 500;
-    private const double Upper = 1_000;
-    private static readonly TimeSpan VoteDeadline = TimeSpan.FromMilliseconds(Lower / 4);
+    private const double MinTimeoutMs = 500;
+    private const double MaxTimeoutMs = 1_000;
+    private static readonly TimeSpan VoteDeadline = TimeSpan.FromMilliseconds(MinTimeoutMs / 4);
 
     private readonly EventLoop loop;
     private readonly SimulatedProcess process;
@@ -21,11 +21,11 @@ internal sealed class SimulatedElections
     public SimulatedElections(EventLoop loop, SimulatedProcess process, SimulatedRaft raft, SimulatedPeers peers)
     {
         (this.loop, this.process, this.raft, this.peers) = (loop, process, raft, peers);
-        Wait();
+        ResetTimer();
     }
 
     /// <summary>Resets the election timer.</summary>
-    public void HeardFromLeader() => Wait();
+    public void HeardFromLeader() => ResetTimer();
 
     /// <summary>Handles a vote request.</summary>
     public (long Term, bool Granted) Vote(ulong candidate, long term, long lastIndex, long lastTerm)
@@ -39,7 +39,7 @@ internal sealed class SimulatedElections
         if (granted)
         {
             raft.Disk.VotedFor = candidate;
-            Wait();
+            ResetTimer();
         }
 
         return (raft.Term, granted);
@@ -47,19 +47,19 @@ internal sealed class SimulatedElections
 
     private bool IsUpToDate(long lastIndex, long lastTerm)
     {
-        var own = raft.TermAt((int)raft.LastIndex);
-        return lastTerm > own || (lastTerm == own && lastIndex >= raft.LastIndex);
+        var ownLastTerm = raft.TermAt((int)raft.LastIndex);
+        return lastTerm > ownLastTerm || (lastTerm == ownLastTerm && lastIndex >= raft.LastIndex);
     }
 
-    private void Wait()
+    private void ResetTimer()
     {
         timeout?.Cancel();
-        timeout = loop.Schedule(loop.Between(Lower, Upper), process, "election", raft.Term, () => loop.Watch(StandAsync()));
+        timeout = loop.Schedule(loop.Between(MinTimeoutMs, MaxTimeoutMs), process, "election", raft.Term, () => loop.Watch(RunElectionAsync()));
     }
 
-    private async Task StandAsync()
+    private async Task RunElectionAsync()
     {
-        Wait();
+        ResetTimer();
         if (raft.IsLeading)
         {
             return;
@@ -69,21 +69,21 @@ internal sealed class SimulatedElections
         var term = ++raft.Disk.Term;
         raft.Disk.VotedFor = process.NodeId;
         var (lastIndex, lastTerm) = (raft.LastIndex, raft.TermAt((int)raft.LastIndex));
-        if (await WinsAsync(node => node.Raft.Elections.Vote(process.NodeId, term, lastIndex, lastTerm))
+        if (await WinsMajorityAsync(node => node.Raft.Elections.Vote(process.NodeId, term, lastIndex, lastTerm))
             && raft.Term == term && !raft.IsLeading && raft.LeaderId == 0)
         {
             raft.Lead();
         }
     }
 
-    private async Task<bool> WinsAsync(Func<SimulatedNode, (long Term, bool Granted)> ask)
+    private async Task<bool> WinsMajorityAsync(Func<SimulatedNode, (long Term, bool Granted)> ask)
     {
-        var asked = peers.Senders.Keys.Select(node => AskAsync(node, ask)).ToList();
-        var (members, votes) = (asked.Count + 1, 1);
-        while (asked.Count > 0)
+        var pendingVotes = peers.Senders.Keys.Select(node => AskAsync(node, ask)).ToList();
+        var (members, votes) = (pendingVotes.Count + 1, 1);
+        while (pendingVotes.Count > 0)
         {
-            var answered = await Task.WhenAny(asked);
-            _ = asked.Remove(answered);
+            var answered = await Task.WhenAny(pendingVotes);
+            _ = pendingVotes.Remove(answered);
             var (term, granted) = await answered;
             if (term > raft.Term)
             {

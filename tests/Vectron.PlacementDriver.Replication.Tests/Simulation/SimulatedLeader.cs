@@ -9,15 +9,15 @@ namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 /// </summary>
 internal sealed class SimulatedLeader(EventLoop loop, SimulatedProcess process, SimulatedRaft raft, SimulatedPeers peers)
 {
-    private static readonly TimeSpan Heartbeat = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(1_000);
+    private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan StepDownTimeout = TimeSpan.FromMilliseconds(1_000);
 
     private readonly long term = raft.Term;
     private readonly int firstIndex = raft.Disk.Log.Count + 1;
     private readonly Dictionary<ulong, Follower> followers = peers.Senders.Keys.ToDictionary(
         node => node, _ => new Follower { Next = raft.Disk.Log.Count + 1, Answered = loop.Now });
 
-    private TaskCompletionSource wake = NewWake();
+    private TaskCompletionSource wake = NewWakeSignal();
     private bool stopped;
 
     /// <summary>Whether an entry of this leader's term is committed.</summary>
@@ -33,7 +33,7 @@ internal sealed class SimulatedLeader(EventLoop loop, SimulatedProcess process, 
 
     private bool IsActive => !stopped && raft.Term == term && process.IsAlive;
 
-    private static TaskCompletionSource NewWake() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private static TaskCompletionSource NewWakeSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private async Task RunAsync()
     {
@@ -46,32 +46,32 @@ internal sealed class SimulatedLeader(EventLoop loop, SimulatedProcess process, 
                 return;
             }
 
-            CountVotes();
+            AdvanceCommitIndex();
             foreach (var (node, follower) in followers)
             {
-                if (!follower.IsAsked)
+                if (!follower.HasRequestInFlight)
                 {
                     loop.Watch(SendAsync(node, follower));
                 }
             }
 
-            if (followers.Values.Count(follower => loop.Now - follower.Answered > Patience.Ticks) * 2 > followers.Count)
+            if (followers.Values.Count(follower => loop.Now - follower.Answered > StepDownTimeout.Ticks) * 2 > followers.Count)
             {
                 raft.StepDown(raft.Term);
                 return;
             }
 
             var woken = wake;
-            var beat = loop.Schedule(Heartbeat, process, "heartbeat", term, () => woken.TrySetResult());
+            var heartbeatTimer = loop.Schedule(HeartbeatInterval, process, "heartbeat", term, () => woken.TrySetResult());
             await woken.Task;
-            beat.Cancel();
-            wake = NewWake();
+            heartbeatTimer.Cancel();
+            wake = NewWakeSignal();
         }
     }
 
     private async Task SendAsync(ulong node, Follower follower)
     {
-        follower.IsAsked = true;
+        follower.HasRequestInFlight = true;
         try
         {
             var prev = follower.Next - 1;
@@ -90,11 +90,11 @@ internal sealed class SimulatedLeader(EventLoop loop, SimulatedProcess process, 
         }
         finally
         {
-            follower.IsAsked = false;
+            follower.HasRequestInFlight = false;
         }
     }
 
-    private void Take(Follower follower, int end, Result<ReplicationStatus> result)
+    private void Take(Follower follower, int lastSentIndex, Result<ReplicationStatus> result)
     {
         if (result.Term > term)
         {
@@ -107,9 +107,9 @@ internal sealed class SimulatedLeader(EventLoop loop, SimulatedProcess process, 
         }
         else
         {
-            follower.Match = Math.Max(follower.Match, end);
+            follower.Match = Math.Max(follower.Match, lastSentIndex);
             follower.Next = follower.Match + 1;
-            CountVotes();
+            AdvanceCommitIndex();
             if (follower.Next <= raft.Disk.Log.Count)
             {
                 Wake();
@@ -117,7 +117,7 @@ internal sealed class SimulatedLeader(EventLoop loop, SimulatedProcess process, 
         }
     }
 
-    private void CountVotes()
+    private void AdvanceCommitIndex()
     {
         int[] onDisk = [raft.Disk.Flushed, .. followers.Values.Select(follower => follower.Match)];
         Array.Sort(onDisk);
@@ -137,6 +137,6 @@ internal sealed class SimulatedLeader(EventLoop loop, SimulatedProcess process, 
 
         public long Answered { get; set; }
 
-        public bool IsAsked { get; set; }
+        public bool HasRequestInFlight { get; set; }
     }
 }

@@ -8,13 +8,13 @@ namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 /// undo its effects. A call to a dead process is refused, a call whose process dies is reset, and a lost call ends at
 /// its deadline.
 /// </summary>
-internal sealed class SimulatedNetwork(EventLoop loop, Func<ulong, SimulatedNode?> find)
+internal sealed class SimulatedNetwork(EventLoop loop, Func<ulong, SimulatedNode?> findNode)
 {
     private readonly EventLoop loop = loop;
-    private readonly Func<ulong, SimulatedNode?> find = find;
+    private readonly Func<ulong, SimulatedNode?> findNode = findNode;
     private readonly HashSet<(ulong From, ulong To)> cut = [];
-    private readonly TimeSpan slowest = loop.Between(1, 20);
-    private readonly double late = loop.Random.NextDouble() * 0.03;
+    private readonly TimeSpan maxLatency = loop.Between(1, 20);
+    private readonly double slowCallProbability = loop.Random.NextDouble() * 0.03;
 
     /// <summary>Cuts or restores one direction of a link.</summary>
     public void SetCut(ulong from, ulong to, bool isCut) => _ = isCut ? cut.Add((from, to)) : cut.Remove((from, to));
@@ -32,7 +32,7 @@ internal sealed class SimulatedNetwork(EventLoop loop, Func<ulong, SimulatedNode
         return call.Answer;
     }
 
-    private TimeSpan Latency() => loop.Chance(late) ? loop.Between(200, 1_500) : loop.Between(0.1, slowest.TotalMilliseconds);
+    private TimeSpan Latency() => loop.Chance(slowCallProbability) ? loop.Between(200, 1_500) : loop.Between(0.1, maxLatency.TotalMilliseconds);
 
     private static RpcException Failure(StatusCode code, string detail, Exception? cause = null) =>
         new(new Status(code, detail, cause));
@@ -65,9 +65,9 @@ internal sealed class SimulatedNetwork(EventLoop loop, Func<ulong, SimulatedNode
                 return; // The request is lost.
             }
 
-            if (network.find(to) is not { } node)
+            if (network.findNode(to) is not { } node)
             {
-                End(Failure(StatusCode.Unavailable, "refused", new SocketException((int)SocketError.ConnectionRefused)));
+                SendError(Failure(StatusCode.Unavailable, "refused", new SocketException((int)SocketError.ConnectionRefused)));
                 return;
             }
 
@@ -80,7 +80,7 @@ internal sealed class SimulatedNetwork(EventLoop loop, Func<ulong, SimulatedNode
             _ = await Task.WhenAny(served, node.Process.Death);
             if (!node.Process.IsAlive)
             {
-                End(Failure(StatusCode.Unavailable, "reset"));
+                SendError(Failure(StatusCode.Unavailable, "reset"));
                 return;
             }
 
@@ -91,11 +91,11 @@ internal sealed class SimulatedNetwork(EventLoop loop, Func<ulong, SimulatedNode
             }
             catch (RpcException failure)
             {
-                End(Failure(failure.StatusCode, failure.Status.Detail));
+                SendError(Failure(failure.StatusCode, failure.Status.Detail));
             }
             catch (OperationCanceledException)
             {
-                End(Failure(StatusCode.Cancelled, "cancelled"));
+                SendError(Failure(StatusCode.Cancelled, "cancelled"));
             }
         }
 
@@ -113,7 +113,7 @@ internal sealed class SimulatedNetwork(EventLoop loop, Func<ulong, SimulatedNode
             }
         }
 
-        private void End(RpcException failure) =>
+        private void SendError(RpcException failure) =>
             _ = loop.Schedule(network.Latency(), from, "failed", Route, () => Deliver(() => answer.TrySetException(failure)));
 
         private void Deliver(Action complete)

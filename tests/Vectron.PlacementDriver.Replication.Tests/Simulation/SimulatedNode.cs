@@ -21,7 +21,7 @@ internal sealed class SimulatedNode : IConsensus
     private readonly LeadershipProof proof;
     private readonly SimulatedPeers peers;
     private readonly LeaderWatch leaders = new();
-    private readonly ProposalBatcher pump;
+    private readonly ProposalBatcher batcher;
     private readonly ReadBarrier barrier;
     private readonly CancellationTokenSource lifetime = new();
 
@@ -42,7 +42,7 @@ internal sealed class SimulatedNode : IConsensus
         ReadIndex = new ReadIndex(this);
         Queue = new ProposalQueue(QueueCapacity, Time);
         var route = new ProposalRoute(this, commit, new ProposalForwarder(this, leaders, () => Placement.Current.FeatureLevel), () => "no leader");
-        pump = new ProposalBatcher(Queue, route, leaders, Time, NullLogger.Instance);
+        batcher = new ProposalBatcher(Queue, route, leaders, Time, NullLogger.Instance);
         barrier = new ReadBarrier(this, Placement, leaders, () => "no leader", Time);
         Raft.LeadershipChanged += () => leaders.Signal();
         Raft.Applying += Apply;
@@ -80,14 +80,14 @@ internal sealed class SimulatedNode : IConsensus
     public void Start()
     {
         Raft.Start(Time);
-        pump.Start();
+        batcher.Start();
     }
 
     /// <summary>Stops gracefully: it finishes the queued proposals, and refuses the rest after the timeout.</summary>
-    public async Task StopAsync(TimeSpan patience)
+    public async Task StopAsync(TimeSpan timeout)
     {
-        using var over = new CancellationTokenSource(patience, Time);
-        await pump.StopAsync(over.Token);
+        using var timeoutSource = new CancellationTokenSource(timeout, Time);
+        await batcher.StopAsync(timeoutSource.Token);
     }
 
     /// <summary>Kills the process. Its pending answers are lost.</summary>
@@ -96,7 +96,7 @@ internal sealed class SimulatedNode : IConsensus
         Process.Die();
         Raft.Disk.Lose();
         lifetime.Cancel();
-        _ = pump.DisposeAsync().AsTask();
+        _ = batcher.DisposeAsync().AsTask();
     }
 
     public Task<Domain.PlacementSnapshot> ReadAsync(CancellationToken cancellationToken) => barrier.ReadAsync(DateTime.MaxValue, cancellationToken).AsTask();

@@ -17,7 +17,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 #pragma warning disable CA1001 // It holds no system resources and lives as long as the simulation.
 internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, SimulatedDisk disk, SimulatedPeers peers) : IRaftEngine
 {
-    private static readonly CancellationToken Ended = new(canceled: true);
+    private static readonly CancellationToken CancelledToken = new(canceled: true);
 
     private readonly Dictionary<int, object?> contexts = [];
     private Pipeline pipeline = null!;
@@ -34,7 +34,7 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
     /// <summary>Raised to apply a committed entry.</summary>
     public event Action<AppliedEntry>? Applying;
 
-    public CancellationToken LeadershipToken => leader is { HasCommitted: true } ? leadership!.Token : Ended;
+    public CancellationToken LeadershipToken => leader is { HasCommitted: true } ? leadership!.Token : CancelledToken;
 
     public long LeadershipTerm { get; private set; }
 
@@ -49,9 +49,9 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
     public CancellationToken Lifetime => CancellationToken.None;
 
     // Simulate another thread running between two reads.
-    long IRaftEngine.LastIndex => Interrupted(LastIndex);
+    long IRaftEngine.LastIndex => AfterPreemption(LastIndex);
 
-    long IRaftEngine.Term => Interrupted(Term);
+    long IRaftEngine.Term => AfterPreemption(Term);
 
     /// <summary>The last entry that the state contains.</summary>
     public int AppliedIndex { get; private set; }
@@ -69,7 +69,7 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
         pipeline = new Pipeline(this);
         peers.Connect(this, pipeline, time);
         elections = new SimulatedElections(loop, process, this, peers);
-        ApplySoon();
+        ScheduleApply();
     }
 
     public SimulatedElections Elections => elections;
@@ -181,9 +181,9 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
             (disk.Term, disk.VotedFor) = (term, 0);
         }
 
-        if (leader is { } ending && ending.Stop())
+        if (leader is { } oldLeader && oldLeader.Stop())
         {
-            _ = loop.Schedule(loop.Between(0, 5), process, "leadership ends", disk.Term, () => EndLeadership(ending));
+            _ = loop.Schedule(loop.Between(0, 5), process, "leadership ends", disk.Term, () => EndLeadership(oldLeader));
         }
         else if (leader is null && LeaderId != 0)
         {
@@ -207,11 +207,11 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
         if (index > commit)
         {
             commit = index;
-            ApplySoon();
+            ScheduleApply();
         }
     }
 
-    private long Interrupted(long seen)
+    private long AfterPreemption(long seen)
     {
         loop.Preempt(process);
         return seen;
@@ -233,19 +233,19 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
             (disk.Term, disk.VotedFor) = (term, 0);
         }
 
-        if (leader is { } ending)
+        if (leader is { } oldLeader)
         {
-            _ = ending.Stop();
-            EndLeadership(ending);
+            _ = oldLeader.Stop();
+            EndLeadership(oldLeader);
         }
 
         elections.HeardFromLeader();
         SetLeader(node);
     }
 
-    private void EndLeadership(SimulatedLeader ending)
+    private void EndLeadership(SimulatedLeader oldLeader)
     {
-        if (leader != ending)
+        if (leader != oldLeader)
         {
             return;
         }
@@ -269,7 +269,7 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
         }
     }
 
-    private void ApplySoon()
+    private void ScheduleApply()
     {
         if (!applying && AppliedIndex < commit)
         {
@@ -294,6 +294,6 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
         }
 
         _ = waiting.RemoveAll(each => each.Index <= AppliedIndex);
-        ApplySoon();
+        ScheduleApply();
     }
 }

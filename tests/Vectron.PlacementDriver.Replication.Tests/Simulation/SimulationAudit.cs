@@ -52,10 +52,10 @@ internal sealed class SimulationAudit(EventLoop loop)
         }
     }
 
-    public void Acknowledged(Guid id, AppliedProposal applied, long floor, SimulatedNode node)
+    public void Acknowledged(Guid id, AppliedProposal applied, long highestSeenIndex, SimulatedNode node)
     {
         acknowledged.Add((id, applied));
-        Require(applied.Index > floor, $"a write at {applied.Index} was acknowledged after a client had seen index {floor}");
+        Require(applied.Index > highestSeenIndex, $"a write at {applied.Index} was acknowledged after a client had seen index {highestSeenIndex}");
         Require(node.Placement.Current.AppliedIndex >= applied.Index, $"a write at {applied.Index} was acknowledged before node {node.Process.NodeId} applied it");
         Floor = Math.Max(Floor, applied.Index);
     }
@@ -66,16 +66,16 @@ internal sealed class SimulationAudit(EventLoop loop)
 
     public void ReadRefused() => RefusedReads++;
 
-    public void Read(long index, long floor, SimulatedNode node)
+    public void Read(long index, long highestSeenIndex, SimulatedNode node)
     {
         Reads++;
-        Require(index >= floor, $"node {node.Process.NodeId} answered a read at index {index} after a client had seen index {floor}");
+        Require(index >= highestSeenIndex, $"node {node.Process.NodeId} answered a read at index {index} after a client had seen index {highestSeenIndex}");
         Floor = Math.Max(Floor, index);
     }
 
-    public void Require(bool holds, string violation)
+    public void Require(bool condition, string violation)
     {
-        if (!holds)
+        if (!condition)
         {
             loop.Fail(new InvalidOperationException(violation));
         }
@@ -93,8 +93,8 @@ internal sealed class SimulationAudit(EventLoop loop)
         var outcomes = Replay(out var state);
         foreach (var (id, applied) in acknowledged)
         {
-            Require(outcomes.TryGetValue(id, out var real), $"the acknowledged write {id} at {applied.Index} is lost");
-            Require(real.Index == applied.Index && real.Outcome == applied.Outcome, $"the write {id} was answered with {applied}, the log says {real}");
+            Require(outcomes.TryGetValue(id, out var logged), $"the acknowledged write {id} at {applied.Index} is lost");
+            Require(logged.Index == applied.Index && logged.Outcome == applied.Outcome, $"the write {id} was answered with {applied}, the log says {logged}");
         }
 
         foreach (var id in refused)
@@ -104,7 +104,7 @@ internal sealed class SimulationAudit(EventLoop loop)
 
         foreach (var node in nodes)
         {
-            Require(node.Raft.AppliedIndex == committed.Keys.LastOrDefault(), $"node {node.Process.NodeId} does not catch up: {node.Raft.AppliedIndex} of {committed.Keys.LastOrDefault()}");
+            Require(node.Raft.AppliedIndex == committed.Keys.LastOrDefault(), $"node {node.Process.NodeId} did not catch up: it applied {node.Raft.AppliedIndex} of {committed.Keys.LastOrDefault()}");
             Require(Hash(node.Placement.Current) == Hash(state), $"the state of node {node.Process.NodeId} differs from the log's");
         }
     }

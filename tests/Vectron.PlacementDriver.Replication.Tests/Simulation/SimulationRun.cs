@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 internal static class SimulationRun
 {
     private const int MaxClients = 6;
-    private const int LongestCatchUp = 10;
+    private const int MaxCatchUpSeconds = 10;
 
     /// <summary>Runs the simulation.</summary>
     /// <param name="seed">Determines every random choice.</param>
@@ -16,12 +16,12 @@ internal static class SimulationRun
     {
         var loop = new EventLoop(seed) { Narrator = narrator };
         var audit = new SimulationAudit(loop);
-        loop.Schedule(TimeSpan.Zero, null, "begin", seed, () => loop.Watch(PlayAsync(loop, audit, nodes)));
+        loop.Schedule(TimeSpan.Zero, null, "begin", seed, () => loop.Watch(SimulateAsync(loop, audit, nodes)));
         loop.Run();
         return new SimulationResult(seed, loop, audit);
     }
 
-    private static async Task PlayAsync(EventLoop loop, SimulationAudit audit, int nodes)
+    private static async Task SimulateAsync(EventLoop loop, SimulationAudit audit, int nodes)
     {
         var cluster = new SimulatedCluster(loop, audit, nodes);
         var clients = Enumerable.Range(1, loop.Random.Next(2, MaxClients)).Select(number => new SimulatedClient(loop, cluster, audit, number)).ToList();
@@ -33,8 +33,8 @@ internal static class SimulationRun
 
         // Wait for earlier stalls and calls to end. After that, the cluster must serve again.
         await loop.Delay(TimeSpan.FromSeconds(5));
-        audit.Require(await clients[0].WriteSoonAsync(), "writes still fail 5 s after the faults ended");
-        for (var waited = 0; waited < LongestCatchUp && !audit.AreInSync(cluster.Nodes); waited++)
+        audit.Require(await clients[0].WriteWithRetriesAsync(), "writes still fail 5 s after the faults ended");
+        for (var waited = 0; waited < MaxCatchUpSeconds && !audit.AreInSync(cluster.Nodes); waited++)
         {
             await loop.Delay(TimeSpan.FromSeconds(1));
         }

@@ -14,7 +14,7 @@ public sealed class DataDirectoryTests : IDisposable
     public void Dispose() => folder.Dispose();
 
     [Fact]
-    public void Open_WhileAnotherHoldsTheLock_NamesTheDirectoryAndProcess()
+    public void Open_WhileTheDirectoryIsLocked_NamesTheDirectoryAndProcess()
     {
         using var first = DataDirectory.Open(folder.Path, 7, 1);
 
@@ -79,7 +79,7 @@ public sealed class DataDirectoryTests : IDisposable
     }
 
     [Fact]
-    public void Open_ANewDirectoryBesideAnotherNodes_NamesThatNode()
+    public void Open_NextToAnotherNodesDirectory_NamesThatNode()
     {
         _ = OpenAndClose(7, 1);
 
@@ -103,7 +103,7 @@ public sealed class DataDirectoryTests : IDisposable
     }
 
     [Fact]
-    public void LearnClusterUid_OfAnotherCluster_IsRefusedAlsoAfterReopening()
+    public void LearnClusterUid_WithADifferentUid_IsRefusedEvenAfterReopening()
     {
         using (var directory = DataDirectory.Open(folder.Path, 7, 1))
         {

@@ -16,13 +16,13 @@ public sealed class LossAndDamageTests
     [InlineData("log.seal")]
     public async Task Start_WithAFileMissing_NamesTheFile(string file)
     {
-        await using var cluster = await TestCluster.StartAsync(1, OfFirstRelease);
+        await using var cluster = await TestCluster.StartAsync(1, WithLegacyLog);
         await cluster.PutAsync(3);
         var node = cluster.Nodes[0];
         await node.StopAsync();
         File.Delete(Path.Combine(node.Folder, file));
 
-        (await Refusal(node)).Should().ContainAll(Path.Combine(node.Folder, file), "empty");
+        (await GetStartErrorAsync(node)).Should().ContainAll(Path.Combine(node.Folder, file), "empty");
     }
 
     [Theory]
@@ -37,13 +37,13 @@ public sealed class LossAndDamageTests
         var path = Path.Combine(node.Folder, file);
         foreach (var position in new[] { 0, 20, (int)new FileInfo(path).Length - 2 })
         {
-            Flip(path, position);
-            (await Refusal(node)).Should().ContainAll(path, "damaged");
-            Flip(path, position);
+            FlipBit(path, position);
+            (await GetStartErrorAsync(node)).Should().ContainAll(path, "damaged");
+            FlipBit(path, position);
         }
 
         File.WriteAllBytes(path, []);
-        (await Refusal(node)).Should().ContainAll(path, "damaged");
+        (await GetStartErrorAsync(node)).Should().ContainAll(path, "damaged");
     }
 
     [Theory]
@@ -51,14 +51,14 @@ public sealed class LossAndDamageTests
     [InlineData("wal/state")]
     public async Task Start_WithATruncatedLogFile_NamesTheFile(string file)
     {
-        await using var cluster = await TestCluster.StartAsync(1, OfFirstRelease);
+        await using var cluster = await TestCluster.StartAsync(1, WithLegacyLog);
         await cluster.PutAsync(3);
         var node = cluster.Nodes[0];
         await node.StopAsync();
         var path = Path.Combine(node.Folder, file);
         File.WriteAllBytes(path, File.ReadAllBytes(path)[..^1]);
 
-        (await Refusal(node)).Should().ContainAll(path, "damaged");
+        (await GetStartErrorAsync(node)).Should().ContainAll(path, "damaged");
     }
 
     [Theory]
@@ -66,7 +66,7 @@ public sealed class LossAndDamageTests
     [InlineData("wal/state")]
     public async Task Start_AfterACrashWhileCreatingTheLog_RecreatesIt(string file)
     {
-        await using var cluster = new TestCluster(1, OfFirstRelease);
+        await using var cluster = new TestCluster(1, WithLegacyLog);
         var node = cluster.Nodes[0];
         _ = Directory.CreateDirectory(Path.Combine(node.Folder, "wal"));
         File.WriteAllBytes(Path.Combine(node.Folder, file), []);
@@ -81,7 +81,7 @@ public sealed class LossAndDamageTests
     [Fact]
     public async Task Start_WithAFileInPlaceOfTheLog_NamesTheFile()
     {
-        await using var cluster = new TestCluster(1, OfFirstRelease);
+        await using var cluster = new TestCluster(1, WithLegacyLog);
         var node = cluster.Nodes[0];
         _ = Directory.CreateDirectory(node.Folder);
         File.WriteAllText(Path.Combine(node.Folder, "wal"), "no folder");
@@ -94,15 +94,15 @@ public sealed class LossAndDamageTests
     [Fact]
     public async Task Start_WithADamagedLogEntry_RefusesAndAppliesNothing()
     {
-        await using var cluster = await TestCluster.StartAsync(1, OfFirstRelease);
+        await using var cluster = await TestCluster.StartAsync(1, WithLegacyLog);
         await cluster.PutAsync(3);
         var node = cluster.Nodes[0];
         await node.StopAsync();
         var page = Directory.EnumerateFiles(Path.Combine(node.Folder, "wal", "data")).Single();
         var text = "key1=1"u8;
-        Flip(page, File.ReadAllBytes(page).AsSpan().IndexOf(text));
+        FlipBit(page, File.ReadAllBytes(page).AsSpan().IndexOf(text));
 
-        (await Refusal(node)).Should().Contain("the log is damaged");
+        (await GetStartErrorAsync(node)).Should().Contain("the log is damaged");
         node.State.Values.Should().BeEmpty();
     }
 
@@ -117,23 +117,23 @@ public sealed class LossAndDamageTests
         var path = Directory.EnumerateFiles(Path.Combine(node.Folder, "snapshots")).Order(StringComparer.Ordinal).Last();
         foreach (var position in new[] { 0, 30, 90, (int)new FileInfo(path).Length - 1 })
         {
-            Flip(path, position);
-            (await Refusal(node)).Should().ContainAll(path, "damaged");
-            Flip(path, position);
+            FlipBit(path, position);
+            (await GetStartErrorAsync(node)).Should().ContainAll(path, "damaged");
+            FlipBit(path, position);
         }
     }
 
     [Fact]
-    public async Task Start_AfterEachRefusal_WorksOnceTheFileIsBack()
+    public async Task Start_AfterARefusal_WorksOnceTheFileIsRestored()
     {
-        await using var cluster = await TestCluster.StartAsync(1, OfFirstRelease);
+        await using var cluster = await TestCluster.StartAsync(1, WithLegacyLog);
         await cluster.PutAsync(3);
         var node = cluster.Nodes[0];
         await node.StopAsync();
         var path = Path.Combine(node.Folder, "wal", "state");
         var content = File.ReadAllBytes(path);
         File.Delete(path);
-        _ = await Refusal(node);
+        _ = await GetStartErrorAsync(node);
 
         File.WriteAllBytes(path, content);
         await node.StartAsync();
@@ -143,15 +143,15 @@ public sealed class LossAndDamageTests
     }
 
     // The first release's log format has more files that can go missing than the current format.
-    private static ReplicationOptions OfFirstRelease(ReplicationOptions options) => options with { MaxFeatureLevel = FeatureLevels.First };
+    private static ReplicationOptions WithLegacyLog(ReplicationOptions options) => options with { MaxFeatureLevel = FeatureLevels.First };
 
-    private static async Task<string> Refusal(TestNode node)
+    private static async Task<string> GetStartErrorAsync(TestNode node)
     {
         var act = node.StartAsync;
         return (await act.Should().ThrowAsync<DataDirectoryException>()).Which.Message;
     }
 
-    private static void Flip(string path, int position)
+    private static void FlipBit(string path, int position)
     {
         var bytes = File.ReadAllBytes(path);
         bytes[position] ^= 1;

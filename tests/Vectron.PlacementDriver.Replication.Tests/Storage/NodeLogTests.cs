@@ -13,7 +13,7 @@ public sealed class NodeLogTests
     [Theory]
     [InlineData(FeatureLevels.First)]
     [InlineData(FeatureLevels.SegmentLog)]
-    public async Task Append_OfAnEarlierTermThanTheLast_IsRefusedAndNothingAppended(int featureLevel)
+    public async Task Append_WithAnOlderTermThanTheLastEntry_IsRefused(int featureLevel)
     {
         await using var opened = await OpenedLog.OpenAsync(featureLevel: featureLevel);
         var state = opened.Log;
@@ -28,7 +28,7 @@ public sealed class NodeLogTests
     [Theory]
     [InlineData(FeatureLevels.First)]
     [InlineData(FeatureLevels.SegmentLog)]
-    public async Task Commit_ByConcurrentCallers_CompletesForEach(int featureLevel)
+    public async Task Commit_ByConcurrentCallers_CompletesForEveryCaller(int featureLevel)
     {
         await using var opened = await OpenedLog.OpenAsync(featureLevel: featureLevel);
         var state = opened.Log;

@@ -8,14 +8,14 @@ namespace Vectron.PlacementDriver.Replication.Tests.Storage;
 /// <summary>An open log with its data directory and state machine.</summary>
 internal sealed class OpenedLog : IAsyncDisposable
 {
-    private readonly TestFolder? own;
+    private readonly TestFolder? ownedFolder;
     private readonly DataDirectory directory;
     private readonly MemberList members;
 
     private OpenedLog(string? path, int featureLevel, Func<CancellationToken, Task>? beforeFlush, ulong nodeId)
     {
-        own = path is null ? new TestFolder() : null;
-        directory = DataDirectory.Open(path ?? own!.Path, 7, nodeId);
+        ownedFolder = path is null ? new TestFolder() : null;
+        directory = DataDirectory.Open(path ?? ownedFolder!.Path, 7, nodeId);
         members = new MemberList(directory, NullLogger.Instance);
         State = new KeyValueState { FeatureLevel = featureLevel };
         Machine = new ReplicatedStateMachine(
@@ -77,6 +77,6 @@ internal sealed class OpenedLog : IAsyncDisposable
         await Machine.DisposeAsync();
         members.Dispose();
         directory.Dispose();
-        own?.Dispose();
+        ownedFolder?.Dispose();
     }
 }

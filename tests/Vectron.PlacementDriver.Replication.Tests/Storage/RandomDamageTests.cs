@@ -11,9 +11,9 @@ namespace Vectron.PlacementDriver.Replication.Tests.Storage;
 /// </summary>
 public sealed class RandomDamageTests(ITestOutputHelper output)
 {
-    private const int ShortRun = 60;
+    private const int DefaultRunCount = 60;
 
-    private static readonly RaftTimings Fast = TestCluster.Timings with
+    private static readonly RaftTimings FastTimings = TestCluster.Timings with
     {
         ElectionTimeoutMin = TimeSpan.FromMilliseconds(100),
         ElectionTimeoutMax = TimeSpan.FromMilliseconds(200),
@@ -25,23 +25,23 @@ public sealed class RandomDamageTests(ITestOutputHelper output)
     [InlineData(FeatureLevels.SegmentLog)]
     public async Task Start_AfterRandomDamage_RestoresTheStateOrNamesTheDamagedFile(int featureLevel)
     {
-        var (count, seed) = (Number("VECTRON_DAMAGES", ShortRun), Number("VECTRON_SEED", 1));
-        await using var cluster = await TestCluster.StartAsync(1, options => options with { SnapshotInterval = 40, Timings = Fast, MaxFeatureLevel = featureLevel });
+        var (count, seed) = (ReadIntVariable("VECTRON_DAMAGES", DefaultRunCount), ReadIntVariable("VECTRON_SEED", 1));
+        await using var cluster = await TestCluster.StartAsync(1, options => options with { SnapshotInterval = 40, Timings = FastTimings, MaxFeatureLevel = featureLevel });
         var node = cluster.Nodes[0];
         await cluster.PutAsync(100);
         await Until.True(() => node.Raft.SnapshotIndex > 0);
         await cluster.PutAsync(20, "tail");
         var acknowledged = node.State.Hash;
         await node.StopAsync();
-        using var sound = new TestFolder();
-        Copy(node.Folder, sound.Path);
+        using var intact = new TestFolder();
+        Copy(node.Folder, intact.Path);
 
         var (refused, started) = (0, 0);
         for (var i = 0; i < count; i++)
         {
             Directory.Delete(node.Folder, recursive: true);
-            Copy(sound.Path, node.Folder);
-            var damage = Damage(node.Folder, new Random(seed + i));
+            Copy(intact.Path, node.Folder);
+            var damage = DamageRandomFile(node.Folder, new Random(seed + i));
             try
             {
                 await node.StartAsync();
@@ -51,7 +51,7 @@ public sealed class RandomDamageTests(ITestOutputHelper output)
             }
             catch (DataDirectoryException refusal)
             {
-                refusal.Message.Should().Contain(NameFor(damage), $"seed {seed + i}: {damage}")
+                refusal.Message.Should().Contain(ExpectedPathInError(damage), $"seed {seed + i}: {damage}")
                     .And.MatchRegex("readmit the node|run the newer program", $"the error must say how to recover (seed {seed + i}: {damage})");
                 refused++;
             }
@@ -61,19 +61,19 @@ public sealed class RandomDamageTests(ITestOutputHelper output)
             }
         }
 
-        output.WriteLine($"{count} damages from seed {seed}: {refused} refused by name, {started} started with the acknowledged state");
+        output.WriteLine($"{count} runs from seed {seed}: {refused} refused to start, {started} started with the acknowledged state");
         (refused > 0 && started > 0).Should().BeTrue("the damage must cause both outcomes for the test to be meaningful");
     }
 
     // A damaged entry is detected by its hash, so the error names the log's folder instead of a page file.
-    private static string NameFor(Change damage) =>
+    private static string ExpectedPathInError(Change damage) =>
         Path.GetFileName(Path.GetDirectoryName(damage.Path)) is "metadata" or "data"
             ? Path.GetDirectoryName(Path.GetDirectoryName(damage.Path))!
             : Path.GetFileName(damage.Path) == LogFilesCheckpoint ? Path.GetDirectoryName(damage.Path)! : damage.Path;
 
     private const string LogFilesCheckpoint = Replication.FirstLog.LogFiles.Checkpoint;
 
-    private static Change Damage(string folder, Random random)
+    private static Change DamageRandomFile(string folder, Random random)
     {
         var files = Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories)
             .Where(path => new FileInfo(path).Length > 0).Order(StringComparer.Ordinal).ToArray();
@@ -92,7 +92,7 @@ public sealed class RandomDamageTests(ITestOutputHelper output)
                 var length = Math.Min(random.Next(1, 512), bytes.Length - place);
                 bytes.AsSpan(place, length).Clear();
                 File.WriteAllBytes(path, bytes);
-                return new Change(path, $"{length} bytes from {place} blanked");
+                return new Change(path, $"{length} bytes from {place} zeroed");
             default:
                 var bit = random.Next(8);
                 bytes[place] ^= (byte)(1 << bit);
@@ -101,8 +101,8 @@ public sealed class RandomDamageTests(ITestOutputHelper output)
         }
     }
 
-    private static int Number(string variable, int otherwise) =>
-        int.TryParse(Environment.GetEnvironmentVariable(variable), CultureInfo.InvariantCulture, out var number) ? number : otherwise;
+    private static int ReadIntVariable(string variable, int defaultValue) =>
+        int.TryParse(Environment.GetEnvironmentVariable(variable), CultureInfo.InvariantCulture, out var number) ? number : defaultValue;
 
     private static void Copy(string from, string to)
     {

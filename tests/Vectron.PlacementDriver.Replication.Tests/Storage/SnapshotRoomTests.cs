@@ -15,32 +15,32 @@ public sealed class SnapshotRoomTests : IDisposable
     public void Dispose() => folder.Dispose();
 
     [Fact]
-    public void Save_OfMoreThanTheDiskHolds_StopsBeforeUsingTheLogsSpace()
+    public void Save_WhenTheSnapshotDoesNotFit_LeavesSpaceForTheLog()
     {
-        var least = long.MaxValue;
-        var store = Open(room: 50 * MiB, free => least = Math.Min(free, least));
+        var minFreeBytes = long.MaxValue;
+        var store = Open(capacity: 50 * MiB, free => minFreeBytes = Math.Min(free, minFreeBytes));
 
         var save = () => store.Save(new Megabytes(100), 1, 1);
 
         save.Should().Throw<IOException>().WithMessage("*no room*");
-        least.Should().BeGreaterThan(FreeSpace.Reserve);
+        minFreeBytes.Should().BeGreaterThan(FreeSpace.Reserve);
         Directory.GetFiles(folder.Path).Should().BeEmpty();
     }
 
     [Fact]
     public void Save_OfASmallState_SucceedsOnAnAlmostFullDisk()
     {
-        var store = Open(room: FreeSpace.Reserve + (3 * MiB));
+        var store = Open(capacity: FreeSpace.Reserve + (3 * MiB));
 
         store.Save(new Megabytes(2), 1, 1);
 
         store.Current.Should().NotBeNull();
     }
 
-    private SnapshotStore Open(long room, Action<long>? seen = null) => new(folder.Path, NullLogger.Instance, new FreeSpace(folder.Path, () =>
+    private SnapshotStore Open(long capacity, Action<long>? onMeasured = null) => new(folder.Path, NullLogger.Instance, new FreeSpace(folder.Path, () =>
     {
-        var free = room - Directory.GetFiles(folder.Path).Sum(path => new FileInfo(path).Length);
-        seen?.Invoke(free);
+        var free = capacity - Directory.GetFiles(folder.Path).Sum(path => new FileInfo(path).Length);
+        onMeasured?.Invoke(free);
         return free;
     }));
 

@@ -71,16 +71,16 @@ public sealed class SnapshotTests
     public async Task Snapshot_ThatTheLeaderCannotWrite_TransfersLeadership()
     {
         await using var cluster = await TestCluster.StartAsync(3, options => options with { SnapshotInterval = 20 });
-        var harmed = cluster.Leader;
-        harmed.State.BeforeWrite = () => throw new IOException("no space left on device");
+        var faulty = cluster.Leader;
+        faulty.State.BeforeWrite = () => throw new IOException("no space left on device");
 
-        for (var i = 0; i < 40 && harmed.Raft.IsLeader; i++)
+        for (var i = 0; i < 40 && faulty.Raft.IsLeader; i++)
         {
-            _ = await harmed.PutAsync("key", $"{i}");
+            _ = await faulty.PutAsync("key", $"{i}");
         }
 
-        await Until.True(() => !harmed.Raft.IsLeader && cluster.Nodes.Any(node => node.Raft.IsLeader));
-        harmed.Raft.StateMachine.SnapshotProblem.Should().Contain("no space left on device");
+        await Until.True(() => !faulty.Raft.IsLeader && cluster.Nodes.Any(node => node.Raft.IsLeader));
+        faulty.Raft.StateMachine.SnapshotProblem.Should().Contain("no space left on device");
     }
 
     [Fact]
@@ -140,19 +140,19 @@ public sealed class SnapshotTests
     public async Task LateFollower_AfterCompaction_ReachesTheSameState()
     {
         await using var cluster = await TestCluster.StartAsync(3, options => options with { SnapshotInterval = 50 });
-        var late = cluster.Followers.First();
-        await late.StopAsync();
+        var lagging = cluster.Followers.First();
+        await lagging.StopAsync();
         await cluster.PutAsync(300);
         await cluster.PutUntilAsync(() => cluster.Leader.Raft.SnapshotIndex >= 250);
 
-        await late.StartAsync();
+        await lagging.StartAsync();
         await cluster.WaitUntilInSyncAsync();
 
-        late.State.Restores.Should().BePositive();
+        lagging.State.Restores.Should().BePositive();
         cluster.Nodes.Select(node => node.State.Hash).Distinct().Should().ContainSingle();
-        await late.RestartAsync();
+        await lagging.RestartAsync();
         await cluster.WaitUntilInSyncAsync();
-        late.State.Values.Should().HaveSameCount(cluster.Leader.State.Values);
+        lagging.State.Values.Should().HaveSameCount(cluster.Leader.State.Values);
     }
 
     [Fact]

@@ -40,16 +40,16 @@ public sealed class AppendStreamTests
         [
             Request(0, 1, "a", "b"), Request(2, 2), Request(2, 3, "c"), Request(9, 4, "after a gap"), Request(10, 5, "d"),
         ];
-        var taken = new List<string>();
+        var received = new List<string>();
         var answers = new Answers();
 
         await AppendIntake.RunAsync(new Waiting(waiting), answers, request =>
         {
-            taken.Add($"{request.PrevIndex}: {string.Join(' ', request.Entries.Select(entry => entry.Data.ToStringUtf8()))}, {request.Sequence}");
+            received.Add($"{request.PrevIndex}: {string.Join(' ', request.Entries.Select(entry => entry.Data.ToStringUtf8()))}, {request.Sequence}");
             return Task.FromResult(new AppendEntriesResponse { LastIndex = request.Sequence });
         }, CancellationToken.None);
 
-        taken.Should().Equal("0: a b c, 3", "9: after a gap d, 5");
+        received.Should().Equal("0: a b c, 3", "9: after a gap d, 5");
         answers.Written.Should().Equal(3, 3, 3, 5, 5);
     }
 
@@ -89,12 +89,12 @@ public sealed class AppendStreamTests
         _ = stream.SendAsync(follower.Request(1, 0, 0, 0, Entry(1, "a=1")));
         await stall.Entered;
 
-        var wrong = stream.SendAsync(follower.Request(term: 0, 1, 1, 0));
-        var behind = stream.SendAsync(follower.Request(1, 1, 1, 0, Entry(1, "b=2")));
+        var invalidAppend = stream.SendAsync(follower.Request(term: 0, 1, 1, 0));
+        var nextAppend = stream.SendAsync(follower.Request(1, 1, 1, 0, Entry(1, "b=2")));
         stall.Release();
 
-        (await FluentActions.Awaiting(() => wrong).Should().ThrowAsync<RpcException>()).Which.Status.Detail.Should().Contain("term is 0");
-        await FluentActions.Awaiting(() => behind).Should().ThrowAsync<RpcException>();
+        (await FluentActions.Awaiting(() => invalidAppend).Should().ThrowAsync<RpcException>()).Which.Status.Detail.Should().Contain("term is 0");
+        await FluentActions.Awaiting(() => nextAppend).Should().ThrowAsync<RpcException>();
         stream.HasFailed.Should().BeTrue();
         await FluentActions.Awaiting(() => stream.SendAsync(follower.Request(1, 1, 1, 0))).Should().ThrowAsync<RpcException>();
         follower.Node.Raft.LastIndex.Should().Be(1);
@@ -206,15 +206,15 @@ public sealed class AppendStreamTests
 
     private sealed class Waiting(AppendEntriesRequest[] requests) : IAsyncStreamReader<AppendEntriesRequest>
     {
-        private int taken;
+        private int received;
 
-        public AppendEntriesRequest Current => requests[taken - 1];
+        public AppendEntriesRequest Current => requests[received - 1];
 
-        public Task<bool> MoveNext(CancellationToken cancellationToken) => Task.FromResult(++taken <= requests.Length);
+        public Task<bool> MoveNext(CancellationToken cancellationToken) => Task.FromResult(++received <= requests.Length);
     }
 
     /// <summary>Returns one request, then blocks until the read is cancelled.</summary>
-    private sealed class Endless(AppendEntriesRequest only) : IAsyncStreamReader<AppendEntriesRequest>
+    private sealed class Endless(AppendEntriesRequest onlyRequest) : IAsyncStreamReader<AppendEntriesRequest>
     {
         public Task<bool> Reading { get; private set; } = Task.FromResult(false);
 
@@ -224,7 +224,7 @@ public sealed class AppendStreamTests
         {
             if (Current is null)
             {
-                Current = only;
+                Current = onlyRequest;
                 return Task.FromResult(true);
             }
 

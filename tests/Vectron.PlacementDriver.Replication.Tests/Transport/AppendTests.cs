@@ -80,7 +80,7 @@ public sealed class AppendTests
     }
 
     [Fact]
-    public async Task AppendEntries_OverlappingTheEnd_WritesOnlyWhatIsNew()
+    public async Task AppendEntries_OverlappingTheLogTail_WritesOnlyNewEntries()
     {
         await using var follower = await LoneFollower.StartAsync();
         _ = await follower.AppendAsync(1, 0, 0, 1, Entry(1, "a=1"), Entry(1, "b=2"));

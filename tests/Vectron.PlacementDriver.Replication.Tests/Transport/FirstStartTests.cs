@@ -39,7 +39,7 @@ public sealed class FirstStartTests
     }
 
     [Fact]
-    public async Task Start_OfANodeThatLostItsDirectory_NeverCountsUntilReadmitted()
+    public async Task Start_OfANodeThatLostItsDirectory_CannotVoteUntilReadmitted()
     {
         await using var cluster = await TestCluster.StartAsync(3);
         await cluster.PutAsync(10);
@@ -77,14 +77,14 @@ public sealed class FirstStartTests
         await using var follower = await LoneFollower.StartAsync();
         var local = follower.Node.Raft.Local;
         var member = follower.Node.Options.InitialMembers[0];
-        var mine = local.Identity.Incarnation.ToString("N");
+        var ownIncarnation = local.Identity.Incarnation.ToString("N");
 
         Problem(_ => { }).Should().BeNull();
-        Problem(answer => Know(answer, 1, 2, 3)).Should().BeNull();
-        Problem(answer => Know(answer, 1, 2, 4)).Should().Contain("belongs to a cluster of nodes 1, 2, 4").And.Contain("this node's -initial-members names 1, 2, 3");
-        Problem(answer => Know(answer, 1, 2)).Should().Contain("belongs to a cluster of nodes 1, 2");
-        Problem(answer => answer.KnownIncarnations[2] = new string('0', 32)).Should().Contain("readmit node 2").And.Contain(mine);
-        Problem(answer => answer.KnownIncarnations[1] = mine).Should().Contain("without this one");
+        Problem(answer => AddKnownNodes(answer, 1, 2, 3)).Should().BeNull();
+        Problem(answer => AddKnownNodes(answer, 1, 2, 4)).Should().Contain("belongs to a cluster with the members 1, 2, 4").And.Contain("this node's -initial-members lists 1, 2, 3");
+        Problem(answer => AddKnownNodes(answer, 1, 2)).Should().Contain("belongs to a cluster with the members 1, 2");
+        Problem(answer => answer.KnownIncarnations[2] = new string('0', 32)).Should().Contain("readmit node 2").And.Contain(ownIncarnation);
+        Problem(answer => answer.KnownIncarnations[1] = ownIncarnation).Should().Contain("does not include this node");
         Problem(answer => answer.Receiver.Empty = false).Should().Contain("holds log entries");
         Problem(answer => answer.Receiver.InitialMembers = "1:a:1").Should().Contain("-initial-members 1:a:1");
         Problem(answer => answer.Receiver.ClusterNumber = 8).Should().Contain("of cluster 8");
@@ -92,11 +92,11 @@ public sealed class FirstStartTests
         Problem(answer => answer.Receiver.MinProtocol = 2).Should().Contain("protocol");
         Problem(answer => answer.Receiver = null).Should().Contain("does not identify itself");
 
-        void Know(HelloResponse answer, params ulong[] ids)
+        void AddKnownNodes(HelloResponse answer, params ulong[] ids)
         {
             foreach (var id in ids)
             {
-                answer.KnownIncarnations[id] = id == 2 ? mine : new string('1', 32);
+                answer.KnownIncarnations[id] = id == 2 ? ownIncarnation : new string('1', 32);
             }
         }
 

@@ -14,10 +14,10 @@ public sealed class IdentityTests
         await using var follower = await LoneFollower.StartAsync();
         var caller = follower.Caller;
 
-        await IsRefused(follower, caller with { Cluster = 8 }, "to cluster 7", "from cluster 8");
-        await IsRefused(follower, caller with { To = 3 }, "node 2", "wants node 3");
-        await IsRefused(follower, caller with { ToIncarnation = Guid.Empty }, "readmit node 2", caller.ToIncarnation.ToString("N"));
-        await IsRefused(follower, caller with { MembersVersion = -1 }, "node 1", "not admitted");
+        await AssertRefusedAsync(follower, caller with { Cluster = 8 }, "to cluster 7", "from cluster 8");
+        await AssertRefusedAsync(follower, caller with { To = 3 }, "node 2", "wants node 3");
+        await AssertRefusedAsync(follower, caller with { ToIncarnation = Guid.Empty }, "readmit node 2", caller.ToIncarnation.ToString("N"));
+        await AssertRefusedAsync(follower, caller with { MembersVersion = -1 }, "node 1", "not admitted");
         follower.Node.Log.Says("readmit node 2").Should().BeTrue("the refusing node logs the reason too");
         follower.Node.Raft.LastIndex.Should().Be(0);
     }
@@ -26,11 +26,11 @@ public sealed class IdentityTests
     public async Task Append_WithAnotherNodesCertificate_IsRefused()
     {
         await using var follower = await LoneFollower.StartAsync();
-        follower.Node.ProvenCaller = 3;
+        follower.Node.CertificateNodeId = 3;
 
-        await IsRefused(follower, follower.Caller, "says that it is node 1", "that of node 3");
+        await AssertRefusedAsync(follower, follower.Caller, "says that it is node 1", "belongs to node 3");
 
-        follower.Node.ProvenCaller = 1;
+        follower.Node.CertificateNodeId = 1;
         var metadata = PeerMetadata.Write(follower.Caller);
         var request = new AppendEntriesRequest { Term = 1, Sequence = 1 };
         var append = () => follower.Client.AppendEntriesAsync(request, metadata).ResponseAsync;
@@ -43,7 +43,7 @@ public sealed class IdentityTests
         await using var follower = await LoneFollower.StartAsync();
         follower.Node.Raft.Directory.LearnClusterUid("mine");
 
-        await IsRefused(follower, follower.Caller with { ClusterUid = "other" }, "mine", "other");
+        await AssertRefusedAsync(follower, follower.Caller with { ClusterUid = "other" }, "mine", "other");
     }
 
     [Fact]
@@ -65,10 +65,10 @@ public sealed class IdentityTests
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var (to, from) = (cluster.Nodes[0], cluster.Nodes[1]);
-        var stranger = from.Raft.Local.CallTo(to.Raft.Local.Identity) with { FromIncarnation = Guid.NewGuid() };
+        var wrongIncarnation = from.Raft.Local.CallTo(to.Raft.Local.Identity) with { FromIncarnation = Guid.NewGuid() };
 
-        var vote = () => to.Connect().VoteAsync(new VoteRequest { Term = 99 }, PeerMetadata.Write(stranger)).ResponseAsync;
-        var append = () => to.Connect().AppendEntriesAsync(new AppendEntriesRequest { Term = 99, Sequence = 1 }, PeerMetadata.Write(stranger)).ResponseAsync;
+        var vote = () => to.Connect().VoteAsync(new VoteRequest { Term = 99 }, PeerMetadata.Write(wrongIncarnation)).ResponseAsync;
+        var append = () => to.Connect().AppendEntriesAsync(new AppendEntriesRequest { Term = 99, Sequence = 1 }, PeerMetadata.Write(wrongIncarnation)).ResponseAsync;
 
         (await vote.Should().ThrowAsync<RpcException>()).Which.Status.Detail.Should().Contain("readmit node 2");
         (await append.Should().ThrowAsync<RpcException>()).Which.Status.Detail.Should().Contain("readmit node 2");
@@ -88,7 +88,7 @@ public sealed class IdentityTests
         (await propose.Should().ThrowAsync<RpcException>()).Which.StatusCode.Should().Be(StatusCode.Unavailable);
     }
 
-    private static async Task IsRefused(LoneFollower follower, PeerCaller caller, params string[] reasons)
+    private static async Task AssertRefusedAsync(LoneFollower follower, PeerCaller caller, params string[] reasons)
     {
         var act = () => follower.Client.AppendEntriesAsync(new AppendEntriesRequest { Term = 1, Sequence = 1 }, PeerMetadata.Write(caller)).ResponseAsync;
 

@@ -51,7 +51,7 @@ public sealed class MalformedRequestTests
             var request = follower.Request(1, 0, 0, 0, Entry(1, "a=1"));
             ((Action<AppendEntriesRequest>)row[1])(request);
 
-            await IsInvalid(() => follower.SendAsync(request), (string)row[0]);
+            await AssertInvalidAsync(() => follower.SendAsync(request), (string)row[0]);
         }
 
         follower.Node.Raft.Should().BeEquivalentTo(new { LastIndex = 0L, Term = 0L });
@@ -67,7 +67,7 @@ public sealed class MalformedRequestTests
             var header = follower.Header(1, 5, 1, snapshot.Length);
             ((Action<SnapshotHeader>)row[1])(header);
 
-            await IsInvalid(() => follower.InstallAsync(new InstallSnapshotRequest { Header = header }, Chunk(snapshot)), (string)row[0]);
+            await AssertInvalidAsync(() => follower.InstallAsync(new InstallSnapshotRequest { Header = header }, Chunk(snapshot)), (string)row[0]);
         }
 
         follower.Node.Raft.Should().BeEquivalentTo(new { LastIndex = 0L, Term = 0L, SnapshotIndex = 0L });
@@ -83,11 +83,11 @@ public sealed class MalformedRequestTests
         damaged[^1] ^= 1;
         var large = new InstallSnapshotRequest { Header = follower.Header(1, 5, 1, PeerChannel.ChunkSize + 1) };
 
-        await IsInvalid(() => follower.InstallAsync(), "begins with its header");
-        await IsInvalid(() => follower.InstallAsync(Chunk(snapshot)), "begins with its header");
-        await IsInvalid(() => follower.InstallAsync(header, header), "only chunks follow");
-        await IsInvalid(() => follower.InstallAsync(header, Chunk(damaged)), "checksum");
-        await IsInvalid(() => follower.InstallAsync(large, Chunk(new byte[PeerChannel.ChunkSize + 1])), "longer than");
+        await AssertInvalidAsync(() => follower.InstallAsync(), "must begin with its header");
+        await AssertInvalidAsync(() => follower.InstallAsync(Chunk(snapshot)), "must begin with its header");
+        await AssertInvalidAsync(() => follower.InstallAsync(header, header), "only chunks may follow");
+        await AssertInvalidAsync(() => follower.InstallAsync(header, Chunk(damaged)), "checksum");
+        await AssertInvalidAsync(() => follower.InstallAsync(large, Chunk(new byte[PeerChannel.ChunkSize + 1])), "longer than");
         follower.Node.Raft.Should().BeEquivalentTo(new { LastIndex = 0L, Term = 0L, SnapshotIndex = 0L });
         Directory.EnumerateFiles(Path.Combine(follower.Node.Folder, "snapshots")).Should().BeEmpty();
     }
@@ -99,12 +99,12 @@ public sealed class MalformedRequestTests
         var (to, from) = (cluster.Nodes[0], cluster.Nodes[1]);
         var term = to.Raft.Term;
 
-        await IsInvalid(() => to.Connect().VoteAsync(new VoteRequest { Term = -1 }, to.From(from)).ResponseAsync, "term");
-        await IsInvalid(() => to.Connect().VoteAsync(new VoteRequest { Term = 1, LastIndex = -1 }, to.From(from)).ResponseAsync, "last_index");
-        await IsInvalid(() => to.Connect().PreVoteAsync(new VoteRequest { Term = 1, LastTerm = 2 }, to.From(from)).ResponseAsync, "last_term");
-        await IsInvalid(() => to.Connect().VoteAsync(new VoteRequest { ConfigurationVersion = -1 }, to.From(from)).ResponseAsync, "configuration_version");
+        await AssertInvalidAsync(() => to.Connect().VoteAsync(new VoteRequest { Term = -1 }, to.From(from)).ResponseAsync, "term");
+        await AssertInvalidAsync(() => to.Connect().VoteAsync(new VoteRequest { Term = 1, LastIndex = -1 }, to.From(from)).ResponseAsync, "last_index");
+        await AssertInvalidAsync(() => to.Connect().PreVoteAsync(new VoteRequest { Term = 1, LastTerm = 2 }, to.From(from)).ResponseAsync, "last_term");
+        await AssertInvalidAsync(() => to.Connect().VoteAsync(new VoteRequest { ConfigurationVersion = -1 }, to.From(from)).ResponseAsync, "configuration_version");
         var damaged = new VoteRequest { Term = 1, ConfigurationVersion = long.MaxValue >> 8, Configuration = ByteString.CopyFromUtf8("{") };
-        await IsInvalid(() => to.Connect().PreVoteAsync(damaged, to.From(from)).ResponseAsync, "configuration");
+        await AssertInvalidAsync(() => to.Connect().PreVoteAsync(damaged, to.From(from)).ResponseAsync, "configuration");
         to.Raft.Term.Should().Be(term);
     }
 
@@ -125,10 +125,10 @@ public sealed class MalformedRequestTests
             metadata.Add(key, value);
         }
 
-        await IsInvalid(() => follower.Client.AppendEntriesAsync(new AppendEntriesRequest(), metadata).ResponseAsync, "metadata");
+        await AssertInvalidAsync(() => follower.Client.AppendEntriesAsync(new AppendEntriesRequest(), metadata).ResponseAsync, "metadata");
     }
 
-    private static async Task IsInvalid<T>(Func<Task<T>> call, string name)
+    private static async Task AssertInvalidAsync<T>(Func<Task<T>> call, string name)
     {
         var status = (await call.Should().ThrowAsync<RpcException>(name)).Which.Status;
         status.StatusCode.Should().Be(StatusCode.InvalidArgument, status.Detail);

@@ -50,9 +50,9 @@ public sealed class PeerConnectionTests
     public async Task Call_WhoseConnectionTimesOut_IsKnownToBeUnsent()
     {
         await using var cluster = await TestCluster.StartAsync(1);
-        using var full = new TcpListener(IPAddress.Loopback, 0);
-        full.Start(backlog: 0);
-        var address = (IPEndPoint)full.LocalEndpoint;
+        using var fullListener = new TcpListener(IPAddress.Loopback, 0);
+        fullListener.Start(backlog: 0);
+        var address = (IPEndPoint)fullListener.LocalEndpoint;
         using var waiting = new TcpClient();
         await waiting.ConnectAsync(address); // Fills the listener's backlog.
         var peer = new PeerIdentity(2, Guid.NewGuid(), PeerAddress.Parse($"127.0.0.1:{address.Port}"));
@@ -69,17 +69,17 @@ public sealed class PeerConnectionTests
     public async Task Calls_ToAPeerThatClosesEveryConnection_NeverHang()
     {
         await using var cluster = await TestCluster.StartAsync(1);
-        using var door = new TcpListener(IPAddress.Loopback, 0);
-        door.Start();
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
         var closing = Task.Run(async () =>
         {
             // Close each connection at once, like a proxy whose target is down.
             for (var i = 0; i < 5_000; i++)
             {
-                (await door.AcceptTcpClientAsync()).Dispose();
+                (await listener.AcceptTcpClientAsync()).Dispose();
             }
         });
-        var peer = new PeerIdentity(2, Guid.NewGuid(), PeerAddress.Parse($"127.0.0.1:{((IPEndPoint)door.LocalEndpoint).Port}"));
+        var peer = new PeerIdentity(2, Guid.NewGuid(), PeerAddress.Parse($"127.0.0.1:{((IPEndPoint)listener.LocalEndpoint).Port}"));
         using var channel = new PeerChannel(peer, cluster.Leader.Raft.Local, TestCluster.Timings, TimeProvider.System);
 
         await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => Task.Run(async () =>
@@ -100,13 +100,13 @@ public sealed class PeerConnectionTests
         blackHole.Start();
         var address = PeerAddress.Parse($"127.0.0.1:{((IPEndPoint)blackHole.LocalEndpoint).Port}");
         var hello = new PeerHello(cluster.Leader.Raft.Local, TestCluster.Timings, TimeProvider.System);
-        using var giveUp = new CancellationTokenSource();
+        using var cancellation = new CancellationTokenSource();
 
-        var asked = hello.AskAsync(2, address, isEmpty: false, giveUp.Token);
+        var helloCall = hello.AskAsync(2, address, isEmpty: false, cancellation.Token);
         using var connection = await blackHole.AcceptTcpClientAsync();
-        await giveUp.CancelAsync();
+        await cancellation.CancelAsync();
 
-        await FluentActions.Awaiting(() => asked.WaitAsync(Until.Limit)).Should().ThrowAsync<OperationCanceledException>();
+        await FluentActions.Awaiting(() => helloCall.WaitAsync(Until.Limit)).Should().ThrowAsync<OperationCanceledException>();
     }
 
     [Fact]

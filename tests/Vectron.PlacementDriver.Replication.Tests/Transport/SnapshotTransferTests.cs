@@ -61,8 +61,8 @@ public sealed class SnapshotTransferTests
     {
         await using var follower = await LoneFollower.StartAsync();
         var snapshot = follower.Snapshot(5, 1, "a", "1");
-        using var dead = follower.Client.InstallSnapshot(PeerMetadata.Write(follower.Caller));
-        await dead.RequestStream.WriteAsync(new InstallSnapshotRequest { Header = follower.Header(1, 5, 1, snapshot.Length) });
+        using var abandonedCall = follower.Client.InstallSnapshot(PeerMetadata.Write(follower.Caller));
+        await abandonedCall.RequestStream.WriteAsync(new InstallSnapshotRequest { Header = follower.Header(1, 5, 1, snapshot.Length) });
         await Until.True(() => Directory.EnumerateFiles(follower.Node.Raft.Directory.SnapshotPath).Any());
 
         var installed = await follower.InstallAsync(
@@ -70,8 +70,8 @@ public sealed class SnapshotTransferTests
 
         installed.Outcome.Should().Be(AppendOutcome.Replicated);
         follower.Node.State.Values.Should().Contain("a", "1");
-        (await FluentActions.Awaiting(() => dead.ResponseAsync).Should().ThrowAsync<RpcException>())
-            .Which.Status.Should().BeEquivalentTo(new { StatusCode = StatusCode.Aborted, Detail = "a later snapshot has begun" });
+        (await FluentActions.Awaiting(() => abandonedCall.ResponseAsync).Should().ThrowAsync<RpcException>())
+            .Which.Status.Should().BeEquivalentTo(new { StatusCode = StatusCode.Aborted, Detail = "a newer snapshot transfer has started" });
     }
 
     [Fact]
@@ -112,15 +112,15 @@ public sealed class SnapshotTransferTests
     public async Task Snapshot_SentToASlowFollower_DoesNotBlockTheLeader()
     {
         await using var cluster = await TestCluster.StartAsync(3, options => options with { SnapshotInterval = 20 });
-        var late = cluster.Followers.First();
-        await late.StopAsync();
+        var lagging = cluster.Followers.First();
+        await lagging.StopAsync();
         await cluster.PutAsync(100, "missed");
         await cluster.PutUntilAsync(() => cluster.Leader.Raft.SnapshotIndex > 20);
         var (leader, term) = (cluster.Leader, cluster.Leader.Raft.LeadershipTerm);
         var stall = new Stall();
-        late.Faults.Before = method => method == "InstallSnapshot" ? stall.Wait() : Task.CompletedTask;
+        lagging.Faults.Before = method => method == "InstallSnapshot" ? stall.Wait() : Task.CompletedTask;
 
-        await late.StartAsync();
+        await lagging.StartAsync();
         await stall.Entered;
         await cluster.PutAsync(200, "meanwhile");
         leader.Raft.LeadershipTerm.Should().Be(term);
@@ -128,19 +128,19 @@ public sealed class SnapshotTransferTests
         stall.Release();
         await cluster.WaitUntilInSyncAsync();
 
-        late.State.Restores.Should().BePositive();
-        late.State.Values.Should().HaveSameCount(leader.State.Values);
+        lagging.State.Restores.Should().BePositive();
+        lagging.State.Values.Should().HaveSameCount(leader.State.Values);
     }
 
     [Fact]
     public async Task Snapshot_WhileTheNextOneBecomesDue_LetsTheFollowerCatchUp()
     {
         await using var cluster = await TestCluster.StartAsync(3, options => options with { SnapshotInterval = 20 });
-        var late = cluster.Followers.First();
-        await late.StopAsync();
+        var lagging = cluster.Followers.First();
+        await lagging.StopAsync();
         await cluster.PutUntilAsync(() => cluster.Leader.Raft.SnapshotIndex > 20);
         var transfers = 0;
-        late.Faults.Before = async method =>
+        lagging.Faults.Before = async method =>
         {
             // During each transfer, write enough entries to trigger the next snapshot.
             if (method == "InstallSnapshot" && Interlocked.Increment(ref transfers) < 10)
@@ -149,16 +149,16 @@ public sealed class SnapshotTransferTests
             }
         };
 
-        await late.StartAsync();
+        await lagging.StartAsync();
         await cluster.WaitUntilInSyncAsync();
 
         transfers.Should().BeLessThan(4);
     }
 
     [Fact]
-    public async Task InstallSnapshot_OfMoreThanTheDiskHolds_IsRefusedWithTheReason()
+    public async Task InstallSnapshot_ThatDoesNotFitOnTheDisk_IsRefusedWithTheReason()
     {
-        await using var follower = await LoneFollower.StartAsync(node => node.Options = node.Options with { LargestSnapshot = long.MaxValue });
+        await using var follower = await LoneFollower.StartAsync(node => node.Options = node.Options with { MaxSnapshotBytes = long.MaxValue });
         await using var leader = await TestCluster.StartAsync(1);
         using var channel = new PeerChannel(follower.Node.Raft.Local.Identity, leader.Leader.Raft.Local, TestCluster.Timings, TimeProvider.System);
         using var content = new MemoryStream(new byte[20 * PeerChannel.ChunkSize]);
@@ -174,17 +174,17 @@ public sealed class SnapshotTransferTests
     public async Task CatchUp_ThatNeedsSeveralRequests_ReachesTheFollower()
     {
         await using var cluster = await TestCluster.StartAsync(3);
-        var late = cluster.Followers.First();
-        await late.StopAsync();
+        var lagging = cluster.Followers.First();
+        await lagging.StopAsync();
         for (var i = 0; i < 40; i++)
         {
             (await cluster.Leader.PutAsync($"large{i}", new string('x', 100_000))).Should().NotBeNull();
         }
 
-        await late.StartAsync();
+        await lagging.StartAsync();
         await cluster.WaitUntilInSyncAsync();
 
-        late.State.Values.Should().HaveCount(40);
+        lagging.State.Values.Should().HaveCount(40);
     }
 
     /// <summary>Calls an action before each chunk, so that a test can advance the clock.</summary>

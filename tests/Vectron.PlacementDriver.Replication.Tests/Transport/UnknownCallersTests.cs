@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Transport;
 /// </summary>
 public sealed class UnknownCallersTests : IDisposable
 {
-    private const string From = "ipv4:10.0.0.9:41000";
+    private const string RemoteAddress = "ipv4:10.0.0.9:41000";
 
     private readonly RecordedLog log = new();
     private readonly FakeTimeProvider time = new();
@@ -22,15 +22,15 @@ public sealed class UnknownCallersTests : IDisposable
     {
         await using var cluster = await TestCluster.StartAsync(1);
         var callers = new UnknownCallers(cluster.Nodes[0].Raft.Local, time, log);
-        var stranger = Caller(cluster, "staging:7001");
+        var foreignNode = Caller(cluster, "staging:7001");
 
-        callers.Notice(stranger, From);
-        callers.Notice(stranger, From);
-        log.Lines.Should().ContainSingle().Which.Should().Contain(From).And.Contain("staging:7001")
+        callers.Notice(foreignNode, RemoteAddress);
+        callers.Notice(foreignNode, RemoteAddress);
+        log.Lines.Should().ContainSingle().Which.Should().Contain(RemoteAddress).And.Contain("staging:7001")
             .And.Contain("correct its -initial-members").And.NotContain("data directory was replaced");
 
         time.Advance(TimeSpan.FromMinutes(1));
-        callers.Notice(stranger, From);
+        callers.Notice(foreignNode, RemoteAddress);
         log.Lines.Should().HaveCount(2);
     }
 
@@ -41,8 +41,8 @@ public sealed class UnknownCallersTests : IDisposable
         var local = cluster.Nodes[0].Raft.Local;
         var callers = new UnknownCallers(local, time, log);
 
-        callers.Notice(Caller(cluster, local.Identity.Address.ToString()), From);
-        callers.Notice(local.Describe(isEmpty: false), From);
+        callers.Notice(Caller(cluster, local.Identity.Address.ToString()), RemoteAddress);
+        callers.Notice(local.Describe(isEmpty: false), RemoteAddress);
 
         log.Lines.Should().ContainSingle().Which.Should().Contain("its data directory was replaced");
     }

@@ -25,7 +25,7 @@ public sealed class LogRestartTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Open_Again_CopiesTheLastSegmentUnlessItsLastWriteIsKnownToHaveSucceeded(bool isKnown)
+    public async Task Reopen_CopiesTheLastSegmentUnlessItsLastWriteIsConfirmed(bool isLastWriteConfirmed)
     {
         byte[] before;
         await using (var opened = await OpenedLog.OpenAsync(folder.Path))
@@ -35,18 +35,18 @@ public sealed class LogRestartTests : IDisposable
             await AppendAsync(opened, 2);
         }
 
-        File.WriteAllBytes(EndPath, isKnown ? File.ReadAllBytes(EndPath) : before);
+        File.WriteAllBytes(EndPath, isLastWriteConfirmed ? File.ReadAllBytes(EndPath) : before);
         var segment = Directory.GetFiles(LogPath, "*.log").Single();
         using var old = new FileStream(segment, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
         var length = old.Length;
 
-        await using (var again = await OpenedLog.OpenAsync(folder.Path))
+        await using (var reopened = await OpenedLog.OpenAsync(folder.Path))
         {
-            again.Log.LastEntryIndex.Should().Be(2);
-            await AppendAsync(again, 3);
+            reopened.Log.LastEntryIndex.Should().Be(2);
+            await AppendAsync(reopened, 3);
         }
 
-        (old.Length > length).Should().Be(isKnown);
+        (old.Length > length).Should().Be(isLastWriteConfirmed);
         await using var third = await OpenedLog.OpenAsync(folder.Path);
         (await third.ReadTermsAsync()).Should().Equal(1, 1, 1);
     }

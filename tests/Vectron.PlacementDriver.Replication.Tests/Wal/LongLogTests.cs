@@ -8,16 +8,16 @@ namespace Vectron.PlacementDriver.Replication.Tests.Wal;
 /// <summary>A log with many entries costs no more per entry than a short one.</summary>
 public sealed class LongLogTests
 {
-    private const int Many = 5_000;
+    private const int EntryCount = 5_000;
 
     // On every heartbeat, DotNext reads all entries that a follower lacks, even while the follower is down.
     [Fact]
-    public async Task Read_OfManyEntries_ReturnsOnlyAsManyAsFitIntoOneRequest()
+    public async Task Read_WithManyEntries_StopsAtTheRequestLimit()
     {
         await using var opened = await OpenedLog.OpenAsync();
-        await AppendAsync(opened, 1, "a=1"u8.ToArray(), Many);
+        await AppendAsync(opened, 1, "a=1"u8.ToArray(), EntryCount);
 
-        (await opened.Log.ReadAsync(new Counter(), 1, Many)).Should().BeInRange(1000, Many - 1);
+        (await opened.Log.ReadAsync(new Counter(), 1, EntryCount)).Should().BeInRange(1000, EntryCount - 1);
         (await opened.Log.ReadAsync(new Counter(), 5, 6)).Should().Be(2);
     }
 
@@ -51,7 +51,7 @@ public sealed class LongLogTests
         await using var cluster = await TestCluster.StartAsync(3);
         var follower = cluster.Followers.First();
         await follower.StopAsync();
-        foreach (var keys in Enumerable.Range(0, Many).Chunk(500))
+        foreach (var keys in Enumerable.Range(0, EntryCount).Chunk(500))
         {
             (await Task.WhenAll(keys.Select(key => cluster.Leader.PutAsync($"{key}", "1")))).Should().NotContainNulls();
         }
@@ -59,7 +59,7 @@ public sealed class LongLogTests
         await follower.StartAsync();
         await cluster.WaitUntilInSyncAsync();
 
-        follower.State.Applied.Should().HaveCountGreaterThanOrEqualTo(Many);
+        follower.State.Applied.Should().HaveCountGreaterThanOrEqualTo(EntryCount);
     }
 
     private static ValueTask AppendAsync(OpenedLog opened, long index, byte[] payload, int count) => opened.Log.AppendAsync(

@@ -50,7 +50,7 @@ public sealed class RandomLogTests : IAsyncDisposable
                 1 => VoteAsync(),
                 2 or 3 or 4 => AppendAsync(Last + 1),
                 5 => AppendAsync(random.NextInt64(committed + 1, Last + 2)),
-                6 => LeadAsync(),
+                6 => AppendAsLeaderAsync(),
                 7 or 8 => CommitAsync(random.NextInt64(committed, Last + 1)),
                 9 => SnapshotAsync(),
                 10 => InstallAsync(),
@@ -89,7 +89,7 @@ public sealed class RandomLogTests : IAsyncDisposable
         terms.AddRange(entries.Select(entry => entry.Term));
     }
 
-    private async Task LeadAsync()
+    private async Task AppendAsLeaderAsync()
     {
         (await opened.Log.AppendAsync(NewEntry(Last + 1))).Should().Be(Last + 1);
         terms.Add(term);
@@ -101,13 +101,13 @@ public sealed class RandomLogTests : IAsyncDisposable
         _ = await opened.Log.CommitAsync(index);
         committed = Math.Max(index, committed);
         await opened.Log.WaitForApplyAsync(committed);
-        RequireState();
+        AssertStateMatchesLog();
     }
 
     private async Task SnapshotAsync()
     {
         opened.Machine.RequestSnapshot();
-        await LeadAsync();
+        await AppendAsLeaderAsync();
         await opened.Machine.Snapshotting;
     }
 
@@ -133,7 +133,7 @@ public sealed class RandomLogTests : IAsyncDisposable
         using var received = new ReceivedSnapshot(path, terms[(int)index]);
         await opened.Log.AppendAsync(received, index);
         committed = index;
-        RequireState();
+        AssertStateMatchesLog();
     }
 
     private async Task RestartAsync()
@@ -166,7 +166,7 @@ public sealed class RandomLogTests : IAsyncDisposable
         if (!isStopped)
         {
             await opened.DisposeAsync();
-            FailPower(Path.Combine(folders[^1].Path, "node-1", "log"));
+            SimulatePowerFailure(Path.Combine(folders[^1].Path, "node-1", "log"));
         }
 
         opened = await OpenedLog.OpenAsync(folders[^1].Path);
@@ -177,18 +177,18 @@ public sealed class RandomLogTests : IAsyncDisposable
         opened.Log.LastCommittedEntryIndex.Should().BeLessThanOrEqualTo(committed);
         var first = Math.Max(1, opened.Machine.Snapshot?.Index ?? 0);
         (await opened.ReadTermsAsync()).Skip((int)first - 1).Should().Equal(terms.Skip((int)first));
-        RequireState();
+        AssertStateMatchesLog();
         await CommitAsync(committed);
     }
 
     // After a power failure, the end file may be far behind, and the next write may be partly on disk.
-    private void FailPower(string log)
+    private void SimulatePowerFailure(string log)
     {
         if (random.Next(2) == 0)
         {
             File.WriteAllBytes(Path.Combine(log, "end"), []);
-            using var behind = new Replication.Wal.LogEnd(Path.Combine(log, "end"));
-            behind.Reach(position: 1, commitIndex: 0);
+            using var staleEnd = new Replication.Wal.LogEnd(Path.Combine(log, "end"));
+            staleEnd.Reach(position: 1, commitIndex: 0);
         }
 
         if (random.Next(2) == 0)
@@ -204,7 +204,7 @@ public sealed class RandomLogTests : IAsyncDisposable
         }
     }
 
-    private void RequireState()
+    private void AssertStateMatchesLog()
     {
         var applied = opened.Log.LastAppliedIndex;
         opened.State.Values.Where(pair => int.Parse(pair.Key) <= applied).Should().HaveCount((int)applied);

@@ -21,12 +21,12 @@ public sealed partial class SegmentLogTests
         {
             bytes[position] ^= 4;
             File.WriteAllBytes(LastSegment, bytes);
-            await RefusesAsync(LastSegment);
+            await AssertOpenFailsAsync(LastSegment);
             bytes[position] ^= 4;
         }
 
         File.WriteAllBytes(LastSegment, bytes[..^1]);
-        await RefusesAsync(LastSegment);
+        await AssertOpenFailsAsync(LastSegment);
     }
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed partial class SegmentLogTests
     }
 
     [Fact]
-    public async Task Open_WithDamageBeforeAValidWrite_IsRefusedAlsoIfTheEndIsUnknown()
+    public async Task Open_WithDamageBeforeAValidWrite_IsRefusedEvenIfTheEndIsUnknown()
     {
         await using (var opened = await OpenedLog.OpenAsync(folder.Path))
         {
@@ -66,7 +66,7 @@ public sealed partial class SegmentLogTests
         bytes[bytes.Length / 2] ^= 4;
         File.WriteAllBytes(LastSegment, bytes);
 
-        await RefusesAsync(LastSegment);
+        await AssertOpenFailsAsync(LastSegment);
     }
 
     [Theory]
@@ -82,11 +82,11 @@ public sealed partial class SegmentLogTests
 
         var stray = Path.Combine(LogPath, name);
         File.Copy(LastSegment, stray);
-        await RefusesAsync($"{stray} is not named like a file of the log: move it");
+        await AssertOpenFailsAsync($"{stray} is not a valid log file name: move it");
 
         File.Delete(stray);
-        await using var again = await OpenedLog.OpenAsync(folder.Path);
-        again.Log.LastEntryIndex.Should().Be(1);
+        await using var reopened = await OpenedLog.OpenAsync(folder.Path);
+        reopened.Log.LastEntryIndex.Should().Be(1);
     }
 
     [Fact]
@@ -99,7 +99,7 @@ public sealed partial class SegmentLogTests
 
         File.Delete(LastSegment);
 
-        await RefusesAsync(LogPath);
+        await AssertOpenFailsAsync(LogPath);
     }
 
     [Theory]
@@ -116,8 +116,8 @@ public sealed partial class SegmentLogTests
         File.WriteAllBytes(Path.Combine(LogPath, "end"), []);
         File.WriteAllBytes(LastSegment, [.. File.ReadAllBytes(LastSegment).SkipLast(cutBytes)]);
 
-        await RefusesAsync(LastSegment);
-        await RefusesAsync(Path.Combine(LogPath, "end"));
+        await AssertOpenFailsAsync(LastSegment);
+        await AssertOpenFailsAsync(Path.Combine(LogPath, "end"));
     }
 
     [Theory]
@@ -130,7 +130,7 @@ public sealed partial class SegmentLogTests
 
         File.Delete(path);
 
-        await RefusesAsync($"{path} is missing");
+        await AssertOpenFailsAsync($"{path} is missing");
     }
 
     [Fact]
@@ -140,7 +140,7 @@ public sealed partial class SegmentLogTests
 
         File.Delete(Segments()[0]);
 
-        await RefusesAsync("has lost its oldest file");
+        await AssertOpenFailsAsync("has lost its oldest file");
     }
 
     [Fact]
@@ -188,7 +188,7 @@ public sealed partial class SegmentLogTests
         Segments().Should().HaveCount(3);
     }
 
-    private async Task RefusesAsync(string path)
+    private async Task AssertOpenFailsAsync(string path)
     {
         var open = () => OpenedLog.OpenAsync(folder.Path);
         (await open.Should().ThrowAsync<DataDirectoryException>()).Which.Message.Should().Contain(path);

@@ -30,12 +30,12 @@ public sealed partial class SegmentLogTests : IDisposable
             await AppendAsync(opened.Log, 1, [1, 1, 4]);
         }
 
-        await using var again = await OpenedLog.OpenAsync(folder.Path);
+        await using var reopened = await OpenedLog.OpenAsync(folder.Path);
 
-        (await again.ReadTermsAsync()).Should().Equal(1, 1, 4);
-        again.Log.Term.Should().Be(4);
-        again.Log.IsVotedFor(candidate).Should().BeTrue();
-        again.Log.IsVotedFor(PeerIdentity.ToMemberId(2, Guid.NewGuid())).Should().BeFalse("the node has voted");
+        (await reopened.ReadTermsAsync()).Should().Equal(1, 1, 4);
+        reopened.Log.Term.Should().Be(4);
+        reopened.Log.IsVotedFor(candidate).Should().BeTrue();
+        reopened.Log.IsVotedFor(PeerIdentity.ToMemberId(2, Guid.NewGuid())).Should().BeFalse("the node has voted");
     }
 
     [Fact]
@@ -48,8 +48,8 @@ public sealed partial class SegmentLogTests : IDisposable
             (await opened.ReadTermsAsync()).Should().Equal(1, 2, 2);
         }
 
-        await using var again = await OpenedLog.OpenAsync(folder.Path);
-        (await again.ReadTermsAsync()).Should().Equal(1, 2, 2);
+        await using var reopened = await OpenedLog.OpenAsync(folder.Path);
+        (await reopened.ReadTermsAsync()).Should().Equal(1, 2, 2);
     }
 
     // After a power failure, any part of the last write may be on disk. Earlier, acknowledged writes must survive.
@@ -79,13 +79,13 @@ public sealed partial class SegmentLogTests : IDisposable
                 await AppendAsync(opened.Log, 4, [3]);
             }
 
-            await using var again = await OpenedLog.OpenAsync(folder.Path);
-            (await again.ReadTermsAsync()).Should().Equal(1, 1, 1, 3);
+            await using var reopened = await OpenedLog.OpenAsync(folder.Path);
+            (await reopened.ReadTermsAsync()).Should().Equal(1, 1, 1, 3);
         }
     }
 
     [Fact]
-    public async Task Append_OfMoreThanIsKeptInMemory_IsReadFromDisk()
+    public async Task Entries_ThatDoNotFitInMemory_AreReadFromDisk()
     {
         var payload = new byte[1 << 20];
         "a="u8.CopyTo(payload);
@@ -105,8 +105,8 @@ public sealed partial class SegmentLogTests : IDisposable
             Directory.GetFiles(LogPath, "*.log").Length.Should().BeGreaterThan(1);
         }
 
-        await using var again = await OpenedLog.OpenAsync(folder.Path);
-        again.State.Applied.Should().HaveCount(40);
+        await using var reopened = await OpenedLog.OpenAsync(folder.Path);
+        reopened.State.Applied.Should().HaveCount(40);
     }
 
     [Fact]
@@ -127,9 +127,9 @@ public sealed partial class SegmentLogTests : IDisposable
             new DirectoryInfo(LogPath).EnumerateFiles("*.log").Sum(file => file.Length).Should().BeLessThan(64 << 20);
         }
 
-        await using var again = await OpenedLog.OpenAsync(folder.Path);
-        again.Log.LastEntryIndex.Should().Be(300);
-        again.State.Applied.Should().HaveCountLessThan(300, "most entries are in the snapshot");
+        await using var reopened = await OpenedLog.OpenAsync(folder.Path);
+        reopened.Log.LastEntryIndex.Should().Be(300);
+        reopened.State.Applied.Should().HaveCountLessThan(300, "most entries are in the snapshot");
     }
 
     // The leader counts itself before its write has finished. If followers learned of the commit before the write is on
@@ -169,13 +169,13 @@ public sealed partial class SegmentLogTests : IDisposable
             await Until.True(() => Directory.GetFiles(LogPath, "*.log").Length == 1);
         }
 
-        await using var again = await OpenedLog.OpenAsync(folder.Path);
-        again.Log.LastEntryIndex.Should().Be(9);
-        again.State.Values.Should().ContainKey("a");
+        await using var reopened = await OpenedLog.OpenAsync(folder.Path);
+        reopened.Log.LastEntryIndex.Should().Be(9);
+        reopened.State.Values.Should().ContainKey("a");
     }
 
     [Fact]
-    public async Task Open_OfALogOfTheFirstRelease_ConvertsItOnceTheLevelAllows()
+    public async Task Open_WithALegacyLog_ConvertsItOnceTheFeatureLevelAllows()
     {
         var candidate = PeerIdentity.ToMemberId(3, Guid.NewGuid());
         await using (var first = await OpenedLog.OpenAsync(folder.Path, FeatureLevels.First))
@@ -188,9 +188,9 @@ public sealed partial class SegmentLogTests : IDisposable
             await first.Log.WaitForApplyAsync(2);
         }
 
-        await using (var kept = await OpenedLog.OpenAsync(folder.Path, FeatureLevels.First))
+        await using (var unconverted = await OpenedLog.OpenAsync(folder.Path, FeatureLevels.First))
         {
-            (await kept.ReadTermsAsync()).Should().Equal(1, 1, 2);
+            (await unconverted.ReadTermsAsync()).Should().Equal(1, 1, 2);
             Directory.Exists(LogPath).Should().BeFalse("a node may go back to the first release");
         }
 
@@ -204,8 +204,8 @@ public sealed partial class SegmentLogTests : IDisposable
         }
 
         Directory.Exists(Path.Combine(folder.Path, "node-1", "wal")).Should().BeFalse();
-        await using var again = await OpenedLog.OpenAsync(folder.Path);
-        (await again.ReadTermsAsync()).Should().Equal(1, 1, 2, 3);
+        await using var reopened = await OpenedLog.OpenAsync(folder.Path);
+        (await reopened.ReadTermsAsync()).Should().Equal(1, 1, 2, 3);
     }
 
     private static async Task AppendAsync(INodeLog log, long index, long[] terms, byte[]? payload = null) =>

@@ -47,7 +47,7 @@ public sealed class BackupScheduleTests : IDisposable
     public async Task Run_EachInterval_SavesTheStateAndKeepsTheNewest()
     {
         using var schedule = Schedule(replica);
-        for (var half = 0; half < 9; half++)
+        for (var halfHour = 0; halfHour < 9; halfHour++)
         {
             AddWorker(replica);
             await schedule.RunOnceAsync(CancellationToken.None);
@@ -83,16 +83,16 @@ public sealed class BackupScheduleTests : IDisposable
         var other = NewCluster('b');
         AddWorker(other);
         await RunAsync(other, times: 1);
-        var foreign = Files.Single();
+        var foreignBackup = Files.Single();
         await RunAsync(replica, times: 1, flags: "-node-id 2 -initial-members 2:localhost:7001");
-        File.Copy(Files.Single(file => file != foreign), Path.Combine(Folder, "before-the-upgrade.jsonl"));
-        File.Copy(foreign, foreign.Replace(new string('b', 32), new string('a', 32), StringComparison.Ordinal));
-        var kept = Files;
+        File.Copy(Files.Single(file => file != foreignBackup), Path.Combine(Folder, "before-the-upgrade.jsonl"));
+        File.Copy(foreignBackup, foreignBackup.Replace(new string('b', 32), new string('a', 32), StringComparison.Ordinal));
+        var earlierFiles = Files;
         time.Advance(Hour);
 
         await RunAsync(replica, times: 6);
 
-        Files.Should().Contain(kept).And.HaveCount(kept.Length + 3);
+        Files.Should().Contain(earlierFiles).And.HaveCount(earlierFiles.Length + 3);
     }
 
     [Fact]
@@ -110,12 +110,12 @@ public sealed class BackupScheduleTests : IDisposable
     public async Task Run_AfterTheClusterWasResetToOlderData_KeepsBackupsOfBothHistories()
     {
         await RunAsync(replica, times: 8);
-        var lost = Files;
-        var reset = NewCluster('a');
+        var lostHistoryFiles = Files;
+        var resetCluster = NewCluster('a');
 
-        await RunAsync(reset, times: 4);
+        await RunAsync(resetCluster, times: 4);
 
-        Files.Should().Contain(lost).And.HaveCount(6);
+        Files.Should().Contain(lostHistoryFiles).And.HaveCount(6);
     }
 
     [Fact]

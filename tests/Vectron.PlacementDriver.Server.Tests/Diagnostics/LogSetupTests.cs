@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Server.Tests.Diagnostics;
 
 public sealed class LogSetupTests : ILogEventSink
 {
-    private readonly List<string> written = [];
+    private readonly List<string> messages = [];
 
     [Fact]
     public void Configure_DropsErrorsOfCallsThatTheClientAbandoned()
@@ -28,8 +28,8 @@ public sealed class LogSetupTests : ILogEventSink
         calls.Error(new InvalidOperationException("a bug"), "failed");
         logger.Error(new IOException("No space left on device"), "full");
 
-        written.Should().Equal("failed", "full");
+        messages.Should().Equal("failed", "full");
     }
 
-    void ILogEventSink.Emit(LogEvent logEvent) => written.Add(logEvent.RenderMessage(System.Globalization.CultureInfo.InvariantCulture));
+    void ILogEventSink.Emit(LogEvent logEvent) => messages.Add(logEvent.RenderMessage(System.Globalization.CultureInfo.InvariantCulture));
 }

@@ -51,14 +51,14 @@ public sealed class ClientFuzzTests(ITestOutputHelper output) : ServiceFixture
                 return;
             }
 
-            var call = new Method<byte[], byte[]>(MethodType.Unary, PlacementService.Descriptor.FullName, method.Name, Raw, Raw);
+            var call = new Method<byte[], byte[]>(MethodType.Unary, PlacementService.Descriptor.FullName, method.Name, RawMarshaller, RawMarshaller);
             try
             {
                 _ = invoker.BlockingUnaryCall(call, null, default, bytes);
             }
             catch (RpcException refused) when (ServerErrors.Contains(refused.StatusCode))
             {
-                throw new InvalidOperationException($"{method.Name} broke: {refused.Status}", refused);
+                throw new InvalidOperationException($"{method.Name} failed with a server error: {refused.Status}", refused);
             }
         });
 
@@ -66,7 +66,7 @@ public sealed class ClientFuzzTests(ITestOutputHelper output) : ServiceFixture
         (await Client.ListWorkersAsync(new ListWorkersRequest())).Workers.Should().NotBeEmpty("the server still serves");
     }
 
-    private static readonly Marshaller<byte[]> Raw = Marshallers.Create(static bytes => bytes, static bytes => bytes);
+    private static readonly Marshaller<byte[]> RawMarshaller = Marshallers.Create(static bytes => bytes, static bytes => bytes);
 
     private static bool IsMessage(MessageParser parser, byte[] bytes)
     {

@@ -31,7 +31,7 @@ public sealed class FuzzTargetTests(ITestOutputHelper output)
         }
 
         var (tried, _) = new Mutator(inputs, seed: 1).Run<OperationCanceledException>(target.Run);
-        output.WriteLine($"{inputs.Length} known inputs, {tried} changed ones");
+        output.WriteLine($"{inputs.Length} known inputs, {tried} mutated inputs");
         tried.Should().BePositive();
     }
 }

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Server.Tests.Health;
 /// <summary>With TLS, health checks need no credentials, but anonymous callers get no details.</summary>
 public sealed class SecureHealthTests : IAsyncLifetime
 {
-    private const string Waiting = "waits for node 2 at pd2.test:7001";
+    private const string WaitReason = "waits for node 2 at pd2.test:7001";
 
     private readonly SecureServer server = new();
 
@@ -19,10 +19,10 @@ public sealed class SecureHealthTests : IAsyncLifetime
     [Fact]
     public async Task Readyz_AnonymousCaller_LearnsNothingAboutOtherNodes()
     {
-        server.Replica.Become(status => status with { WaitingFor = Waiting });
+        server.Replica.Become(status => status with { WaitingFor = WaitReason });
 
         (await ReadyAsync(token: null)).Should().Be((HttpStatusCode.ServiceUnavailable, "this node is not serving\n"));
-        (await ReadyAsync(SecureServer.TokenOf("operator"))).Should().Be((HttpStatusCode.ServiceUnavailable, Waiting + "\n"));
+        (await ReadyAsync(SecureServer.TokenOf("operator"))).Should().Be((HttpStatusCode.ServiceUnavailable, WaitReason + "\n"));
     }
 
     [Fact]
@@ -34,14 +34,14 @@ public sealed class SecureHealthTests : IAsyncLifetime
     [Fact]
     public async Task HealthCheckCommand_WithTheNodesCertificate_PrintsTheReason()
     {
-        server.Replica.Become(status => status with { WaitingFor = Waiting });
+        server.Replica.Become(status => status with { WaitingFor = WaitReason });
         var folder = server.Authority.Directory;
-        string[] whole =
+        string[] tlsFlags =
         [
             "-tls-ca", server.Authority.File, "-tls-cert", Path.Combine(folder, "node-1.pem"), "-tls-key", Path.Combine(folder, "node-1.key"),
         ];
 
-        (await CheckAsync(whole)).Should().Be((ServerExitCode.Unexpected, Waiting + "\n"));
+        (await CheckAsync(tlsFlags)).Should().Be((ServerExitCode.Unexpected, WaitReason + "\n"));
     }
 
     [Fact]

@@ -11,20 +11,20 @@ namespace Vectron.PlacementDriver.Server.Tests.Health;
 public sealed class WorkerHealthLogTests
 {
     private const long Now = 1_000_000;
-    private const string Named = "Worker 1 at w1:9090 (raft w1:9191) is ";
+    private const string MessagePrefix = "Worker 1 at w1:9090 (raft w1:9191) is ";
 
     private readonly FakeTimeProvider time = new();
-    private readonly RecordedLog<WorkerHealthLog> logged = new();
+    private readonly RecordedLog<WorkerHealthLog> logger = new();
 
     [Fact]
     public void Update_OfAWorkerThatFailsAndReturns_LogsEachStepOnce()
     {
-        var log = new WorkerHealthLog(State(Up(1)), time, logged);
-        var silent = Up(1) with { Healthy = false, LastHeartbeatUnixMs = Now - 30_000 };
+        var log = new WorkerHealthLog(State(HealthyWorker(1)), time, logger);
+        var silent = HealthyWorker(1) with { Healthy = false, LastHeartbeatUnixMs = Now - 30_000 };
         Worker[] steps =
         [
-            silent, silent with { Load = WorkerLoad.None }, silent with { DownSinceUnixMs = Now }, Up(1) with { State = WorkerState.Joining }, Up(1), Up(1),
-            Up(1) with { HungShards = [7] }, Up(1) with { StrangeShardId = 9 }, Up(1) with { RetiredSinceUnixMs = Now },
+            silent, silent with { Load = WorkerLoad.None }, silent with { DownSinceUnixMs = Now }, HealthyWorker(1) with { State = WorkerState.Joining }, HealthyWorker(1), HealthyWorker(1),
+            HealthyWorker(1) with { HungShards = [7] }, HealthyWorker(1) with { StrangeShardId = 9 }, HealthyWorker(1) with { RetiredSinceUnixMs = Now },
         ];
 
         foreach (var step in steps)
@@ -32,31 +32,31 @@ public sealed class WorkerHealthLogTests
             log.Update(State(step));
         }
 
-        logged.Lines.Should().Equal(
-            (LogLevel.Warning, Named + "silent: no heartbeat for 30 s"),
-            (LogLevel.Warning, Named + "down: no heartbeat for 30 s"),
-            (LogLevel.Information, Named + "up again"),
-            (LogLevel.Warning, Named + "impaired: 1 of its 2 replicas hang"),
-            (LogLevel.Warning, Named + "retired: its disk was lost or replaced"));
+        logger.Lines.Should().Equal(
+            (LogLevel.Warning, MessagePrefix + "silent: no heartbeat for 30 s"),
+            (LogLevel.Warning, MessagePrefix + "down: no heartbeat for 30 s"),
+            (LogLevel.Information, MessagePrefix + "up again"),
+            (LogLevel.Warning, MessagePrefix + "impaired: 1 of its 2 replicas hang"),
+            (LogLevel.Warning, MessagePrefix + "retired: its disk was lost or replaced"));
     }
 
     [Fact]
     public void Update_OfAWorkerThatKeepsRestarting_WarnsOnce()
     {
-        var log = new WorkerHealthLog(State(Up(1)), time, logged);
+        var log = new WorkerHealthLog(State(HealthyWorker(1)), time, logger);
 
-        log.Update(State(Up(1) with { LastReturn = new WorkerReturn(2, 0, 0, 0) }));
-        log.Update(State(Up(1) with { LastReturn = new WorkerReturn(3, Now + 1, 0, 0) }));
-        log.Update(State(Up(1) with { LastReturn = new WorkerReturn(4, Now + 2, 0, 0) }));
+        log.Update(State(HealthyWorker(1) with { LastReturn = new WorkerReturn(2, 0, 0, 0) }));
+        log.Update(State(HealthyWorker(1) with { LastReturn = new WorkerReturn(3, Now + 1, 0, 0) }));
+        log.Update(State(HealthyWorker(1) with { LastReturn = new WorkerReturn(4, Now + 2, 0, 0) }));
 
-        logged.Lines.Should().ContainSingle().Which.Message.Should().StartWith(Named + "unsteady: it has restarted 3 times");
+        logger.Lines.Should().ContainSingle().Which.Message.Should().StartWith(MessagePrefix + "unsteady: it has restarted 3 times");
     }
 
     [Fact]
     public void Update_OfThousandsOfFailures_NamesAFewAndCountsTheRest()
     {
-        Worker[] workers = [.. Enumerable.Range(1, 5_000).Select(id => Up((ulong)id))];
-        var log = new WorkerHealthLog(State(workers), time, logged);
+        Worker[] workers = [.. Enumerable.Range(1, 5_000).Select(id => HealthyWorker((ulong)id))];
+        var log = new WorkerHealthLog(State(workers), time, logger);
         var silent = State([.. workers.Select(worker => worker with { Healthy = false })]);
 
         log.Update(silent);
@@ -64,7 +64,7 @@ public sealed class WorkerHealthLogTests
         log.Update(silent);
         log.Update(silent);
 
-        logged.Lines.Should().HaveCount(WorkerHealthLog.MaxNamed + 1)
+        logger.Lines.Should().HaveCount(WorkerHealthLog.MaxNamed + 1)
             .And.EndWith((LogLevel.Warning, "4980 more workers are silent: see vectron-pd workers"));
     }
 
@@ -72,30 +72,30 @@ public sealed class WorkerHealthLogTests
     public async Task Monitor_OfANodeThatReplaysItsLog_LogsOnlyLaterFailures()
     {
         var replica = new InMemoryReplica(time);
-        replica.Restore(State(Up(1), Up(2)));
+        replica.Restore(State(HealthyWorker(1), HealthyWorker(2)));
         replica.Pause();
-        using var monitor = new WorkerHealthMonitor(replica, time, logged);
+        using var monitor = new WorkerHealthMonitor(replica, time, logger);
         await monitor.StartAsync(CancellationToken.None);
         await Eventually.TrueAsync(() => replica.WaitingReads == 1);
-        var old = Up(2) with { Healthy = false };
+        var alreadySilent = HealthyWorker(2) with { Healthy = false };
 
-        replica.Restore(State(Up(1), old));
+        replica.Restore(State(HealthyWorker(1), alreadySilent));
         replica.Resume();
         var isHealthy = true;
         await Eventually.TrueAsync(() =>
         {
             // The monitor may read its initial state at any of these steps, so keep changing worker 1's health.
             isHealthy = !isHealthy;
-            replica.Restore(State(Up(1) with { Healthy = isHealthy }, old));
+            replica.Restore(State(HealthyWorker(1) with { Healthy = isHealthy }, alreadySilent));
             time.Advance(TimeSpan.FromSeconds(1));
-            return logged.Lines.Count > 0;
+            return logger.Lines.Count > 0;
         });
         await monitor.StopAsync(CancellationToken.None);
 
-        logged.Lines.Should().OnlyContain(line => line.Message.StartsWith(Named));
+        logger.Lines.Should().OnlyContain(line => line.Message.StartsWith(MessagePrefix));
     }
 
-    private static Worker Up(ulong id) => new()
+    private static Worker HealthyWorker(ulong id) => new()
     {
         Id = id,
         GrpcAddress = $"w{id}:9090",

@@ -18,8 +18,8 @@ public sealed class ConnectionLimitTests
     [InlineData(20_000, 1_024L, 768)]
     [InlineData(100, 1_024L, 100)]
     [InlineData(20_000, 100L, 16)]
-    public void MaxOf_ReservesFileDescriptorsForTheNode(int wanted, long? files, int most) =>
-        ConnectionLimit.MaxOf(wanted, files).Should().Be(most);
+    public void MaxOf_ReservesFileDescriptorsForTheNode(int configured, long? fileLimit, int most) =>
+        ConnectionLimit.MaxOf(configured, fileLimit).Should().Be(most);
 
     [Fact]
     public void Find_ReadsTheSoftLimit()
@@ -40,18 +40,18 @@ public sealed class ConnectionLimitTests
     public async Task ServeAsync_WhenClientsReachTheirLimit_StillServesPeersAndHealthChecks()
     {
         var limit = new ConnectionLimit(new RefusalLog(TimeProvider.System, NullLogger<RefusalLog>.Instance));
-        var end = new TaskCompletionSource();
-        var open = Enumerable.Range(0, 8).Select(_ => ServeAsync(ListenerKind.Clients)).ToArray();
+        var closeSignal = new TaskCompletionSource();
+        var openConnections = Enumerable.Range(0, 8).Select(_ => ServeAsync(ListenerKind.Clients)).ToArray();
 
         (await IsServedAsync(ListenerKind.Clients)).Should().BeFalse();
         (await IsServedAsync(ListenerKind.Http)).Should().BeTrue();
         (await IsServedAsync(ListenerKind.Peers)).Should().BeTrue();
 
-        end.SetResult();
-        await Task.WhenAll(open);
+        closeSignal.SetResult();
+        await Task.WhenAll(openConnections);
         (await IsServedAsync(ListenerKind.Clients)).Should().BeTrue("the other connections are closed");
 
-        Task ServeAsync(ListenerKind listener) => limit.ServeAsync(new DefaultConnectionContext(), listener, totalLimit: 10, _ => end.Task);
+        Task ServeAsync(ListenerKind listener) => limit.ServeAsync(new DefaultConnectionContext(), listener, totalLimit: 10, _ => closeSignal.Task);
 
         async Task<bool> IsServedAsync(ListenerKind listener)
         {

@@ -45,12 +45,12 @@ public sealed class EntryPointTests
         var root = Directory.CreateTempSubdirectory("vectron-pd-go-");
         try
         {
-            var go = root.CreateSubdirectory("node-1/nodehost-1");
+            var goDirectory = root.CreateSubdirectory("node-1/nodehost-1");
 
             var (code, _, error) = await RunAsync("-data-dir", root.FullName);
 
             code.Should().Be(ServerExitCode.DataDirectoryRefused);
-            error.Should().Contain(go.FullName).And.Contain("vectron-pd import");
+            error.Should().Contain(goDirectory.FullName).And.Contain("vectron-pd import");
             root.EnumerateFileSystemInfos("*", SearchOption.AllDirectories).Select(entry => entry.Name).Should().BeEquivalentTo("node-1", "nodehost-1");
         }
         finally
@@ -71,10 +71,10 @@ public sealed class EntryPointTests
     [Fact]
     public async Task HealthCheck_WithNoServerListening_Fails()
     {
-        using var taken = new TcpListener(IPAddress.Loopback, 0);
-        taken.Start();
-        var port = ((IPEndPoint)taken.LocalEndpoint).Port;
-        taken.Stop();
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        var port = ((IPEndPoint)listener.LocalEndpoint).Port;
+        listener.Stop();
 
         var (code, _, error) = await RunAsync("healthcheck", $"-http-addr=127.0.0.1:{port}");
 

@@ -15,16 +15,16 @@ public sealed class GoDriverDataTests : IDisposable
     [InlineData("node-2/nodehost-2/dragonboat.ds")]
     [InlineData("node-1/nodehost-1/dragonboat.ds", "node-2/identity.json")]
     public void Refuse_DirectoryWithTheGoDriversData_ThrowsAndNamesTheDirectory(params string[] files) =>
-        Start(files).Should().Throw<DataDirectoryException>().WithMessage($"*{Path.GetDirectoryName(files[0])}*vectron-pd import*");
+        StartupCheckWith(files).Should().Throw<DataDirectoryException>().WithMessage($"*{Path.GetDirectoryName(files[0])}*vectron-pd import*");
 
     [Theory]
     [InlineData]
     [InlineData("node-1/lock", "node-notes/readme")]
     [InlineData("node-1/nodehost-1/dragonboat.ds", "node-1/identity.json")]
     [InlineData("node-2/nodehost-2/dragonboat.ds", "node-2/identity.json")]
-    public void Refuse_EmptyOrOwnDirectory_DoesNotThrow(params string[] files) => Start(files).Should().NotThrow();
+    public void Refuse_EmptyOrOwnDirectory_DoesNotThrow(params string[] files) => StartupCheckWith(files).Should().NotThrow();
 
-    private Action Start(string[] files)
+    private Action StartupCheckWith(string[] files)
     {
         foreach (var file in files)
         {

@@ -12,13 +12,13 @@ public sealed class Http2FrameLimiterTests
     private readonly FakeTimeProvider time = new();
     private readonly Pipe pipe = new(new PipeOptions(pauseWriterThreshold: 0));
     private readonly FrameBudget budget;
-    private readonly Http2FrameLimiter meter;
+    private readonly Http2FrameLimiter limiter;
     private readonly List<TimeSpan> pauses = [];
 
     public Http2FrameLimiterTests()
     {
         budget = new FrameBudget(time);
-        meter = new Http2FrameLimiter(pipe.Reader, budget, wait =>
+        limiter = new Http2FrameLimiter(pipe.Reader, budget, wait =>
         {
             pauses.Add(wait);
             return Task.CompletedTask;
@@ -114,14 +114,14 @@ public sealed class Http2FrameLimiterTests
     [Fact]
     public async Task Read_WindowUpdatesForLargeResponses_NeverPauses()
     {
-        var answers = new SentMeter(PipeWriter.Create(Stream.Null), budget);
+        var responseWriter = new SentMeter(PipeWriter.Create(Stream.Null), budget);
         await SendAsync(Preface());
         for (var i = 0; i < 5_000; i++)
         {
-            await answers.WriteAsync(new byte[4_096]);
-            answers.GetMemory(4_096);
-            answers.Advance(4_096);
-            await answers.FlushAsync();
+            await responseWriter.WriteAsync(new byte[4_096]);
+            responseWriter.GetMemory(4_096);
+            responseWriter.Advance(4_096);
+            await responseWriter.FlushAsync();
             await SendAsync(Frames(FrameType.WindowUpdate, 2, payload: 4));
         }
 
@@ -143,12 +143,12 @@ public sealed class Http2FrameLimiterTests
     public async Task Read_ByteByByteAndExaminedTwice_CountsEachFrameOnce()
     {
         byte[] bytes = [.. Preface(), .. Frames(FrameType.Ping, 400, payload: 8), .. Frames(FrameType.Headers, 3, payload: 300)];
-        foreach (var one in bytes)
+        foreach (var nextByte in bytes)
         {
-            await pipe.Writer.WriteAsync(new[] { one });
-            var result = await meter.ReadAsync();
+            await pipe.Writer.WriteAsync(new[] { nextByte });
+            var result = await limiter.ReadAsync();
             // Consume nothing, so that the next read returns the same bytes again.
-            meter.AdvanceTo(result.Buffer.Start, result.Buffer.End);
+            limiter.AdvanceTo(result.Buffer.Start, result.Buffer.End);
         }
 
         await SendAsync(Frames(FrameType.Ping, FrameBudget.Burst - 400, payload: 8));
@@ -178,8 +178,8 @@ public sealed class Http2FrameLimiterTests
     private async Task SendAsync(byte[] bytes)
     {
         await pipe.Writer.WriteAsync(bytes);
-        var result = await meter.ReadAsync();
+        var result = await limiter.ReadAsync();
         result.Buffer.Length.Should().BeGreaterThanOrEqualTo(bytes.Length);
-        meter.AdvanceTo(result.Buffer.End);
+        limiter.AdvanceTo(result.Buffer.End);
     }
 }

@@ -19,14 +19,14 @@ public sealed class ListenersTests
     [InlineData("localhost", "http")]
     public async Task Start_OnAnAddressInUse_NamesAddressAndFlag(string host, string listener)
     {
-        using var taken = new TcpListener(IPAddress.Loopback, 0);
-        taken.Start();
-        var port = ((IPEndPoint)taken.LocalEndpoint).Port;
-        var free = new HostPort("127.0.0.1", 0);
-        var clash = new HostPort(host, port);
+        using var occupyingListener = new TcpListener(IPAddress.Loopback, 0);
+        occupyingListener.Start();
+        var port = ((IPEndPoint)occupyingListener.LocalEndpoint).Port;
+        var freeAddress = new HostPort("127.0.0.1", 0);
+        var usedAddress = new HostPort(host, port);
 
         await using var app = Build(
-            listener == "grpc" ? clash : free, listener == "raft" ? clash : free, listener == "http" ? clash : free);
+            listener == "grpc" ? usedAddress : freeAddress, listener == "raft" ? usedAddress : freeAddress, listener == "http" ? usedAddress : freeAddress);
         var failure = await FluentActions.Awaiting(() => app.StartAsync()).Should().ThrowAsync<AddressUnavailableException>();
 
         failure.Which.Message.Should().Contain($"cannot listen on 127.0.0.1:{port} (-{listener}-addr)");
@@ -35,10 +35,10 @@ public sealed class ListenersTests
     [Fact]
     public async Task Start_OnAnAddressOfAnotherMachine_NamesTheAddress()
     {
-        var free = new HostPort("127.0.0.1", 0);
+        var freeAddress = new HostPort("127.0.0.1", 0);
 
         // No machine has this address: it is reserved for documentation (TEST-NET-1, RFC 5737).
-        await using var app = Build(new HostPort("192.0.2.1", 6001), free, free);
+        await using var app = Build(new HostPort("192.0.2.1", 6001), freeAddress, freeAddress);
         var failure = await FluentActions.Awaiting(() => app.StartAsync()).Should().ThrowAsync<AddressUnavailableException>();
 
         failure.Which.Message.Should().Contain("192.0.2.1:6001 (-grpc-addr)");
@@ -47,9 +47,9 @@ public sealed class ListenersTests
     [Fact]
     public async Task Start_WithoutHttp_OpensTwoListeners()
     {
-        var free = new HostPort("127.0.0.1", 0);
+        var freeAddress = new HostPort("127.0.0.1", 0);
 
-        await using var app = Build(free, free, http: null);
+        await using var app = Build(freeAddress, freeAddress, http: null);
         await app.StartAsync();
 
         app.Urls.Should().HaveCount(2);
@@ -59,9 +59,9 @@ public sealed class ListenersTests
     [Fact]
     public async Task Start_OfSeveralNodesOnTheDefaultHttpPort_StartsAllAndOnlyOneGetsThePort()
     {
-        var free = new HostPort("127.0.0.1", 0);
+        var freeAddress = new HostPort("127.0.0.1", 0);
         var http = new HostPort("localhost", FindFreePort());
-        WebApplication[] apps = [.. Enumerable.Range(0, 3).Select(_ => Build(free, free, http, httpIsOptional: true))];
+        WebApplication[] apps = [.. Enumerable.Range(0, 3).Select(_ => Build(freeAddress, freeAddress, http, httpIsOptional: true))];
         try
         {
             await Task.WhenAll(apps.Select(app => Task.Run(() => app.StartAsync())));

@@ -21,7 +21,7 @@ public sealed class ShutdownTests : ServiceFixture
         await Eventually.TrueAsync(() => Gate.InFlight == 1);
 
         var stop = Server.StopAsync();
-        var refused = await RefusalAsync();
+        var refused = await WaitForRefusalAsync();
         stop.IsCompleted.Should().BeFalse("a call is in flight");
         using var http = new HttpClient();
         var ready = await http.GetAsync(new Uri(Server.Http, "/readyz"));
@@ -42,7 +42,7 @@ public sealed class ShutdownTests : ServiceFixture
         await Eventually.TrueAsync(() => Gate.InFlight == 1);
 
         var stop = Server.StopAsync();
-        await RefusalAsync();
+        await WaitForRefusalAsync();
         Time.Advance(TimeSpan.FromSeconds(4));
         Replica.Resume();
 
@@ -51,7 +51,7 @@ public sealed class ShutdownTests : ServiceFixture
     }
 
     // The first refusal shows that the gate is closed.
-    private async Task<Status> RefusalAsync()
+    private async Task<Status> WaitForRefusalAsync()
     {
         while (true)
         {

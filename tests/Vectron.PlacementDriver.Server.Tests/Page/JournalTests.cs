@@ -21,14 +21,14 @@ public sealed class JournalTests : ServiceFixture
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
         var created = Replica.Current;
         await LeadAsync(1);
-        var led = Replica.Current;
-        var silent = led with { Workers = led.Workers.SetItem(2, led.Workers[2] with { Healthy = false }) };
+        var withLeaders = Replica.Current;
+        var silent = withLeaders with { Workers = withLeaders.Workers.SetItem(2, withLeaders.Workers[2] with { Healthy = false }) };
 
         journal.Note(start, enrolled);
         journal.Note(enrolled, created);
-        journal.Note(created, led);
-        journal.Note(led, silent);
-        journal.Note(silent, led);
+        journal.Note(created, withLeaders);
+        journal.Note(withLeaders, silent);
+        journal.Note(silent, withLeaders);
 
         var entries = journal.After(0);
         entries.Select(entry => entry.Text).Should().ContainInOrder(
@@ -75,7 +75,7 @@ public sealed class JournalTests : ServiceFixture
     public async Task Keeper_BeforeTheClusterHasAClock_UsesTheLocalTime()
     {
         var time = new FakeTimeProvider(new DateTimeOffset(2026, 1, 2, 3, 4, 5, TimeSpan.Zero));
-        var began = time.GetUtcNow().ToUnixTimeMilliseconds();
+        var startUnixMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         var replica = new InMemoryReplica(time);
         using var keeper = new JournalKeeper(journal, replica, time);
         await keeper.StartAsync(CancellationToken.None);
@@ -89,7 +89,7 @@ public sealed class JournalTests : ServiceFixture
         });
 
         await keeper.StopAsync(CancellationToken.None);
-        journal.After(0).Should().OnlyContain(entry => entry.At > began, "entries must not be dated 1970");
+        journal.After(0).Should().OnlyContain(entry => entry.At > startUnixMs, "entries must not be dated 1970");
     }
 
     [Fact]

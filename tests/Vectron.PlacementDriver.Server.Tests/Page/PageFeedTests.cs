@@ -23,18 +23,18 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
     {
         await AddWorkersAsync(3);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
-        using var reader = await OpenAsync(compressed);
+        using var reader = await OpenFeedAsync(compressed);
 
-        var whole = await NextAsync(reader);
-        whole.GetProperty("whole").GetBoolean().Should().BeTrue();
-        whole.GetProperty("revision").GetInt64().Should().Be(Replica.Current.Revision);
-        whole.GetProperty("node").GetProperty("role").GetString().Should().Be("leader");
-        whole.GetProperty("members").GetArrayLength().Should().Be(1);
-        whole.GetProperty("workers").GetArrayLength().Should().Be(3);
-        whole.GetProperty("shards").GetArrayLength().Should().Be(16);
+        var fullState = await NextMessageAsync(reader);
+        fullState.GetProperty("whole").GetBoolean().Should().BeTrue();
+        fullState.GetProperty("revision").GetInt64().Should().Be(Replica.Current.Revision);
+        fullState.GetProperty("node").GetProperty("role").GetString().Should().Be("leader");
+        fullState.GetProperty("members").GetArrayLength().Should().Be(1);
+        fullState.GetProperty("workers").GetArrayLength().Should().Be(3);
+        fullState.GetProperty("shards").GetArrayLength().Should().Be(16);
 
         await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "2" });
-        var change = await NextAsync(reader);
+        var change = await NextMessageAsync(reader);
 
         change.TryGetProperty("whole", out _).Should().BeFalse();
         change.GetProperty("workers").EnumerateArray().Select(worker => worker.GetProperty("id").GetInt32()).Should().Equal(2);
@@ -46,15 +46,15 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
     {
         await AddWorkersAsync(4);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
-        using var reader = await OpenAsync(compressed: false);
-        await NextAsync(reader);
+        using var reader = await OpenFeedAsync(compressed: false);
+        await NextMessageAsync(reader);
         var before = Replica.Current;
 
         foreach (var (healthy, status) in new[] { (false, "reduced"), (true, "full") })
         {
             Replica.Restore(before with { Workers = before.Workers.SetItem(2, before.Workers[2] with { Healthy = healthy }) });
 
-            (await NextAsync(reader)).GetProperty("shards").EnumerateArray()
+            (await NextMessageAsync(reader)).GetProperty("shards").EnumerateArray()
                 .Select(shard => (shard.GetProperty("id").GetUInt64(), shard.GetProperty("h").GetString()))
                 .Should().BeEquivalentTo(before.Workers[2].Shards.Select(id => (id, status)));
         }
@@ -65,11 +65,11 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
     {
         await AddWorkersAsync(3);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
-        using var reader = await OpenAsync(compressed: false);
-        await NextAsync(reader);
+        using var reader = await OpenFeedAsync(compressed: false);
+        await NextMessageAsync(reader);
 
         await Client.DeleteCollectionAsync(new DeleteCollectionRequest { Name = "docs" });
-        var change = await NextAsync(reader);
+        var change = await NextMessageAsync(reader);
 
         change.GetProperty("collectionsGone").EnumerateArray().Select(name => name.GetString()).Should().Equal("docs");
         change.GetProperty("shards").EnumerateArray().Should().OnlyContain(shard => shard.GetProperty("gone").GetBoolean());
@@ -80,8 +80,8 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
     {
         await AddWorkersAsync(1);
         await Eventually.TrueAsync(() => Replica.Current.Peers.Count > 0);
-        using var reader = await OpenAsync(compressed: false);
-        await NextAsync(reader);
+        using var reader = await OpenFeedAsync(compressed: false);
+        await NextMessageAsync(reader);
 
         var stopping = Server.StopAsync();
 
@@ -112,9 +112,9 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
 
             answer.IsSuccessStatusCode.Should().BeTrue(name);
             answer.Headers.GetValues("Content-Security-Policy").Single().Should().Contain("default-src 'none'");
-            using var again = new HttpRequestMessage(HttpMethod.Get, new Uri(Server.Http, $"/ui/{name}"));
-            again.Headers.IfNoneMatch.Add(answer.Headers.ETag!);
-            using var unchanged = await http.SendAsync(again);
+            using var conditionalRequest = new HttpRequestMessage(HttpMethod.Get, new Uri(Server.Http, $"/ui/{name}"));
+            conditionalRequest.Headers.IfNoneMatch.Add(answer.Headers.ETag!);
+            using var unchanged = await http.SendAsync(conditionalRequest);
             unchanged.StatusCode.Should().Be(HttpStatusCode.NotModified, name);
         }
     }
@@ -133,7 +133,7 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
         ((int)answer.StatusCode).Should().Be(status);
     }
 
-    private async Task<StreamReader> OpenAsync(bool compressed)
+    private async Task<StreamReader> OpenFeedAsync(bool compressed)
     {
         // After each poll the feed sleeps twenty times as long as the poll took, and the test advances the clock during
         // polls. On a busy machine an hour of fake time can pass, which must not make workers unhealthy.
@@ -152,7 +152,7 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
     }
 
     // The feed sleeps on the fake clock between polls, so this advances the clock until a message with changes arrives.
-    private async Task<JsonElement> NextAsync(StreamReader reader)
+    private async Task<JsonElement> NextMessageAsync(StreamReader reader)
     {
         while (true)
         {

@@ -9,7 +9,7 @@ public sealed class CollectionCallsTests : ServiceFixture
     [Fact]
     public async Task CreateCollection_WithoutWorkers_SaysWhatIsMissing()
     {
-        var status = await FailureOf(Client.CreateCollectionAsync(Creation()));
+        var status = await FailureOf(Client.CreateCollectionAsync(CreateRequest()));
 
         status.StatusCode.Should().Be(StatusCode.FailedPrecondition);
         status.Detail.Should().Contain("worker");
@@ -19,9 +19,9 @@ public sealed class CollectionCallsTests : ServiceFixture
     public async Task CreateCollection_Twice_AlreadyExists()
     {
         await AddWorkersAsync(1);
-        (await Client.CreateCollectionAsync(Creation())).Success.Should().BeTrue();
+        (await Client.CreateCollectionAsync(CreateRequest())).Success.Should().BeTrue();
 
-        (await FailureOf(Client.CreateCollectionAsync(Creation()))).StatusCode.Should().Be(StatusCode.AlreadyExists);
+        (await FailureOf(Client.CreateCollectionAsync(CreateRequest()))).StatusCode.Should().Be(StatusCode.AlreadyExists);
     }
 
     [Theory]
@@ -35,7 +35,7 @@ public sealed class CollectionCallsTests : ServiceFixture
     public async Task CreateCollection_Distance_IsParsedInAnyCaseOrRefused(string distance, string? expected)
     {
         await AddWorkersAsync(1);
-        var request = Creation();
+        var request = CreateRequest();
         request.Distance = distance;
 
         if (expected is null)
@@ -62,10 +62,10 @@ public sealed class CollectionCallsTests : ServiceFixture
     public async Task CreateCollection_Dimension_IsAcceptedOnlyWithinItsBounds(int dimension, bool accepted)
     {
         await AddWorkersAsync(1);
-        var request = Creation();
+        var request = CreateRequest();
         request.Dimension = dimension;
 
-        await ExpectAsync(Client.CreateCollectionAsync(request), accepted, "dimension");
+        await ShouldAcceptOrRejectAsync(Client.CreateCollectionAsync(request), accepted, "dimension");
     }
 
     [Theory]
@@ -96,10 +96,10 @@ public sealed class CollectionCallsTests : ServiceFixture
     public async Task CreateCollection_Name_IsAcceptedUpToItsByteLimit(char letter, int count, bool accepted)
     {
         await AddWorkersAsync(1);
-        var request = Creation();
+        var request = CreateRequest();
         request.Name = new string(letter, count);
 
-        await ExpectAsync(Client.CreateCollectionAsync(request), accepted, "collection name");
+        await ShouldAcceptOrRejectAsync(Client.CreateCollectionAsync(request), accepted, "collection name");
         Replica.Current.Collections.Should().HaveCount(accepted ? 1 : 0);
     }
 
@@ -146,7 +146,7 @@ public sealed class CollectionCallsTests : ServiceFixture
     public async Task GetCollectionStatus_WithLeaders_ShowsAllDetailsOfEveryShard()
     {
         await AddWorkersAsync(3);
-        await Client.CreateCollectionAsync(Creation());
+        await Client.CreateCollectionAsync(CreateRequest());
         await LeadAsync(2);
 
         var answer = await Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "docs" });
@@ -168,16 +168,16 @@ public sealed class CollectionCallsTests : ServiceFixture
     public async Task GetCollectionStatus_BeforeALeaderWasReported_IsNotReady()
     {
         await AddWorkersAsync(1);
-        await Client.CreateCollectionAsync(Creation());
+        await Client.CreateCollectionAsync(CreateRequest());
 
         var answer = await Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "docs" });
 
         answer.Shards.Should().HaveCount(16).And.OnlyContain(shard => !shard.Ready && shard.LeaderId == 0);
     }
 
-    private static CreateCollectionRequest Creation() => new() { Name = "docs", Dimension = 4 };
+    private static CreateCollectionRequest CreateRequest() => new() { Name = "docs", Dimension = 4 };
 
-    private static async Task ExpectAsync<T>(AsyncUnaryCall<T> call, bool accepted, string field)
+    private static async Task ShouldAcceptOrRejectAsync<T>(AsyncUnaryCall<T> call, bool accepted, string field)
     {
         if (accepted)
         {

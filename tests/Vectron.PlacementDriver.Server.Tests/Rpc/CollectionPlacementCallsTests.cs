@@ -29,9 +29,9 @@ public sealed class CollectionPlacementCallsTests : ServiceFixture
     {
         await AddWorkersAsync(3);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
-        var even = new SetPlacementRequest { Collection = "docs", Rules = new PlacementRules { ReplicationFactor = 4 } };
+        var evenFactorRequest = new SetPlacementRequest { Collection = "docs", Rules = new PlacementRules { ReplicationFactor = 4 } };
 
-        (await FailureOf(Admin().SetPlacementAsync(even))).StatusCode.Should().Be(StatusCode.InvalidArgument);
+        (await FailureOf(Admin().SetPlacementAsync(evenFactorRequest))).StatusCode.Should().Be(StatusCode.InvalidArgument);
         (await FailureOf(Admin().SetPlacementAsync(new SetPlacementRequest { Collection = "docs" })))
             .Detail.Should().Be("rules are required");
         (await FailureOf(Admin().SetPlacementAsync(new SetPlacementRequest { Collection = "none", Rules = new PlacementRules { ReplicationFactor = 3 } })))

@@ -19,13 +19,13 @@ public sealed class DryRunCallsTests : ServiceFixture
         await PrepareAsync(4);
         var before = Replica.Current;
 
-        var tried = await TryAsync(new DryRunRequest { DrainWorker = new DrainWorkerRequest { WorkerId = "1" } });
+        var dryRun = await SendDryRunAsync(new DryRunRequest { DrainWorker = new DrainWorkerRequest { WorkerId = "1" } });
 
-        tried.Revision.Should().Be(before.Revision);
-        tried.Sentences.Should().ContainSingle().Which.Should().StartWith("worker 1 is draining: its ");
-        (tried.Workers, tried.Collections, tried.Shards).Should().Be((1, 0, 0));
-        tried.Plan[0].Should().MatchRegex("^[0-9]+ moves: [0-9]+ drain\\.$");
-        tried.Warnings.Should().ContainMatch("*will have no spare worker*");
+        dryRun.Revision.Should().Be(before.Revision);
+        dryRun.Sentences.Should().ContainSingle().Which.Should().StartWith("worker 1 is draining: its ");
+        (dryRun.Workers, dryRun.Collections, dryRun.Shards).Should().Be((1, 0, 0));
+        dryRun.Plan[0].Should().MatchRegex("^[0-9]+ moves: [0-9]+ drain\\.$");
+        dryRun.Warnings.Should().ContainMatch("*will have no spare worker*");
         Replica.Current.Should().BeSameAs(before);
     }
 
@@ -42,12 +42,12 @@ public sealed class DryRunCallsTests : ServiceFixture
         var plan = await Operations().PlanMovesAsync(new PlanMovesRequest());
         var before = Replica.Current;
 
-        var tried = await TryAsync(new DryRunRequest { ApplyPlan = new ApplyPlanRequest { Hash = plan.Hash } });
+        var dryRun = await SendDryRunAsync(new DryRunRequest { ApplyPlan = new ApplyPlanRequest { Hash = plan.Hash } });
         var paused = await FailureOf(DryRuns().DryRunAsync(new DryRunRequest { Rebalance = new RebalanceRequest() }));
         var outdated = await FailureOf(DryRuns().DryRunAsync(new DryRunRequest { ApplyPlan = new ApplyPlanRequest { Hash = new string('0', 64) } }));
 
-        tried.Sentences.Should().HaveCount(plan.Total);
-        tried.Shards.Should().Be(plan.Total);
+        dryRun.Sentences.Should().HaveCount(plan.Total);
+        dryRun.Shards.Should().Be(plan.Total);
         paused.Detail.Should().Be("rebalancing is paused: resume it first");
         outdated.StatusCode.Should().Be(StatusCode.Aborted);
         Replica.Current.Should().BeSameAs(before);
@@ -59,10 +59,10 @@ public sealed class DryRunCallsTests : ServiceFixture
     {
         await PrepareAsync(3);
 
-        var tried = await TryAsync(new DryRunRequest { UndrainWorker = new UndrainWorkerRequest { WorkerId = "1" } });
+        var dryRun = await SendDryRunAsync(new DryRunRequest { UndrainWorker = new UndrainWorkerRequest { WorkerId = "1" } });
 
-        tried.Sentences.Concat(tried.Plan).Should().BeEmpty();
-        (tried.Workers, tried.Collections, tried.Shards).Should().Be((0, 0, 0));
+        dryRun.Sentences.Concat(dryRun.Plan).Should().BeEmpty();
+        (dryRun.Workers, dryRun.Collections, dryRun.Shards).Should().Be((0, 0, 0));
     }
 
     [Fact]
@@ -87,7 +87,7 @@ public sealed class DryRunCallsTests : ServiceFixture
         await PrepareAsync(3);
         var before = Replica.Current;
         var field = DryRunRequest.Descriptor.Oneofs.Single().Fields
-            .Single(one => one.Name.Replace("_", "", StringComparison.Ordinal).Equals(change, StringComparison.OrdinalIgnoreCase));
+            .Single(candidate => candidate.Name.Replace("_", "", StringComparison.Ordinal).Equals(change, StringComparison.OrdinalIgnoreCase));
         var request = new DryRunRequest();
         field.Accessor.SetValue(request, field.MessageType.Parser.ParseFrom([]));
 
@@ -106,7 +106,7 @@ public sealed class DryRunCallsTests : ServiceFixture
         status.Should().Be(new Status(StatusCode.InvalidArgument, "change is required"));
     }
 
-    private async Task<DryRunResponse> TryAsync(DryRunRequest request) => await DryRuns().DryRunAsync(request);
+    private async Task<DryRunResponse> SendDryRunAsync(DryRunRequest request) => await DryRuns().DryRunAsync(request);
 
     private async Task PrepareAsync(int workers)
     {
@@ -114,14 +114,14 @@ public sealed class DryRunCallsTests : ServiceFixture
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
         for (var id = 1UL; id <= (ulong)workers; id++)
         {
-            var beat = new HeartbeatRequest { WorkerId = $"{id}" };
+            var heartbeat = new HeartbeatRequest { WorkerId = $"{id}" };
             foreach (var shard in Replica.Current.Workers[id].Shards)
             {
-                beat.RunningShards.Add(shard);
-                beat.ShardLeaderInfo.Add(new ShardLeaderInfo { ShardId = shard, LeaderId = Replica.Current.Shards[shard].Replicas[0] });
+                heartbeat.RunningShards.Add(shard);
+                heartbeat.ShardLeaderInfo.Add(new ShardLeaderInfo { ShardId = shard, LeaderId = Replica.Current.Shards[shard].Replicas[0] });
             }
 
-            (await Client.HeartbeatAsync(beat)).Ok.Should().BeTrue();
+            (await Client.HeartbeatAsync(heartbeat)).Ok.Should().BeTrue();
         }
     }
 

@@ -38,8 +38,8 @@ public sealed class ListWorkersTests : ServiceFixture
         await AddWorkersAsync(3);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
 
-        var cut = WorkerListing.Of(Replica.Current, maxBytes: 100);
+        var shortenedList = WorkerListing.Of(Replica.Current, maxBytes: 100);
 
-        cut.Workers.Should().HaveCount(3).And.OnlyContain(worker => worker.Collections.Count == 0);
+        shortenedList.Workers.Should().HaveCount(3).And.OnlyContain(worker => worker.Collections.Count == 0);
     }
 }

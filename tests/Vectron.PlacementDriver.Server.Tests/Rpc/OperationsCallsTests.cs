@@ -14,18 +14,18 @@ public sealed class OperationsCallsTests : ServiceFixture
     public async Task ExplainShard_NamesMembersAndWhyAWorkerIsNotEligible()
     {
         await PrepareAsync(4);
-        var outsider = new ulong[] { 1, 2, 3, 4 }.First(id => !Replica.Current.Shards[1].Replicas.Contains(id));
+        var nonMemberId = new ulong[] { 1, 2, 3, 4 }.First(id => !Replica.Current.Shards[1].Replicas.Contains(id));
         await Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "e:1", RaftAddress = "e:2" });
 
         var plain = await Operations().ExplainShardAsync(new ExplainShardRequest { ShardId = 1 });
-        var there = await Operations().ExplainShardAsync(new ExplainShardRequest { ShardId = 1, WorkerId = $"{outsider}" });
-        var joining = await Operations().ExplainShardAsync(new ExplainShardRequest { ShardId = 1, WorkerId = "5" });
+        var onNonMember = await Operations().ExplainShardAsync(new ExplainShardRequest { ShardId = 1, WorkerId = $"{nonMemberId}" });
+        var onJoiningWorker = await Operations().ExplainShardAsync(new ExplainShardRequest { ShardId = 1, WorkerId = "5" });
 
         plain.Sentences[0].Should().StartWith("Shard 1 of collection 'docs' is at epoch 1 on workers ");
         plain.Decisions.Should().BeEmpty();
-        there.Decisions.Should().NotBeEmpty();
-        joining.Decisions.Should().Contain(decision => decision.Verdict == "no");
-        joining.Sentences[^1].Should().StartWith("Not on worker 5: ");
+        onNonMember.Decisions.Should().NotBeEmpty();
+        onJoiningWorker.Decisions.Should().Contain(decision => decision.Verdict == "no");
+        onJoiningWorker.Sentences[^1].Should().StartWith("Not on worker 5: ");
     }
 
     [Fact]
@@ -34,11 +34,11 @@ public sealed class OperationsCallsTests : ServiceFixture
         await PrepareAsync(3);
 
         var now = await Operations().ExplainShardAsync(new ExplainShardRequest { ShardId = 1, Revision = Replica.Current.Revision });
-        var ahead = await FailureOf(Operations().ExplainShardAsync(new ExplainShardRequest { ShardId = 1, Revision = 1_000_000 }));
+        var futureFailure = await FailureOf(Operations().ExplainShardAsync(new ExplainShardRequest { ShardId = 1, Revision = 1_000_000 }));
 
         now.Revision.Should().Be(Replica.Current.Revision);
-        ahead.StatusCode.Should().Be(StatusCode.OutOfRange);
-        ahead.Detail.Should().StartWith("this node no longer has revision 1000000: it has revisions from ");
+        futureFailure.StatusCode.Should().Be(StatusCode.OutOfRange);
+        futureFailure.Detail.Should().StartWith("this node no longer has revision 1000000: it has revisions from ");
     }
 
     [Fact]
@@ -46,21 +46,21 @@ public sealed class OperationsCallsTests : ServiceFixture
     {
         await Operations().PauseSchedulingAsync(new PauseSchedulingRequest { Kind = "drain" });
         await PrepareAsync(4);
-        var (shard, then) = (Replica.Current.Workers[1].Shards[0], Replica.Current.Revision);
+        var (shard, pastRevision) = (Replica.Current.Workers[1].Shards[0], Replica.Current.Revision);
         var archive = Server.Services.GetRequiredService<StateArchive>();
         await Eventually.TrueAsync(() =>
         {
             Time.Advance(TimeSpan.FromMilliseconds(250));
-            return archive.Find(Replica.Current with { Revision = long.MaxValue }, then)?.Revision == then;
+            return archive.Find(Replica.Current with { Revision = long.MaxValue }, pastRevision)?.Revision == pastRevision;
         });
         await Client.DrainWorkerAsync(new DrainWorkerRequest { WorkerId = "1" });
 
-        var past = await Operations().ExplainShardAsync(new ExplainShardRequest { ShardId = shard, Revision = then });
+        var past = await Operations().ExplainShardAsync(new ExplainShardRequest { ShardId = shard, Revision = pastRevision });
         var now = await Operations().ExplainShardAsync(new ExplainShardRequest { ShardId = shard });
 
-        past.Revision.Should().Be(then);
+        past.Revision.Should().Be(pastRevision);
         past.Sentences[^1].Should().Be("No move is due.");
-        now.Revision.Should().BeGreaterThan(then);
+        now.Revision.Should().BeGreaterThan(pastRevision);
         now.Sentences[^1].Should().Contain("drain").And.Contain("paused");
     }
 
@@ -144,13 +144,13 @@ public sealed class OperationsCallsTests : ServiceFixture
     {
         await PrepareAsync(3);
 
-        var one = await Operations().CanStopAsync(new CanStopRequest { WorkerIds = { "1" } });
-        var two = await Operations().CanStopAsync(new CanStopRequest { WorkerIds = { "1", "2" } });
+        var stopOne = await Operations().CanStopAsync(new CanStopRequest { WorkerIds = { "1" } });
+        var stopTwo = await Operations().CanStopAsync(new CanStopRequest { WorkerIds = { "1", "2" } });
 
-        one.CanStop.Should().BeTrue();
-        (one.Shards, one.ShardsLosingRedundancy, one.ShardsWithoutRefill).Should().Be((16, 16, 16));
-        two.CanStop.Should().BeFalse();
-        (two.ShardsLosingQuorum, two.LosingQuorum.Count).Should().Be((16, 16));
+        stopOne.CanStop.Should().BeTrue();
+        (stopOne.Shards, stopOne.ShardsLosingRedundancy, stopOne.ShardsWithoutRefill).Should().Be((16, 16, 16));
+        stopTwo.CanStop.Should().BeFalse();
+        (stopTwo.ShardsLosingQuorum, stopTwo.LosingQuorum.Count).Should().Be((16, 16));
         (await FailureOf(Operations().CanStopAsync(new CanStopRequest { Zone = "z" }))).Detail.Should().Be("no worker is in zone 'z'");
         (await FailureOf(Operations().CanStopAsync(new CanStopRequest()))).Detail.Should().Be("worker_ids or zone is required");
     }
@@ -195,25 +195,25 @@ public sealed class OperationsCallsTests : ServiceFixture
     {
         await PrepareAsync(3);
 
-        var stranger = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "7" });
+        var unregistered = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "7" });
         await Client.HeartbeatAsync(WithLaterEpoch(1));
         var unconfirmed = await Operations().GetSchedulingAsync(new GetSchedulingRequest());
         await Client.HeartbeatAsync(WithLaterEpoch(2));
         var frozen = await Operations().GetSchedulingAsync(new GetSchedulingRequest());
         var list = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" });
         var refused = await FailureOf(Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "new", Dimension = 4 }));
-        var early = await FailureOf(Operations().LeaveFreezeAsync(new LeaveFreezeRequest()));
+        var earlyLeave = await FailureOf(Operations().LeaveFreezeAsync(new LeaveFreezeRequest()));
         await ReportMembersAsync();
         var settled = await Operations().GetSchedulingAsync(new GetSchedulingRequest());
         await Operations().LeaveFreezeAsync(new LeaveFreezeRequest());
         var after = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" });
 
-        stranger.Ok.Should().BeFalse();
+        unregistered.Ok.Should().BeFalse();
         unconfirmed.Freeze.Should().BeNull("a report from a single worker does not freeze the cluster");
         frozen.Freeze.Reason.Should().Contain("worker 2").And.Contain("epoch 99");
         frozen.Freeze.UnheardShards.Should().Be(16);
         frozen.Freeze.Obstacles.Should().ContainSingle().Which.Should().StartWith("leaders of 16 shards have not reported their members since the freeze");
-        early.StatusCode.Should().Be(StatusCode.FailedPrecondition);
+        earlyLeave.StatusCode.Should().Be(StatusCode.FailedPrecondition);
         (settled.Freeze.UnheardShards, settled.Freeze.Obstacles.Count).Should().Be((0, 0));
         (list.Ok, list.Message).Should().Be((true, "[]"));
         refused.StatusCode.Should().Be(StatusCode.FailedPrecondition);
@@ -242,24 +242,24 @@ public sealed class OperationsCallsTests : ServiceFixture
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
         for (var id = 1; id <= workers; id++)
         {
-            var beat = new HeartbeatRequest { WorkerId = $"{id}" };
+            var heartbeat = new HeartbeatRequest { WorkerId = $"{id}" };
             foreach (var shard in Replica.Current.Workers[(ulong)id].Shards)
             {
-                beat.RunningShards.Add(shard);
-                beat.ShardLeaderInfo.Add(new ShardLeaderInfo { ShardId = shard, LeaderId = Replica.Current.Shards[shard].Replicas[0] });
+                heartbeat.RunningShards.Add(shard);
+                heartbeat.ShardLeaderInfo.Add(new ShardLeaderInfo { ShardId = shard, LeaderId = Replica.Current.Shards[shard].Replicas[0] });
             }
 
-            (await Client.HeartbeatAsync(beat)).Ok.Should().BeTrue();
+            (await Client.HeartbeatAsync(heartbeat)).Ok.Should().BeTrue();
         }
     }
 
     private async Task ReportMembersAsync()
     {
-        foreach (var led in Replica.Current.Shards.Values.GroupBy(shard => shard.LeaderId))
+        foreach (var shardsOfLeader in Replica.Current.Shards.Values.GroupBy(shard => shard.LeaderId))
         {
-            var beat = new HeartbeatRequest { WorkerId = $"{led.Key}" };
-            beat.ShardMembership.AddRange(led.Select(shard => new ShardMembershipInfo { ShardId = shard.Id, NodeIds = { shard.Replicas } }));
-            (await Client.HeartbeatAsync(beat)).Ok.Should().BeTrue();
+            var heartbeat = new HeartbeatRequest { WorkerId = $"{shardsOfLeader.Key}" };
+            heartbeat.ShardMembership.AddRange(shardsOfLeader.Select(shard => new ShardMembershipInfo { ShardId = shard.Id, NodeIds = { shard.Replicas } }));
+            (await Client.HeartbeatAsync(heartbeat)).Ok.Should().BeTrue();
         }
     }
 

@@ -17,21 +17,21 @@ public sealed class RawCallTests : ServiceFixture
     private const string Path = "/vectron.placementdriver.v1.PlacementService/GetWorker";
     private const int HeaderBytes = 5;
 
-    private static readonly GetWorkerRequest Good = new() { Collection = "docs", VectorId = "v" };
+    private static readonly GetWorkerRequest ValidRequest = new() { Collection = "docs", VectorId = "v" };
 
     private static readonly Dictionary<string, (StatusCode Status, byte[] Body, (string, string)[] Headers)> Requests = new()
     {
-        ["good"] = (StatusCode.OK, Frame(Good), []),
+        ["good"] = (StatusCode.OK, Frame(ValidRequest), []),
         ["without a vector"] = (StatusCode.OK, Frame(new GetWorkerRequest { Collection = "docs" }), []),
         ["a long id"] = (StatusCode.OK, Frame(new GetWorkerRequest { Collection = "docs", VectorId = new string('v', 5_000) }), []),
-        ["an invalid timeout"] = (StatusCode.OK, Frame(Good), [("grpc-timeout", "soon")]),
-        ["a timeout of a day"] = (StatusCode.OK, Frame(Good), [("grpc-timeout", "24H")]),
-        ["compressed"] = (StatusCode.OK, Compressed(Good), [("grpc-encoding", "gzip")]),
-        ["compressed without an encoding header"] = (StatusCode.Internal, Compressed(Good), []),
+        ["an invalid timeout"] = (StatusCode.OK, Frame(ValidRequest), [("grpc-timeout", "soon")]),
+        ["a timeout of a day"] = (StatusCode.OK, Frame(ValidRequest), [("grpc-timeout", "24H")]),
+        ["compressed"] = (StatusCode.OK, Compressed(ValidRequest), [("grpc-encoding", "gzip")]),
+        ["compressed without an encoding header"] = (StatusCode.Internal, Compressed(ValidRequest), []),
         ["an unknown collection"] = (StatusCode.NotFound, Frame(new GetWorkerRequest { Collection = "päper %" }), []),
         ["invalid protobuf"] = (StatusCode.Unknown, Frame([0x0A, 0xFF, 0x01]), []),
-        ["truncated"] = (StatusCode.Internal, Frame(Good)[..^2], []),
-        ["two messages"] = (StatusCode.Internal, [.. Frame(Good), .. Frame(Good)], []),
+        ["truncated"] = (StatusCode.Internal, Frame(ValidRequest)[..^2], []),
+        ["two messages"] = (StatusCode.Internal, [.. Frame(ValidRequest), .. Frame(ValidRequest)], []),
         ["empty"] = (StatusCode.Internal, [], []),
         ["declared longer than allowed"] = (StatusCode.ResourceExhausted, [0, 0x7F, 0, 0, 0, 1], []),
     };
@@ -42,7 +42,7 @@ public sealed class RawCallTests : ServiceFixture
     [MemberData(nameof(Names))]
     public async Task AnyRequest_EndsWithItsStatus(string name)
     {
-        await ServeDocsAsync();
+        await CreateDocsCollectionAsync();
         var (status, body, headers) = Requests[name];
 
         (await SendAsync(body, headers)).StatusCode.Should().Be(status);
@@ -52,9 +52,9 @@ public sealed class RawCallTests : ServiceFixture
     [Fact]
     public async Task Read_WithoutADeadline_EndsAtTheDefaultDeadline()
     {
-        await ServeDocsAsync();
+        await CreateDocsCollectionAsync();
         Replica.Pause();
-        var call = SendAsync(Frame(Good));
+        var call = SendAsync(Frame(ValidRequest));
         await Eventually.TrueAsync(() => Replica.WaitingReads == 1);
 
         Time.Advance(TimeSpan.FromSeconds(30));
@@ -66,19 +66,19 @@ public sealed class RawCallTests : ServiceFixture
     [Fact]
     public async Task WaitingRead_EndsWhenItsDeadlinePasses()
     {
-        await ServeDocsAsync();
+        await CreateDocsCollectionAsync();
         Replica.Pause();
 
-        (await SendAsync(Frame(Good), ("grpc-timeout", "200m"))).StatusCode.Should().Be(StatusCode.DeadlineExceeded);
+        (await SendAsync(Frame(ValidRequest), ("grpc-timeout", "200m"))).StatusCode.Should().Be(StatusCode.DeadlineExceeded);
         await Eventually.TrueAsync(() => InFlight == 0 && Replica.WaitingReads == 0);
     }
 
     [Fact]
     public async Task AWaitingCall_CountsAsInFlightAndDelaysShutdown()
     {
-        await ServeDocsAsync();
+        await CreateDocsCollectionAsync();
         Replica.Pause();
-        var call = SendAsync(Frame(Good));
+        var call = SendAsync(Frame(ValidRequest));
         await Eventually.TrueAsync(() => Replica.WaitingReads == 1);
 
         var idle = Server.Services.GetRequiredService<CallGate>().CloseAsync();
@@ -91,7 +91,7 @@ public sealed class RawCallTests : ServiceFixture
 
     private int InFlight => Server.Services.GetRequiredService<CallGate>().InFlight;
 
-    private async Task ServeDocsAsync()
+    private async Task CreateDocsCollectionAsync()
     {
         await AddWorkersAsync(1);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });

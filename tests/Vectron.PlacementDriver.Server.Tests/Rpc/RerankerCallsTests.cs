@@ -17,26 +17,26 @@ public sealed class RerankerCallsTests : ServiceFixture
         var now = Time.GetUtcNow().ToUnixTimeMilliseconds();
         Replica.Carry(new MarkRerankersSilent(RerankerLivenessCheck.FindSilent(Replica.Current, now, 0)));
 
-        var turns = new List<string>();
+        var returnedAddresses = new List<string>();
         for (var i = 0; i < 4; i++)
         {
-            turns.Add((await Client.GetRerankerAsync(new GetRerankerRequest())).GrpcAddress);
+            returnedAddresses.Add((await Client.GetRerankerAsync(new GetRerankerRequest())).GrpcAddress);
         }
 
-        turns.Should().Equal("a:1", "c:1", "a:1", "c:1");
+        returnedAddresses.Should().Equal("a:1", "c:1", "a:1", "c:1");
     }
 
     [Fact]
     public async Task GetReranker_WithoutAHealthyReranker_IsUnavailableAndSaysWhy()
     {
-        var none = await FailureOf(Client.GetRerankerAsync(new GetRerankerRequest()));
+        var noneRegistered = await FailureOf(Client.GetRerankerAsync(new GetRerankerRequest()));
         await RegisterAsync("a:1");
         Time.Advance(TimeSpan.FromSeconds(30));
         Replica.Carry(new MarkRerankersSilent([new SilentReranker(1, Start.ToUnixTimeMilliseconds())]));
-        var silent = await FailureOf(Client.GetRerankerAsync(new GetRerankerRequest()));
+        var allSilent = await FailureOf(Client.GetRerankerAsync(new GetRerankerRequest()));
 
-        none.Should().Be(new Status(StatusCode.Unavailable, "no reranker has registered"));
-        silent.Should().Be(new Status(StatusCode.Unavailable, "none of 1 rerankers is healthy"));
+        noneRegistered.Should().Be(new Status(StatusCode.Unavailable, "no reranker has registered"));
+        allSilent.Should().Be(new Status(StatusCode.Unavailable, "none of 1 rerankers is healthy"));
     }
 
     [Fact]

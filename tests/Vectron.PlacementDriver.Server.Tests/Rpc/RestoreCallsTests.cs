@@ -18,7 +18,7 @@ public sealed class RestoreCallsTests : ServiceFixture
     [Fact]
     public async Task RestoreBackup_OfAnotherCluster_RestoresItsStateAndFreezes()
     {
-        var file = await BackupOfAnotherAsync();
+        var file = await BackupOfAnotherClusterAsync();
         await using var client = NewClient();
         var progress = new List<long>();
 
@@ -33,8 +33,8 @@ public sealed class RestoreCallsTests : ServiceFixture
         progress[^1].Should().Be(file.Length);
         Replica.Current.Freeze!.Reason.ToString().Should().Be("it was restored from a backup: tape 7");
         Replica.Current.Peers.Should().ContainSingle("the restore keeps this cluster's nodes");
-        var beat = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "2" });
-        (beat.Ok, beat.Message).Should().Be((true, "[]"));
+        var heartbeat = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "2" });
+        (heartbeat.Ok, heartbeat.Message).Should().Be((true, "[]"));
         (await Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "docs" })).Shards.Should().HaveCount(16);
         (await FailureOf(Backups().BeginRestoreAsync(new BeginRestoreRequest { DryRun = true }))).Detail.Should().Contain("is not new");
     }
@@ -42,7 +42,7 @@ public sealed class RestoreCallsTests : ServiceFixture
     [Fact]
     public async Task RestoreBackup_OfADamagedFile_IsRefusedAndDiscarded()
     {
-        var file = await BackupOfAnotherAsync();
+        var file = await BackupOfAnotherClusterAsync();
         file[file.Length / 2] ^= 1;
         await using var client = NewClient();
 
@@ -69,34 +69,34 @@ public sealed class RestoreCallsTests : ServiceFixture
     [Fact]
     public async Task RestoreBackup_OfAHigherFeatureLevel_IsRefusedBeforeAnythingIsWritten()
     {
-        var file = await BackupOfAnotherAsync();
-        var older = new InMemoryReplica(Time, featureLevel: FeatureLevels.First) { MaxFeatureLevel = FeatureLevels.First };
-        await using var server = await RunningServer.StartAsync(older, Time);
-        await Eventually.TrueAsync(() => older.Current.Peers.Count == 1);
-        var before = older.Current;
+        var file = await BackupOfAnotherClusterAsync();
+        var olderCluster = new InMemoryReplica(Time, featureLevel: FeatureLevels.First) { MaxFeatureLevel = FeatureLevels.First };
+        await using var server = await RunningServer.StartAsync(olderCluster, Time);
+        await Eventually.TrueAsync(() => olderCluster.Current.Peers.Count == 1);
+        var before = olderCluster.Current;
         await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [server.Channel.Target] });
 
-        var asked = await FluentActions.Awaiting(() => client.Admin.CanRestoreAsync(FeatureLevels.Newest)).Should().ThrowAsync<PlacementDriverException>();
-        var tried = await FluentActions.Awaiting(() => client.Admin.RestoreBackupAsync(new MemoryStream(file))).Should().ThrowAsync<PlacementDriverException>();
+        var checkFailure = await FluentActions.Awaiting(() => client.Admin.CanRestoreAsync(FeatureLevels.Newest)).Should().ThrowAsync<PlacementDriverException>();
+        var restoreFailure = await FluentActions.Awaiting(() => client.Admin.RestoreBackupAsync(new MemoryStream(file))).Should().ThrowAsync<PlacementDriverException>();
 
-        asked.Which.Detail.Should().Be(tried.Which.Detail).And.StartWith(
+        checkFailure.Which.Detail.Should().Be(restoreFailure.Which.Detail).And.StartWith(
             $"the backup was made at feature level {FeatureLevels.Newest}, and this cluster is at level 1: node 1 does not support level {FeatureLevels.Newest}, or does not answer. ");
-        older.Current.Should().BeSameAs(before);
+        olderCluster.Current.Should().BeSameAs(before);
     }
 
     [Fact]
     public async Task RestoreBackup_OfALevelThatEveryNodeSupports_RaisesTheLevelFirst()
     {
-        var file = await BackupOfAnotherAsync();
-        var fresh = new InMemoryReplica(Time, featureLevel: FeatureLevels.First);
-        await using var server = await RunningServer.StartAsync(fresh, Time);
-        await Eventually.TrueAsync(() => fresh.Current.Peers.Count == 1);
+        var file = await BackupOfAnotherClusterAsync();
+        var newCluster = new InMemoryReplica(Time, featureLevel: FeatureLevels.First);
+        await using var server = await RunningServer.StartAsync(newCluster, Time);
+        await Eventually.TrueAsync(() => newCluster.Current.Peers.Count == 1);
         await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [server.Channel.Target] });
 
         await client.Admin.RestoreBackupAsync(new MemoryStream(file));
 
-        fresh.Current.FeatureLevel.Should().Be(FeatureLevels.Newest);
-        fresh.Current.Collections.Should().ContainKey("docs");
+        newCluster.Current.FeatureLevel.Should().Be(FeatureLevels.Newest);
+        newCluster.Current.Collections.Should().ContainKey("docs");
     }
 
     [Theory]
@@ -107,8 +107,8 @@ public sealed class RestoreCallsTests : ServiceFixture
         var status = await FailureOf(Backups().AddRestorePartAsync(
             new AddRestorePartRequest { RestoreId = 77, Data = ByteString.CopyFrom(new byte[bytes]) }));
 
-        (status.StatusCode, status.Detail).Should().Match(((StatusCode Code, string Detail) one) =>
-            one.Code == code && one.Detail.StartsWith(expected));
+        (status.StatusCode, status.Detail).Should().Match(((StatusCode Code, string Detail) actual) =>
+            actual.Code == code && actual.Detail.StartsWith(expected));
     }
 
     [Fact]
@@ -145,7 +145,7 @@ public sealed class RestoreCallsTests : ServiceFixture
         Replica.Current.History.Entries.Last().Text.ToString().Should().Be("the restore of a backup was abandoned: no part arrived for 10 minutes");
     }
 
-    private async Task<byte[]> BackupOfAnotherAsync(int version = FeatureLevels.Newest)
+    private async Task<byte[]> BackupOfAnotherClusterAsync(int version = FeatureLevels.Newest)
     {
         var other = new InMemoryReplica(Time);
         await using var server = await RunningServer.StartAsync(other, Time);

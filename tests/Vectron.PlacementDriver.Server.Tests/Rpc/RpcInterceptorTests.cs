@@ -210,9 +210,9 @@ public sealed class RpcInterceptorTests : ServiceFixture
         using var response = await http.SendAsync(request);
         await response.Content.ReadAsByteArrayAsync();
 
-        var ending = response.TrailingHeaders.Concat(response.Headers).ToLookup(header => header.Key, header => header.Value.Single());
-        ending["grpc-status"].Should().Equal($"{(int)StatusCode.DeadlineExceeded}");
-        ending["grpc-message"].Single().Should().Contain("nothing was done");
+        var trailers = response.TrailingHeaders.Concat(response.Headers).ToLookup(header => header.Key, header => header.Value.Single());
+        trailers["grpc-status"].Should().Equal($"{(int)StatusCode.DeadlineExceeded}");
+        trailers["grpc-message"].Single().Should().Contain("nothing was done");
         Replica.WaitingReads.Should().Be(0);
     }
 

@@ -58,14 +58,14 @@ public abstract class ServiceFixture : IAsyncLifetime
     /// <summary>Sends a heartbeat in which the worker reports that it leads all its shards.</summary>
     private protected async Task LeadAsync(ulong workerId)
     {
-        var beat = new HeartbeatRequest { WorkerId = $"{workerId}" };
+        var heartbeat = new HeartbeatRequest { WorkerId = $"{workerId}" };
         foreach (var shard in Replica.Current.Workers[workerId].Shards)
         {
-            beat.RunningShards.Add(shard);
-            beat.ShardLeaderInfo.Add(new ShardLeaderInfo { ShardId = shard, LeaderId = workerId });
+            heartbeat.RunningShards.Add(shard);
+            heartbeat.ShardLeaderInfo.Add(new ShardLeaderInfo { ShardId = shard, LeaderId = workerId });
         }
 
-        (await Client.HeartbeatAsync(beat)).Ok.Should().BeTrue();
+        (await Client.HeartbeatAsync(heartbeat)).Ok.Should().BeTrue();
     }
 
     // Tests count waiting reads, so the periodic health check must not add any reads.

@@ -43,8 +43,8 @@ public sealed class WorkerCallsTests : ServiceFixture
     {
         await AddWorkersAsync(1);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
-        var beat = new HeartbeatRequest { WorkerId = "1" };
-        beat.ShardMetrics.AddRange(
+        var heartbeat = new HeartbeatRequest { WorkerId = "1" };
+        heartbeat.ShardMetrics.AddRange(
         [
             new ShardMetrics { ShardId = 3, VectorCount = long.MaxValue, QueriesPerSecond = float.MaxValue },
             new ShardMetrics { ShardId = 1, VectorCount = 1_000, QueriesPerSecond = 12.5f, AvgLatencyMs = float.NaN },
@@ -54,7 +54,7 @@ public sealed class WorkerCallsTests : ServiceFixture
             new ShardMetrics { ShardId = 999, VectorCount = 1 },
         ]);
 
-        var answer = await Client.HeartbeatAsync(beat);
+        var answer = await Client.HeartbeatAsync(heartbeat);
 
         answer.Ok.Should().BeTrue();
         Replica.Current.Workers[1].ShardLoads.Should().Equal(
@@ -107,7 +107,7 @@ public sealed class WorkerCallsTests : ServiceFixture
             default: request.GrpcAddress = text + ":1"; break;
         }
 
-        await ExpectAsync(Client.RegisterWorkerAsync(request), accepted, field);
+        await ShouldAcceptOrRejectAsync(Client.RegisterWorkerAsync(request), accepted, field);
     }
 
     [Theory]
@@ -118,7 +118,7 @@ public sealed class WorkerCallsTests : ServiceFixture
         var request = Registration();
         request.Capabilities.AddRange(Enumerable.Range(0, count).Select(i => $"c{i}"));
 
-        await ExpectAsync(Client.RegisterWorkerAsync(request), accepted, "capabilities");
+        await ShouldAcceptOrRejectAsync(Client.RegisterWorkerAsync(request), accepted, "capabilities");
     }
 
     [Theory]
@@ -132,7 +132,7 @@ public sealed class WorkerCallsTests : ServiceFixture
         request.MemoryBytes = field == "memory_bytes" ? value : 0;
         request.DiskBytes = field == "disk_bytes" ? value : 0;
 
-        await ExpectAsync(Client.RegisterWorkerAsync(request), accepted: false, field);
+        await ShouldAcceptOrRejectAsync(Client.RegisterWorkerAsync(request), accepted: false, field);
     }
 
     [Theory]
@@ -181,16 +181,16 @@ public sealed class WorkerCallsTests : ServiceFixture
     public async Task Heartbeat_APercentage_IsKeptInThousandthsOrRefused(string field, float percent, int? expected)
     {
         await AddWorkersAsync(1);
-        var beat = new HeartbeatRequest { WorkerId = "1" };
+        var heartbeat = new HeartbeatRequest { WorkerId = "1" };
         switch (field)
         {
-            case "cpu_usage_percent": beat.CpuUsagePercent = percent; break;
-            case "memory_usage_percent": beat.MemoryUsagePercent = percent; break;
-            default: beat.DiskUsagePercent = percent; break;
+            case "cpu_usage_percent": heartbeat.CpuUsagePercent = percent; break;
+            case "memory_usage_percent": heartbeat.MemoryUsagePercent = percent; break;
+            default: heartbeat.DiskUsagePercent = percent; break;
         }
 
         // An idempotency key makes the server write the heartbeat to the log at once.
-        await ExpectAsync(Client.HeartbeatAsync(beat, new Metadata { { "idempotency-key", "1" } }), expected is not null, field);
+        await ShouldAcceptOrRejectAsync(Client.HeartbeatAsync(heartbeat, new Metadata { { "idempotency-key", "1" } }), expected is not null, field);
 
         var load = Replica.Current.Workers[1].Load;
         new[] { load.CpuMilliPercent, load.MemoryMilliPercent, load.DiskMilliPercent }.Max().Should().Be(expected ?? 0);
@@ -206,7 +206,7 @@ public sealed class WorkerCallsTests : ServiceFixture
     {
         await AddWorkersAsync(1);
 
-        await ExpectAsync(
+        await ShouldAcceptOrRejectAsync(
             Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1", QueriesPerSecond = rate }), accepted, "queries_per_second");
     }
 
@@ -217,12 +217,12 @@ public sealed class WorkerCallsTests : ServiceFixture
     public async Task Heartbeat_ANegativeCount_IsRefused(string field)
     {
         await AddWorkersAsync(1);
-        var beat = new HeartbeatRequest { WorkerId = "1" };
-        beat.VectorCount = field == "vector_count" ? -1 : long.MaxValue;
-        beat.MemoryBytes = field == "memory_bytes" ? -1 : long.MaxValue;
-        beat.ActiveShards = field == "active_shards" ? -1 : long.MaxValue;
+        var heartbeat = new HeartbeatRequest { WorkerId = "1" };
+        heartbeat.VectorCount = field == "vector_count" ? -1 : long.MaxValue;
+        heartbeat.MemoryBytes = field == "memory_bytes" ? -1 : long.MaxValue;
+        heartbeat.ActiveShards = field == "active_shards" ? -1 : long.MaxValue;
 
-        await ExpectAsync(Client.HeartbeatAsync(beat), accepted: false, field);
+        await ShouldAcceptOrRejectAsync(Client.HeartbeatAsync(heartbeat), accepted: false, field);
     }
 
     [Fact]
@@ -264,18 +264,18 @@ public sealed class WorkerCallsTests : ServiceFixture
     {
         await AddWorkersAsync(4);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
-        var foreign = Replica.Current.Shards.Values.First(shard => !shard.Replicas.Contains(1)).Id;
+        var unassignedShardId = Replica.Current.Shards.Values.First(shard => !shard.Replicas.Contains(1)).Id;
 
-        var answer = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1", RunningShards = { foreign } });
+        var answer = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1", RunningShards = { unassignedShardId } });
 
         answer.Ok.Should().BeFalse();
-        answer.Message.Should().Contain($"shard {foreign}").And.NotStartWith("[");
+        answer.Message.Should().Contain($"shard {unassignedShardId}").And.NotStartWith("[");
     }
 
     private static RegisterWorkerRequest Registration(string grpc = "a:1", string raft = "a:2") =>
         new() { GrpcAddress = grpc, RaftAddress = raft };
 
-    private static async Task ExpectAsync<T>(AsyncUnaryCall<T> call, bool accepted, string field)
+    private static async Task ShouldAcceptOrRejectAsync<T>(AsyncUnaryCall<T> call, bool accepted, string field)
     {
         if (accepted)
         {

@@ -41,14 +41,14 @@ public sealed class WorkerLifeCallsTests : ServiceFixture
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
         await Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "d:1", RaftAddress = "d:2" });
 
-        var held = await FailureOf(Client.RemoveWorkerAsync(new RemoveWorkerRequest { WorkerId = "1" }));
+        var refusal = await FailureOf(Client.RemoveWorkerAsync(new RemoveWorkerRequest { WorkerId = "1" }));
         (await Client.RemoveWorkerAsync(new RemoveWorkerRequest { WorkerId = "4" })).Success.Should().BeTrue();
 
-        held.StatusCode.Should().Be(StatusCode.FailedPrecondition);
+        refusal.StatusCode.Should().Be(StatusCode.FailedPrecondition);
         (await ListAsync()).Should().HaveCount(3);
-        var beat = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "4" });
-        beat.Ok.Should().BeFalse();
-        beat.Message.Should().Contain("was removed by an operator");
+        var heartbeat = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "4" });
+        heartbeat.Ok.Should().BeFalse();
+        heartbeat.Message.Should().Contain("was removed by an operator");
     }
 
     [Theory]
@@ -146,13 +146,13 @@ public sealed class WorkerLifeCallsTests : ServiceFixture
 
         var before = await WorkersOfAsync("docs");
         await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "5", RunningShards = { 3 } });
-        Silence(2);
+        MarkSilent(2);
         var after = await WorkersOfAsync("docs");
 
         before.Should().Equal("worker-1:9090", "worker-2:9090", "worker-3:9090", "worker-4:9090");
         after.Should().Equal("worker-1:9090", "worker-3:9090", "worker-4:9090", "s:1");
         var shards = (await Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "docs" })).Shards;
-        shards.Should().OnlyContain(shard => EndsWithCopy(shard) == (shard.ShardId == 3));
+        shards.Should().OnlyContain(shard => EndsWithSearchOnlyWorker(shard) == (shard.ShardId == 3));
     }
 
     [Fact]
@@ -160,7 +160,7 @@ public sealed class WorkerLifeCallsTests : ServiceFixture
     {
         await AddWorkersAsync(1);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
-        Silence(1);
+        MarkSilent(1);
 
         (await FailureOf(Client.ListWorkersForCollectionAsync(new ListWorkersForCollectionRequest { Collection = "x" })))
             .Should().Be(new Status(StatusCode.NotFound, "collection 'x' not found"));
@@ -170,14 +170,14 @@ public sealed class WorkerLifeCallsTests : ServiceFixture
             .StatusCode.Should().Be(StatusCode.InvalidArgument);
     }
 
-    private static bool EndsWithCopy(ShardStatus shard) =>
+    private static bool EndsWithSearchOnlyWorker(ShardStatus shard) =>
         shard.ReplicaGrpcAddresses.Count == shard.Replicas.Count + 1 && shard.ReplicaGrpcAddresses[^1] == "s:1";
 
-    private void Silence(ulong id)
+    private void MarkSilent(ulong id)
     {
-        var last = Replica.Current.Workers[id].LastHeartbeatUnixMs;
+        var lastHeartbeatMs = Replica.Current.Workers[id].LastHeartbeatUnixMs;
         Time.Advance(TimeSpan.FromSeconds(30));
-        Replica.Carry(new MarkWorkersUnhealthy([new SilentWorker(id, last)]));
+        Replica.Carry(new MarkWorkersUnhealthy([new SilentWorker(id, lastHeartbeatMs)]));
         Replica.Current.Workers[id].Healthy.Should().BeFalse();
     }
 

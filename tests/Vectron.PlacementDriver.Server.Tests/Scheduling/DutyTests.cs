@@ -79,10 +79,10 @@ public sealed class DutyTests
         var writer = new HeartbeatWriter(replica, time);
 
         var written = 0;
-        while (writer.Next() is RecordSteadyBeats beats)
+        while (writer.Next() is RecordSteadyBeats batch)
         {
-            written += beats.WorkerIds.Length;
-            replica.Carry(beats);
+            written += batch.WorkerIds.Length;
+            replica.Carry(batch);
         }
 
         written.Should().Be(Workers);
@@ -112,8 +112,8 @@ public sealed class DutyTests
         replica.Carry(AdvanceUntilCommand(watch, TimeSpan.FromSeconds(3))!);
 
         replica.Current.Workers[1].IsDown.Should().BeTrue();
-        var forgotten = AdvanceUntilCommand(watch, TimeSpan.FromHours(24));
-        replica.Carry(forgotten!);
+        var forgetCommand = AdvanceUntilCommand(watch, TimeSpan.FromHours(24));
+        replica.Carry(forgetCommand!);
         replica.Current.AbsentWorkers.Should().ContainKey(1);
     }
 

@@ -60,7 +60,7 @@ public sealed class FreezeWatchTests
 
     private void PollFor(FreezeWatch watch, TimeSpan duration)
     {
-        for (var passed = TimeSpan.Zero; passed < duration; passed += TimeSpan.FromSeconds(1))
+        for (var elapsed = TimeSpan.Zero; elapsed < duration; elapsed += TimeSpan.FromSeconds(1))
         {
             watch.Next().Should().BeNull("the watch only logs and proposes no command");
             time.Advance(TimeSpan.FromSeconds(1));

@@ -33,10 +33,10 @@ public sealed class HungReplicaWatchTests
     public void Next_LeaderStopsReportingOneShard_MarksThatReplicaHungUntilItReports()
     {
         RunFor(DetectionTime, reported: [1]);
-        var found = replica.Current.Workers[1].HungShards;
+        var hungShards = replica.Current.Workers[1].HungShards;
         RunFor(DetectionTime, reported: [1, 2]);
 
-        found.Should().Equal(2UL);
+        hungShards.Should().Equal(2UL);
         replica.Current.Workers[1].HungShards.Should().BeNull();
     }
 

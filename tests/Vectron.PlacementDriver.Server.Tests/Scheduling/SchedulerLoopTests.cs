@@ -22,7 +22,7 @@ public sealed class SchedulerLoopTests
         var broken = new BrokenDuty();
         using var loop = new SchedulerLoop([broken, new LivenessWatch(replica, time)], replica, time, NullLogger<SchedulerLoop>.Instance);
 
-        for (var passed = TimeSpan.Zero; passed < TimeSpan.FromSeconds(32); passed += Period)
+        for (var elapsed = TimeSpan.Zero; elapsed < TimeSpan.FromSeconds(32); elapsed += Period)
         {
             await loop.RunDutiesAsync(CancellationToken.None);
             time.Advance(Period);

@@ -21,24 +21,24 @@ public sealed class StateArchiveTests
     [Fact]
     public void Find_APastRevision_ReturnsThatState()
     {
-        var then = Pause("one");
+        var pastRevision = Pause("one");
         Pause("two");
 
-        archive.Find(replica.Current, then)!.Pauses.Single().Reason.ToString().Should().Be("one");
+        archive.Find(replica.Current, pastRevision)!.Pauses.Single().Reason.ToString().Should().Be("one");
         archive.Find(replica.Current, replica.Current.Revision).Should().BeSameAs(replica.Current);
         archive.Find(replica.Current, replica.Current.Revision + 1).Should().BeNull();
-        archive.Oldest(replica.Current).Should().Be(then);
+        archive.Oldest(replica.Current).Should().Be(pastRevision);
     }
 
     [Fact]
     public void Find_BetweenTwoStates_ReturnsTheEarlierState()
     {
-        var then = Pause("one");
+        var pastRevision = Pause("one");
         replica.Carry(new RecordHeartbeat(9, WorkerLoad.None, [], [], [], []));
         replica.Carry(new PauseScheduling(SchedulingKind.Drain, "two"));
         replica.Carry(new PauseScheduling(SchedulingKind.Drain, "three"));
 
-        archive.Find(replica.Current, replica.Current.Revision - 1)!.Revision.Should().Be(then);
+        archive.Find(replica.Current, replica.Current.Revision - 1)!.Revision.Should().Be(pastRevision);
     }
 
     [Fact]
@@ -57,11 +57,11 @@ public sealed class StateArchiveTests
     [Fact]
     public void Next_CalledTooSoon_ArchivesNoNewState()
     {
-        var then = Pause("one");
+        var pastRevision = Pause("one");
         replica.Carry(new PauseScheduling(SchedulingKind.Drain, "two"));
         archive.Next();
 
-        archive.Find(replica.Current with { Revision = long.MaxValue }, long.MaxValue - 1)!.Revision.Should().Be(then);
+        archive.Find(replica.Current with { Revision = long.MaxValue }, long.MaxValue - 1)!.Revision.Should().Be(pastRevision);
     }
 
     private long Pause(string reason)

@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.Server.Tests.Security;
 public sealed class AbuseTests : IAsyncLifetime
 {
     // Ends an attack if the server does not close the connection first.
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan AttackTimeLimit = TimeSpan.FromSeconds(1);
 
     private RunningServer server = null!;
 
@@ -29,11 +29,11 @@ public sealed class AbuseTests : IAsyncLifetime
     [MemberData(nameof(Attacks))]
     public async Task Server_UnderAttack_ServesOtherClients(string name)
     {
-        var attack = Attack.All.Single(one => one.Name == name);
+        var attack = Attack.All.Single(candidate => candidate.Name == name);
         var target = attack.ListenerKind == "http" ? server.Http : server.Grpc;
         using var http = new HttpClient { BaseAddress = server.Http };
 
-        var attacks = Task.WhenAll(Enumerable.Range(0, 4).Select(_ => attack.TryAsync(target, Limit)));
+        var attacks = Task.WhenAll(Enumerable.Range(0, 4).Select(_ => attack.TryAsync(target, AttackTimeLimit)));
         do
         {
             await ShouldServeAsync(http);
@@ -47,20 +47,20 @@ public sealed class AbuseTests : IAsyncLifetime
     [Fact]
     public async Task Connection_ThatFloods_IsClosedAndNewConnectionsFromItsAddressAreDelayed()
     {
-        var open = await RawHttp2.ConnectAsync(server.Grpc, CancellationToken.None);
-        await open.FlushAsync(CancellationToken.None);
+        var existingConnection = await RawHttp2.ConnectAsync(server.Grpc, CancellationToken.None);
+        await existingConnection.FlushAsync(CancellationToken.None);
 
         for (var i = 0; i < 3; i++)
         {
             await FluentActions.Awaiting(FloodAsync).Should().ThrowAsync<IOException>("the server closes the connection");
         }
 
-        await using var next = await RawHttp2.ConnectAsync(server.Grpc, CancellationToken.None);
-        await next.FlushAsync(CancellationToken.None);
-        (await next.IsAnsweredAsync(TimeSpan.FromMilliseconds(300))).Should().BeFalse("a new connection is delayed");
-        (await open.IsAnsweredAsync(TimeSpan.FromSeconds(20))).Should().BeTrue("an existing connection is not delayed");
-        (await next.IsAnsweredAsync(TimeSpan.FromSeconds(20))).Should().BeTrue();
-        await open.DisposeAsync();
+        await using var newConnection = await RawHttp2.ConnectAsync(server.Grpc, CancellationToken.None);
+        await newConnection.FlushAsync(CancellationToken.None);
+        (await newConnection.IsAnsweredAsync(TimeSpan.FromMilliseconds(300))).Should().BeFalse("a new connection is delayed");
+        (await existingConnection.IsAnsweredAsync(TimeSpan.FromSeconds(20))).Should().BeTrue("an existing connection is not delayed");
+        (await newConnection.IsAnsweredAsync(TimeSpan.FromSeconds(20))).Should().BeTrue();
+        await existingConnection.DisposeAsync();
         await server.Placement.ListCollectionsAsync(new ListCollectionsRequest(), deadline: DateTime.UtcNow.AddSeconds(20));
     }
 
@@ -105,7 +105,7 @@ public sealed class AbuseTests : IAsyncLifetime
             _ = await server.Placement.ListCollectionsAsync(new ListCollectionsRequest(), deadline: DateTime.UtcNow.AddSeconds(20));
             return true;
         }
-        catch (RpcException late) when (late.StatusCode == StatusCode.DeadlineExceeded)
+        catch (RpcException exception) when (exception.StatusCode == StatusCode.DeadlineExceeded)
         {
             return false;
         }

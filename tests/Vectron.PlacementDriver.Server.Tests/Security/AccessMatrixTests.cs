@@ -17,7 +17,7 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
     private const string Admin = "/vectron.placementdriver.admin.v1.";
 
     // w: worker, g: gateway, o: operator, p: peer, *: anyone, even without credentials.
-    private static readonly Dictionary<string, string> Expected = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, string> AllowedRoles = new(StringComparer.Ordinal)
     {
         [Placement + "GetWorker"] = "wgo",
         [Placement + "RegisterWorker"] = "w",
@@ -99,7 +99,7 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
     private static readonly Dictionary<string, MethodType> Calls = Services().SelectMany(service => service.Methods)
         .ToDictionary(method => $"/{method.Service.FullName}/{method.Name}", TypeOf);
 
-    public static TheoryData<string, string> Cells
+    public static TheoryData<string, string> CallsAndCallers
     {
         get
         {
@@ -121,21 +121,21 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
     {
         Calls.Keys.Where(call => AccessPolicy.OfCall(call) is null).Should().BeEmpty(
             "with TLS, a call without a rule is refused for all callers: add it to AccessPolicy and to this table");
-        Calls.Keys.Should().BeEquivalentTo(Expected.Keys, "the table in this test must list every call");
+        Calls.Keys.Should().BeEquivalentTo(AllowedRoles.Keys, "the table in this test must list every call");
     }
 
     [Theory]
-    [MemberData(nameof(Cells))]
+    [MemberData(nameof(CallsAndCallers))]
     public async Task Call_ByEachCaller_IsAllowedAsTheTableSays(string call, string caller)
     {
         var role = caller.Split(' ')[0] is "worker" or "gateway" or "operator" or "peer" ? caller[..1] : "";
-        var admitted = Expected[call] is var roles && (roles == "*" || (role.Length > 0 && roles.Contains(role, StringComparison.Ordinal)));
+        var isAllowed = AllowedRoles[call] is var roles && (roles == "*" || (role.Length > 0 && roles.Contains(role, StringComparison.Ordinal)));
         // The Raft listener does not accept tokens. Peers must authenticate with a certificate in the handshake.
         var isPeerCall = call.StartsWith(Peer, StringComparison.Ordinal);
 
         var status = await server.CallAsync(caller, call, Calls[call]);
 
-        if (admitted)
+        if (isAllowed)
         {
             status.StatusCode.Should().NotBe(StatusCode.Unauthenticated).And.NotBe(StatusCode.PermissionDenied);
             status.DebugException.Should().BeNull("the status comes from the server, not from a transport error");
@@ -159,23 +159,23 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
     public async Task Call_WithAnUnusualSpellingOfItsPath_NeverReachesAHandler(string caller)
     {
         using var client = new HttpClient(server.HandlerOf(caller)) { Timeout = TimeSpan.FromSeconds(20) };
-        var wrong = new List<string>();
-        foreach (var (call, roles) in Expected.Where(entry => caller == "peer" || !entry.Key.StartsWith(Peer, StringComparison.Ordinal)))
+        var violations = new List<string>();
+        foreach (var (call, roles) in AllowedRoles.Where(entry => caller == "peer" || !entry.Key.StartsWith(Peer, StringComparison.Ordinal)))
         {
             var listener = call.StartsWith(Peer, StringComparison.Ordinal) ? server.Server.Raft : server.Server.Grpc;
-            var admitted = roles == "*" || (caller != "none" && roles.Contains(caller[0], StringComparison.Ordinal));
-            foreach (var (spelling, write) in SpeltCall.Unusual)
+            var isAllowed = roles == "*" || (caller != "none" && roles.Contains(caller[0], StringComparison.Ordinal));
+            foreach (var (spelling, rewrite) in SpeltCall.UnusualSpellings)
             {
-                var status = await SpeltCall.SendAsync(client, listener, write(call));
+                var status = await SpeltCall.SendAsync(client, listener, rewrite(call));
                 if (status != StatusCode.Unimplemented
-                    && (admitted || status is not (StatusCode.Unauthenticated or StatusCode.PermissionDenied)))
+                    && (isAllowed || status is not (StatusCode.Unauthenticated or StatusCode.PermissionDenied)))
                 {
-                    wrong.Add($"{write(call)} ({spelling}): {status}");
+                    violations.Add($"{rewrite(call)} ({spelling}): {status}");
                 }
             }
         }
 
-        wrong.Should().BeEmpty();
+        violations.Should().BeEmpty();
     }
 
     private static MethodType TypeOf(MethodDescriptor method) => (method.IsClientStreaming, method.IsServerStreaming) switch

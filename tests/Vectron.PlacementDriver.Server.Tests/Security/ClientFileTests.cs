@@ -16,7 +16,7 @@ public sealed class ClientFileTests : IAsyncLifetime
     [InlineData("")]
     [InlineData("not a certificate\n")]
     public void NewClient_WithAnInvalidCaFile_NamesTheFile(string content) =>
-        Connecting(new ClientSecurity { CaFile = authority.Write("empty.pem", content) })
+        ClientCreation(new ClientSecurity { CaFile = authority.Write("empty.pem", content) })
             .Should().Throw<ArgumentException>().WithMessage("*empty.pem holds no certificate in PEM form");
 
     [Theory]
@@ -26,7 +26,7 @@ public sealed class ClientFileTests : IAsyncLifetime
     [InlineData("two words")]
     [InlineData("tökén")]
     public void NewClient_WithAnInvalidTokenFile_NamesTheFile(string content) =>
-        Connecting(new ClientSecurity { CaFile = authority.File, TokenFile = authority.Write("some.token", content) })
+        ClientCreation(new ClientSecurity { CaFile = authority.File, TokenFile = authority.Write("some.token", content) })
             .Should().Throw<ArgumentException>().WithMessage("*some.token must hold one token*");
 
     [Fact]
@@ -35,7 +35,7 @@ public sealed class ClientFileTests : IAsyncLifetime
         var (certificate, _) = authority.Issue("anna", "vectron://1/operator/anna");
         var (_, key) = authority.Issue("bert", "vectron://1/operator/bert");
 
-        Connecting(new ClientSecurity { CaFile = authority.File, CertificateFile = certificate, KeyFile = key })
+        ClientCreation(new ClientSecurity { CaFile = authority.File, CertificateFile = certificate, KeyFile = key })
             .Should().Throw<ArgumentException>().WithMessage("*bert.key does not hold the unencrypted private key of *anna.pem: *");
     }
 
@@ -44,20 +44,20 @@ public sealed class ClientFileTests : IAsyncLifetime
     [InlineData("certificate")]
     [InlineData("key")]
     [InlineData("token")]
-    public void NewClient_WithAMissingFile_NamesTheFileAndNoDotNetType(string what)
+    public void NewClient_WithAMissingFile_NamesTheFileAndNoDotNetType(string fileKind)
     {
         var (certificate, key) = authority.Issue("anna", "vectron://1/operator/anna");
-        var gone = Path.Combine(authority.Directory, "gone");
+        var missingFile = Path.Combine(authority.Directory, "gone");
 
-        Connecting(new ClientSecurity
+        ClientCreation(new ClientSecurity
         {
-            CaFile = what == "ca" ? gone : authority.File,
-            CertificateFile = what == "certificate" ? gone : certificate,
-            KeyFile = what == "key" ? gone : key,
-            TokenFile = what == "token" ? gone : null,
-        }).Should().Throw<ArgumentException>().Which.Message.Should().Contain(gone).And.NotContain(nameof(ClientSecurity));
+            CaFile = fileKind == "ca" ? missingFile : authority.File,
+            CertificateFile = fileKind == "certificate" ? missingFile : certificate,
+            KeyFile = fileKind == "key" ? missingFile : key,
+            TokenFile = fileKind == "token" ? missingFile : null,
+        }).Should().Throw<ArgumentException>().Which.Message.Should().Contain(missingFile).And.NotContain(nameof(ClientSecurity));
     }
 
-    private static Func<PlacementDriverClient> Connecting(ClientSecurity security) =>
+    private static Func<PlacementDriverClient> ClientCreation(ClientSecurity security) =>
         () => new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = ["localhost:6001"], Security = security });
 }

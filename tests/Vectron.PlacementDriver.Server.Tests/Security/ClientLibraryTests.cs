@@ -51,13 +51,13 @@ public sealed class ClientLibraryTests(SecureServer server) : IClassFixture<Secu
     [Fact]
     public async Task Call_ToADriverOfAnotherAuthority_FailsWithoutRetrying()
     {
-        await using var stranger = TestAuthority.Create();
+        await using var otherAuthority = TestAuthority.Create();
         await using var client = new PlacementDriverClient(new PlacementDriverClientOptions
         {
             Addresses = [server.Server.Grpc.Authority],
             CallTimeout = TimeSpan.FromMinutes(5),
             AttemptTimeout = TimeSpan.FromMinutes(1),
-            Security = new ClientSecurity { CaFile = stranger.File },
+            Security = new ClientSecurity { CaFile = otherAuthority.File },
         });
 
         var call = () => client.ListCollectionsAsync(new ListCollectionsRequest());
@@ -70,10 +70,10 @@ public sealed class ClientLibraryTests(SecureServer server) : IClassFixture<Secu
     [Fact]
     public async Task Call_WithTlsToAPlainTextDriver_FailsAtOnceAndSaysSo()
     {
-        await using var plain = await RunningServer.StartAsync(new InMemoryReplica(TimeProvider.System), TimeProvider.System);
+        await using var plainTextServer = await RunningServer.StartAsync(new InMemoryReplica(TimeProvider.System), TimeProvider.System);
         await using var client = new PlacementDriverClient(new PlacementDriverClientOptions
         {
-            Addresses = [plain.Grpc.Authority],
+            Addresses = [plainTextServer.Grpc.Authority],
             CallTimeout = TimeSpan.FromMinutes(5),
             AttemptTimeout = TimeSpan.FromMinutes(1),
             Security = new ClientSecurity { CaFile = server.Authority.File },

@@ -59,7 +59,7 @@ public sealed class CredentialsTests : IAsyncLifetime
         var before = credentials.Current;
         IssueForServersOnly();
 
-        credentials.Invoking(one => one.Refresh()).Should().Throw<CredentialException>().WithMessage("*node.pem cannot be used*serverAuth and clientAuth");
+        credentials.Invoking(subject => subject.Refresh()).Should().Throw<CredentialException>().WithMessage("*node.pem cannot be used*serverAuth and clientAuth");
 
         credentials.Current.Should().BeSameAs(before);
     }
@@ -67,12 +67,12 @@ public sealed class CredentialsTests : IAsyncLifetime
     [Fact]
     public void Open_ServerOnlyCertificate_IsRefusedExceptForASingleNode()
     {
-        var alone = Options();
-        var oneOfThree = alone with { InitialMembers = [.. Enumerable.Range(1, 3).Select(id => new Member((ulong)id, new HostPort("localhost", id)))] };
+        var singleNode = Options();
+        var oneOfThree = singleNode with { InitialMembers = [.. Enumerable.Range(1, 3).Select(id => new Member((ulong)id, new HostPort("localhost", id)))] };
         IssueForServersOnly();
 
         FluentActions.Invoking(() => Credentials.Open(oneOfThree)).Should().Throw<CredentialException>().WithMessage("*serverAuth and clientAuth");
-        var credentials = Credentials.Open(alone)!;
+        var credentials = Credentials.Open(singleNode)!;
         IssueForServersOnly();
         credentials.Refresh().Should().BeTrue();
     }
@@ -85,9 +85,9 @@ public sealed class CredentialsTests : IAsyncLifetime
         var credentials = Open();
         var before = credentials.Current;
         using var signed = authority.Sign("vectron://1/peer/1", host: host, curve: ECCurve.CreateFromFriendlyName(curve));
-        Put(signed);
+        WriteNodeCertificate(signed);
 
-        credentials.Invoking(one => one.Refresh()).Should().Throw<CredentialException>().WithMessage($"*{reason}*");
+        credentials.Invoking(subject => subject.Refresh()).Should().Throw<CredentialException>().WithMessage($"*{reason}*");
 
         credentials.Current.Should().BeSameAs(before);
     }
@@ -101,7 +101,7 @@ public sealed class CredentialsTests : IAsyncLifetime
         authority.Write("node.pem", File.ReadAllText(Path.Combine(authority.Directory, "other.pem")));
         authority.Write("tokens", $"operator anna {Hash}\n");
 
-        credentials.Invoking(all => all.Refresh()).Should().Throw<CredentialException>()
+        credentials.Invoking(current => current.Refresh()).Should().Throw<CredentialException>()
             .Which.Message.Should().Contain("node.key does not hold the unencrypted private key of").And.Contain("node.pem");
         credentials.Refresh().Should().BeFalse();
         credentials.Current.Should().BeSameAs(before);
@@ -118,7 +118,7 @@ public sealed class CredentialsTests : IAsyncLifetime
         var before = credentials.Current;
         File.Delete(Path.Combine(authority.Directory, "ca.pem"));
 
-        credentials.Invoking(all => all.Refresh()).Should().Throw<CredentialException>().WithMessage("*ca.pem cannot be read*");
+        credentials.Invoking(current => current.Refresh()).Should().Throw<CredentialException>().WithMessage("*ca.pem cannot be read*");
 
         credentials.Current.Should().BeSameAs(before);
     }
@@ -126,7 +126,7 @@ public sealed class CredentialsTests : IAsyncLifetime
     [Theory]
     [InlineData("vectron://1/peer/2", "node.pem is for peer/2, must be for vectron://1/peer/1")]
     [InlineData("vectron://1/operator/anna", "node.pem is for operator/anna, must be for vectron://1/peer/1")]
-    [InlineData("vectron://9/peer/1", "node.pem cannot be used: the certificate 'CN=vectron test' * of cluster 9; this is cluster 1")]
+    [InlineData("vectron://9/peer/1", "node.pem cannot be used: the certificate 'CN=vectron test' * in cluster 9, but this is cluster 1")]
     [InlineData(null, "node.pem cannot be used: * has 0 subject alternative names of the form *")]
     public void Open_WithACertificateForAnotherIdentity_IsRefused(string? uri, string expected)
     {
@@ -241,10 +241,10 @@ public sealed class CredentialsTests : IAsyncLifetime
     private void IssueForServersOnly()
     {
         using var signed = authority.Sign("vectron://1/peer/1", usages: [CertificateValidator.Server]);
-        Put(signed);
+        WriteNodeCertificate(signed);
     }
 
-    private void Put(X509Certificate2 signed)
+    private void WriteNodeCertificate(X509Certificate2 signed)
     {
         authority.Write("node.key", signed.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem());
         authority.Write("node.pem", signed.ExportCertificatePem());
@@ -253,17 +253,17 @@ public sealed class CredentialsTests : IAsyncLifetime
     private PlacementDriverOptions Options()
     {
         Issue();
-        var here = new HostPort("localhost", 1);
+        var address = new HostPort("localhost", 1);
         return new PlacementDriverOptions
         {
-            GrpcListen = here,
-            RaftListen = here,
+            GrpcListen = address,
+            RaftListen = address,
             HttpListen = null,
-            GrpcAdvertised = here,
-            RaftAdvertised = here,
+            GrpcAdvertised = address,
+            RaftAdvertised = address,
             NodeId = 1,
             ClusterId = 1,
-            InitialMembers = [new Member(1, here)],
+            InitialMembers = [new Member(1, address)],
             DataDirectory = "unused",
             Tls = new TlsFiles(PathOf("node.pem"), PathOf("node.key"), PathOf("ca.pem")),
             AuthTokensFile = authority.Write("tokens", "# none yet\n"),

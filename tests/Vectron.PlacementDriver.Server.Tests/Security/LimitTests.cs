@@ -19,12 +19,12 @@ public sealed class LimitTests
         await using var server = await SecureServer.StartAsync(
             authority, new InMemoryReplica(TimeProvider.System), options => options with { WorkerRateLimit = 1 });
 
-        var eager = await CallAsync(authority, server, "vectron://1/worker/w1.test:9191", 50);
+        var overLimitWorker = await CallAsync(authority, server, "vectron://1/worker/w1.test:9191", 50);
         var other = await CallAsync(authority, server, "vectron://1/worker/w2.test:9191", 1);
         var gateway = await CallAsync(authority, server, "vectron://1/gateway/edge", 50);
 
-        eager.Should().Contain(StatusCode.OK).And.Contain(StatusCode.ResourceExhausted);
-        eager.Should().OnlyContain(status => status == StatusCode.OK || status == StatusCode.ResourceExhausted);
+        overLimitWorker.Should().Contain(StatusCode.OK).And.Contain(StatusCode.ResourceExhausted);
+        overLimitWorker.Should().OnlyContain(status => status == StatusCode.OK || status == StatusCode.ResourceExhausted);
         other.Should().Equal(StatusCode.OK);
         gateway.Should().OnlyContain(status => status == StatusCode.OK);
     }
@@ -43,10 +43,10 @@ public sealed class LimitTests
     [Fact]
     public async Task Connections_ToAllListeners_ShareOneLimit()
     {
-        const int most = 10;
+        const int maxConnections = 10;
         await using var server = await RunningServer.StartAsync(
-            new InMemoryReplica(TimeProvider.System), TimeProvider.System, mapPeers: null, options => options with { MaxConnections = most });
-        var sockets = Enumerable.Range(0, 2 * most).Select(_ => new TcpClient()).ToList();
+            new InMemoryReplica(TimeProvider.System), TimeProvider.System, mapPeers: null, options => options with { MaxConnections = maxConnections });
+        var sockets = Enumerable.Range(0, 2 * maxConnections).Select(_ => new TcpClient()).ToList();
         try
         {
             var closed = 0;
@@ -58,7 +58,7 @@ public sealed class LimitTests
                     read => read.Result == 0 ? Interlocked.Increment(ref closed) : 0, TaskScheduler.Default);
             }
 
-            await Eventually.TrueAsync(() => Volatile.Read(ref closed) >= most);
+            await Eventually.TrueAsync(() => Volatile.Read(ref closed) >= maxConnections);
         }
         finally
         {
@@ -82,11 +82,11 @@ public sealed class LimitTests
     [Fact]
     public async Task Connections_BeyondTheLimit_AreClosed()
     {
-        const int most = 10;
-        const int tried = 30;
+        const int maxConnections = 10;
+        const int attempts = 30;
         await using var server = await RunningServer.StartAsync(
-            new InMemoryReplica(TimeProvider.System), TimeProvider.System, mapPeers: null, options => options with { MaxConnections = most });
-        var sockets = Enumerable.Range(0, tried).Select(_ => new TcpClient()).ToList();
+            new InMemoryReplica(TimeProvider.System), TimeProvider.System, mapPeers: null, options => options with { MaxConnections = maxConnections });
+        var sockets = Enumerable.Range(0, attempts).Select(_ => new TcpClient()).ToList();
         try
         {
             var closed = 0;
@@ -97,7 +97,7 @@ public sealed class LimitTests
                     read => read.Result == 0 ? Interlocked.Increment(ref closed) : 0, TaskScheduler.Default);
             }
 
-            await Eventually.TrueAsync(() => Volatile.Read(ref closed) >= tried - most);
+            await Eventually.TrueAsync(() => Volatile.Read(ref closed) >= attempts - maxConnections);
         }
         finally
         {

@@ -19,9 +19,9 @@ public sealed class RefusalTests(SecureServer server) : IClassFixture<SecureServ
     [InlineData("wrong authority", "* is not signed by an authority that this cluster trusts")]
     [InlineData("expired", "* is valid from * to * only")]
     [InlineData("server only", "* may not be used for this side of a TLS connection (extended key usage)")]
-    [InlineData("no name", "* has 0 subject alternative names of the form vectron://CLUSTER_ID/ROLE/NAME *, must have one")]
-    [InlineData("two names", "* has 2 subject alternative names of the form *, must have one")]
-    [InlineData("wrong cluster", "* is for vectron://2/operator/anna, of cluster 2; this is cluster 1")]
+    [InlineData("no name", "* has 0 subject alternative names of the form vectron://CLUSTER_ID/ROLE/NAME *, but must have exactly one")]
+    [InlineData("two names", "* has 2 subject alternative names of the form *, but must have exactly one")]
+    [InlineData("wrong cluster", "* is for vectron://2/operator/anna in cluster 2, but this is cluster 1")]
     public async Task Unauthenticated_SaysWhatIsWrong(string caller, string reason)
     {
         var status = await server.CallAsync(caller, ListWorkers, MethodType.Unary);

@@ -31,10 +31,10 @@ public sealed class RotationTests : IAsyncLifetime
     [Fact]
     public async Task NewCertificate_UnderLoad_IsPresentedToAllAndNoCallFails()
     {
-        var seen = new ConcurrentDictionary<int, string>();
+        var seenSerials = new ConcurrentDictionary<int, string>();
         using var stop = new CancellationTokenSource();
-        var callers = Enumerable.Range(0, 4).Select(i => CallUntilAsync(i, seen, stop.Token)).ToList();
-        await Eventually.TrueAsync(() => seen.Count == callers.Count);
+        var callers = Enumerable.Range(0, 4).Select(i => CallUntilAsync(i, seenSerials, stop.Token)).ToList();
+        await Eventually.TrueAsync(() => seenSerials.Count == callers.Count);
 
         for (var round = 0; round < 3; round++)
         {
@@ -43,7 +43,7 @@ public sealed class RotationTests : IAsyncLifetime
 
             // The server closes existing connections gracefully, so each caller reconnects and sees the new
             // certificate.
-            await Eventually.TrueAsync(() => seen.Values.All(known => known == serial));
+            await Eventually.TrueAsync(() => seenSerials.Values.All(seenSerial => seenSerial == serial));
         }
 
         await stop.CancelAsync();
@@ -62,16 +62,16 @@ public sealed class RotationTests : IAsyncLifetime
         using var watch = new Grpc.Health.V1.Health.HealthClient(channel).Watch(new HealthCheckRequest());
         (await watch.ResponseStream.MoveNext(CancellationToken.None)).Should().BeTrue();
         authority.Issue("node-1", "vectron://1/peer/1");
-        var end = DrainAsync(watch.ResponseStream);
+        var streamEnded = ReadToEndAsync(watch.ResponseStream);
 
-        end.IsCompleted.Should().BeFalse();
+        streamEnded.IsCompleted.Should().BeFalse();
 
         await Eventually.TrueAsync(() =>
         {
             time.Advance(TimeSpan.FromSeconds(1));
-            return end.IsCompleted;
+            return streamEnded.IsCompleted;
         });
-        (await FluentActions.Awaiting(() => end).Should().ThrowAsync<RpcException>()).Which.StatusCode.Should().Be(StatusCode.Unavailable);
+        (await FluentActions.Awaiting(() => streamEnded).Should().ThrowAsync<RpcException>()).Which.StatusCode.Should().Be(StatusCode.Unavailable);
     }
 
     [Fact]
@@ -79,9 +79,9 @@ public sealed class RotationTests : IAsyncLifetime
     {
         var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
         await using var serverWithFakeClock = await SecureServer.StartAsync(authority, new InMemoryReplica(time), options => options, time);
-        using var former = authority.Sign("vectron://1/gateway/edge", time.GetUtcNow().AddMinutes(10));
+        using var oldCertificate = authority.Sign("vectron://1/gateway/edge", time.GetUtcNow().AddMinutes(10));
         using var renewed = authority.Sign("vectron://1/gateway/edge");
-        var (current, connections) = (former, 0);
+        var (current, connections) = (oldCertificate, 0);
         var handler = authority.Handler(own: null, _ => Interlocked.Increment(ref connections));
         handler.SslOptions.LocalCertificateSelectionCallback = (_, _, _, _, _) => Volatile.Read(ref current);
         using var channel = GrpcChannel.ForAddress(serverWithFakeClock.Grpc, new GrpcChannelOptions { HttpHandler = handler, DisposeHttpClient = true });
@@ -111,32 +111,32 @@ public sealed class RotationTests : IAsyncLifetime
             serverWithFakeClock.Grpc, new GrpcChannelOptions { HttpHandler = authority.Handler(certificate), DisposeHttpClient = true });
         using var watch = new Grpc.Health.V1.Health.HealthClient(channel).Watch(new HealthCheckRequest());
         (await watch.ResponseStream.MoveNext(CancellationToken.None)).Should().BeTrue();
-        var end = DrainAsync(watch.ResponseStream);
+        var streamEnded = ReadToEndAsync(watch.ResponseStream);
 
         time.Advance(TimeSpan.FromMinutes(9));
-        end.IsCompleted.Should().BeFalse();
+        streamEnded.IsCompleted.Should().BeFalse();
         await Eventually.TrueAsync(() =>
         {
             time.Advance(TimeSpan.FromMinutes(1));
-            return end.IsCompleted;
+            return streamEnded.IsCompleted;
         });
 
-        await FluentActions.Awaiting(() => end).Should().ThrowAsync<RpcException>();
+        await FluentActions.Awaiting(() => streamEnded).Should().ThrowAsync<RpcException>();
     }
 
-    private static async Task DrainAsync(IAsyncStreamReader<HealthCheckResponse> stream)
+    private static async Task ReadToEndAsync(IAsyncStreamReader<HealthCheckResponse> stream)
     {
         while (await stream.MoveNext(CancellationToken.None))
         {
         }
     }
 
-    private async Task<int> CallUntilAsync(int caller, ConcurrentDictionary<int, string> seen, CancellationToken stop)
+    private async Task<int> CallUntilAsync(int caller, ConcurrentDictionary<int, string> seenSerials, CancellationToken stop)
     {
         using var certificate = authority.Sign("vectron://1/gateway/edge");
         using var channel = GrpcChannel.ForAddress(server.Grpc, new GrpcChannelOptions
         {
-            HttpHandler = authority.Handler(certificate, presented => seen[caller] = presented.SerialNumber),
+            HttpHandler = authority.Handler(certificate, presented => seenSerials[caller] = presented.SerialNumber),
             DisposeHttpClient = true,
         });
         var client = new PlacementService.PlacementServiceClient(channel);

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Server.Tests.Security;
 internal static class SpeltCall
 {
     /// <summary>Spellings of a path that routing or the web server might treat as the path itself.</summary>
-    public static readonly Dictionary<string, Func<string, string>> Unusual = new()
+    public static readonly Dictionary<string, Func<string, string>> UnusualSpellings = new()
     {
         ["lower case"] = path => path.ToLowerInvariant(),
         ["upper case"] = path => path.ToUpperInvariant(),

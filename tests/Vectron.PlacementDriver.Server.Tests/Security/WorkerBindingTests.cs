@@ -20,9 +20,9 @@ public sealed class WorkerBindingTests : IAsyncLifetime
         var worker = Client(caller);
 
         var registered = await worker.RegisterWorkerAsync(Registration(SecureServer.WorkerAddress));
-        var beat = await worker.HeartbeatAsync(new HeartbeatRequest { WorkerId = registered.WorkerId });
+        var heartbeat = await worker.HeartbeatAsync(new HeartbeatRequest { WorkerId = registered.WorkerId });
 
-        beat.Ok.Should().BeTrue();
+        heartbeat.Ok.Should().BeTrue();
     }
 
     [Fact]
@@ -115,11 +115,11 @@ public sealed class WorkerBindingTests : IAsyncLifetime
     [Fact]
     public async Task Reranker_MayRegisterOnlyItsOwnAddress()
     {
-        var own = await Client("worker").RegisterRerankerAsync(new RegisterRerankerRequest { GrpcAddress = SecureServer.WorkerAddress });
-        var beat = await Client("worker").RerankerHeartbeatAsync(new RerankerHeartbeatRequest { RerankerId = own.RerankerId });
+        var registration = await Client("worker").RegisterRerankerAsync(new RegisterRerankerRequest { GrpcAddress = SecureServer.WorkerAddress });
+        var heartbeat = await Client("worker").RerankerHeartbeatAsync(new RerankerHeartbeatRequest { RerankerId = registration.RerankerId });
         var other = () => Client("worker").RegisterRerankerAsync(new RegisterRerankerRequest { GrpcAddress = "r2.test:9090" }).ResponseAsync;
 
-        beat.Ok.Should().BeTrue();
+        heartbeat.Ok.Should().BeTrue();
         (await other.Should().ThrowAsync<RpcException>()).Which.StatusCode.Should().Be(StatusCode.PermissionDenied);
     }
 

@@ -14,11 +14,11 @@ public sealed class HostPortTests
     [InlineData("0.0.0.0:6001", "0.0.0.0:6001", true, false)]
     [InlineData(":6001", ":6001", true, false)]
     public void TryParse_ValidAddress_NormalizesItAndDetectsWildcardAndLoopback(
-        string text, string shown, bool wildcard, bool loopback)
+        string text, string normalized, bool wildcard, bool loopback)
     {
         HostPort.TryParse(text, out var address).Should().BeTrue();
 
-        address!.ToString().Should().Be(shown);
+        address!.ToString().Should().Be(normalized);
         (address.IsWildcard, address.IsLoopback).Should().Be((wildcard, loopback));
     }
 
@@ -47,10 +47,10 @@ public sealed class HostPortTests
     [InlineData("0.0.0.0:1", "10.0.0.1:1", true)]
     [InlineData("127.0.0.1:1", "127.0.0.2:1", false)]
     [InlineData("localhost:1", "localhost:2", false)]
-    public void Overlaps_TwoListeners_DetectsAConflict(string one, string other, bool expected)
+    public void Overlaps_TwoListeners_DetectsAConflict(string firstText, string secondText, bool expected)
     {
-        HostPort.TryParse(one, out var first).Should().BeTrue();
-        HostPort.TryParse(other, out var second).Should().BeTrue();
+        HostPort.TryParse(firstText, out var first).Should().BeTrue();
+        HostPort.TryParse(secondText, out var second).Should().BeTrue();
 
         first!.Overlaps(second!).Should().Be(expected);
     }

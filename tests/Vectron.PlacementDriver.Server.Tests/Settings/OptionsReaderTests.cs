@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Server.Tests.Settings;
 
 public sealed class OptionsReaderTests
 {
-    private const string Three = "-initial-members=1:pd1:7001,2:pd2:7001,3:pd3:7001 -raft-addr=0.0.0.0:7001 -insecure";
+    private const string ThreeNodeFlags = "-initial-members=1:pd1:7001,2:pd2:7001,3:pd3:7001 -raft-addr=0.0.0.0:7001 -insecure";
 
     [Fact]
     public void Read_NoSettings_GivesTheDocumentedDefaults()
@@ -55,7 +55,7 @@ public sealed class OptionsReaderTests
     public void Read_EverySetting_EndsUpInTheOptions()
     {
         var (options, errors) = SettingsReading.Read(
-            Three + " -node-id 2 -cluster-id 7 -grpc-addr :6002 -http-addr none -data-dir d -log-level warn "
+            ThreeNodeFlags + " -node-id 2 -cluster-id 7 -grpc-addr :6002 -http-addr none -data-dir d -log-level warn "
             + "-log-format json -advertise-grpc-addr PD2:6002 -advertise-raft-addr pd2:7001 -election-timeout-min 700ms "
             + "-election-timeout-max 2s -heartbeat-interval 90 -snapshot-interval 500 -max-queue 9 -shutdown-timeout 1m "
             + "-otlp-endpoint http://collector:4317 -trace-percent 20 "
@@ -144,15 +144,15 @@ public sealed class OptionsReaderTests
     [InlineData("-initial-members 1:localhost:7001,2:localhost:7001,3:localhost:7003", "names address localhost:7001 2 times")]
     [InlineData("-initial-members 1:0.0.0.0:7001", "is a wildcard, which other nodes cannot dial")]
     [InlineData("-node-id 2", "-node-id = \"2\": is not in -initial-members, which has 1")]
-    [InlineData("-raft-addr localhost:7009 -initial-members 1:localhost:7001", "listens on another port than this node's entry")]
-    [InlineData("-advertise-raft-addr localhost:7009", "must equal this node's entry in -initial-members, localhost:7001")]
+    [InlineData("-raft-addr localhost:7009 -initial-members 1:localhost:7001", "listens on a different port than this node's entry")]
+    [InlineData("-advertise-raft-addr localhost:7009", "must equal this node's entry in -initial-members (localhost:7001)")]
     [InlineData("-advertise-raft-addr 0.0.0.0:7001", "is a wildcard")]
     [InlineData("-advertise-grpc-addr [::]:6001", "-advertise-grpc-addr = \"[::]:6001\": is a wildcard")]
     [InlineData("-grpc-addr 0.0.0.0:6001 -insecure", "set the address for clients with -advertise-grpc-addr")]
     [InlineData("-grpc-addr pd1:6001", "-grpc-addr = \"pd1:6001\": listens beyond this machine in plain text")]
     [InlineData("-raft-addr 10.0.0.1:7001", "-raft-addr = \"10.0.0.1:7001\": listens beyond this machine in plain text")]
     [InlineData("-http-addr :8001", "-http-addr = \":8001\": listens beyond this machine in plain text")]
-    [InlineData("-tls-cert c.pem -tls-key c.key", "-tls-ca = \"\": must be given too: TLS takes -tls-cert, -tls-key, -tls-ca")]
+    [InlineData("-tls-cert c.pem -tls-key c.key", "-tls-ca = \"\": must be given too: TLS needs -tls-cert, -tls-key, -tls-ca")]
     [InlineData("-auth-tokens t", "-auth-tokens = \"t\": needs -tls-cert, -tls-key and -tls-ca")]
     [InlineData("-unhealthy-after 30s -down-after 20s", "-down-after = \"20s\": must be at least -unhealthy-after = \"30s\"")]
     [InlineData("-max-streams 9", "must be a whole number from 10 to 100000")]

@@ -15,10 +15,10 @@ public sealed class AdmissionLimiterTests
     [Fact]
     public void Calls_InABurstThatIsProcessedInTime_AreNeverRefused()
     {
-        Arrive(10_000);
+        StartCalls(10_000);
         for (var tick = 0; tick < 8; tick++)
         {
-            Finish(1_250);
+            FinishCalls(1_250);
         }
 
         limiter.IsShedding.Should().BeFalse();
@@ -35,7 +35,7 @@ public sealed class AdmissionLimiterTests
         refusal.Should().NotBeNull();
         refusal!.Code.Should().Be("8");
         Uri.UnescapeDataString(refusal.Message).Should().Be(
-            "1000 writes are in progress and this node completes 10000 per second, so another one would wait for more than 100 ms; try again later, or less often");
+            "1000 writes are in progress and this node completes 10000 per second, so a new call would wait for more than 100 ms; try again later, or less often");
     }
 
     [Fact]
@@ -55,11 +55,11 @@ public sealed class AdmissionLimiterTests
     public void Calls_AfterHalfASecondWithoutRefusals_AreAdmittedAgain()
     {
         Overload(perTick: 500);
-        Finish(5_000, arriving: 0);
+        FinishCalls(5_000, arriving: 0);
         for (var tick = 0; tick < 11; tick++)
         {
-            Arrive(20);
-            Finish(20, arriving: 0);
+            StartCalls(20);
+            FinishCalls(20, arriving: 0);
         }
 
         limiter.IsShedding.Should().BeFalse();
@@ -70,7 +70,7 @@ public sealed class AdmissionLimiterTests
     {
         Overload(perTick: 500);
         time.Advance(TimeSpan.FromSeconds(1));
-        Finish(1, arriving: 0);
+        FinishCalls(1, arriving: 0);
 
         limiter.IsShedding.Should().BeFalse("the measurements from before the stall are outdated");
     }
@@ -80,7 +80,7 @@ public sealed class AdmissionLimiterTests
     {
         for (var tick = 0; tick < 40; tick++)
         {
-            Arrive(200);
+            StartCalls(200);
             time.Advance(Tick);
         }
 
@@ -90,10 +90,10 @@ public sealed class AdmissionLimiterTests
     [Fact]
     public void Calls_BelowTheMinimumLimit_AreAdmittedHoweverSlowlyTheyFinish()
     {
-        Arrive(AdmissionLimiter.MinLimit - 1);
+        StartCalls(AdmissionLimiter.MinLimit - 1);
         for (var tick = 0; tick < 100; tick++)
         {
-            Finish(1);
+            FinishCalls(1);
         }
 
         limiter.IsShedding.Should().BeFalse();
@@ -102,14 +102,14 @@ public sealed class AdmissionLimiterTests
     // Keeps 5,000 calls in flight and finishes perTick of them in each tick.
     private void Overload(int perTick)
     {
-        Arrive(5_000);
+        StartCalls(5_000);
         for (var tick = 0; tick < 12; tick++)
         {
-            Finish(perTick, arriving: perTick);
+            FinishCalls(perTick, arriving: perTick);
         }
     }
 
-    private void Arrive(int count)
+    private void StartCalls(int count)
     {
         for (var i = 0; i < count; i++)
         {
@@ -117,7 +117,7 @@ public sealed class AdmissionLimiterTests
         }
     }
 
-    private void Finish(int count, int arriving = 0)
+    private void FinishCalls(int count, int arriving = 0)
     {
         time.Advance(Tick);
         for (var i = 0; i < count; i++)
@@ -126,6 +126,6 @@ public sealed class AdmissionLimiterTests
             limiter.Leave(i == count - 1 ? time.GetTimestamp() : 0);
         }
 
-        Arrive(arriving);
+        StartCalls(arriving);
     }
 }

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Server.Tests.Watching;
 
 public sealed class StateMessagesTests
 {
-    private static readonly Shard Changing = new()
+    private static readonly Shard ChangingShard = new()
     {
         Id = 3,
         Collection = "docs",
@@ -26,7 +26,7 @@ public sealed class StateMessagesTests
     [Fact]
     public void RouteOf_ShardWhoseLeaderLacksTheNewestEpoch_UsesThePublishedEpoch()
     {
-        var route = StateMessages.RouteOf(new Domain.Shards.ShardStatus(Changing, Leader: null, Targets: [], IsReady: true));
+        var route = StateMessages.RouteOf(new Domain.Shards.ShardStatus(ChangingShard, Leader: null, Targets: [], IsReady: true));
 
         (route.Epoch, string.Join(' ', route.Replicas)).Should().Be((4, "1 2 3"));
     }
@@ -34,7 +34,7 @@ public sealed class StateMessagesTests
     [Fact]
     public void Of_SameShard_ShowsOperatorsTheNewestEpoch()
     {
-        var view = StateMessages.Of(Changing);
+        var view = StateMessages.Of(ChangingShard);
 
         (view.Epoch, string.Join(' ', view.Replicas)).Should().Be((5, "1 2 4"));
     }

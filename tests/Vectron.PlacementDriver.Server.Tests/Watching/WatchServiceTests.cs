@@ -118,8 +118,8 @@ public sealed class WatchServiceTests : ServiceFixture
         {
             await view.TakeUntilAsync(
                 watch, () => view.Shards.Count > 0 && view.Shards.Values.All(shard => shard.LeaderId == 2 == routesToLeader));
-            var asked = await Client.GetWorkerAsync(new Protocol.V1.GetWorkerRequest { Collection = "docs" });
-            asked.GrpcAddress.Should().Be(view.Workers[view.Shards[view.Shards.Keys.Min()].LeaderId].GrpcAddress);
+            var lookup = await Client.GetWorkerAsync(new Protocol.V1.GetWorkerRequest { Collection = "docs" });
+            lookup.GrpcAddress.Should().Be(view.Workers[view.Shards[view.Shards.Keys.Min()].LeaderId].GrpcAddress);
         }
     }
 
@@ -165,8 +165,8 @@ public sealed class WatchServiceTests : ServiceFixture
         first.State.Assignments.List.Should().Be("[]");
         second.Step.Should().Be(WatchStep.Changes);
         second.State.Assignments.AssignmentsEpoch.Should().Be(Replica.Current.AssignmentsEpoch);
-        var beat = await Client.HeartbeatAsync(new Protocol.V1.HeartbeatRequest { WorkerId = "1" });
-        second.State.Assignments.List.Should().Be(beat.Message);
+        var heartbeat = await Client.HeartbeatAsync(new Protocol.V1.HeartbeatRequest { WorkerId = "1" });
+        second.State.Assignments.List.Should().Be(heartbeat.Message);
     }
 
     [Fact]
@@ -199,9 +199,9 @@ public sealed class WatchServiceTests : ServiceFixture
 
     [Theory]
     [InlineData(WatchKind.Routes, "", 1UL, 0, "worker_id 1 must be 0: routes are not filtered by worker")]
-    [InlineData(WatchKind.Assignments, "", 0UL, 0, "assignments are watched for one worker: worker_id must be at least 1 and collection empty")]
+    [InlineData(WatchKind.Assignments, "", 0UL, 0, "assignments are watched for one worker: worker_id must be at least 1, and collection must be empty")]
     [InlineData(WatchKind.Everything, "", 0UL, 99, "progress_interval_ms 99 must be 0 or from 100 to 60000")]
-    public async Task Watch_InvalidRequest_IsRefused(WatchKind kind, string collection, ulong worker, int interval, string why)
+    public async Task Watch_InvalidRequest_IsRefused(WatchKind kind, string collection, ulong worker, int interval, string expectedError)
     {
         await using var watch = Watch(new WatchRequest
         {
@@ -212,7 +212,7 @@ public sealed class WatchServiceTests : ServiceFixture
         });
 
         (await FluentActions.Awaiting(watch.NextAsync).Should().ThrowAsync<RpcException>())
-            .Which.Status.Should().Be(new Status(StatusCode.InvalidArgument, why));
+            .Which.Status.Should().Be(new Status(StatusCode.InvalidArgument, expectedError));
     }
 
     [Fact]
@@ -224,7 +224,7 @@ public sealed class WatchServiceTests : ServiceFixture
         var stop = Server.StopAsync();
 
         (await FluentActions.Awaiting(watch.NextAsync).Should().ThrowAsync<RpcException>())
-            .Which.Status.Should().Be(new Status(StatusCode.Unavailable, "this node is stopping: call another one"));
+            .Which.Status.Should().Be(new Status(StatusCode.Unavailable, "this node is stopping: call another node"));
         await stop;
     }
 

@@ -13,13 +13,13 @@ namespace Vectron.PlacementDriver.Server.Tests.Watching;
 
 public sealed class WatchSessionTests
 {
-    private const int FewChanges = 30;
+    private const int FeedCapacity = 30;
     private const int Seeds = 6;
     private const int Rounds = 3;
     private const int Steps = 8;
 
     // More changes than the feed keeps.
-    private const int Behind = 120;
+    private const int CommandsWhileStalled = 120;
 
     /// <summary>Reads random histories at random speeds. At every revision, the watcher's view must equal the state.</summary>
     [Theory]
@@ -48,8 +48,8 @@ public sealed class WatchSessionTests
     {
         var replica = new InMemoryReplica(new FakeTimeProvider());
         var reader = new PacedWriter();
-        using var end = new CancellationTokenSource();
-        var session = Start(replica, new WatchView(WatchKind.Everything), reader, end.Token);
+        using var cancellation = new CancellationTokenSource();
+        var session = Start(replica, new WatchView(WatchKind.Everything), reader, cancellation.Token);
         reader.Read();
         await Eventually.TrueAsync(() => reader.Count == 1);
 
@@ -58,17 +58,17 @@ public sealed class WatchSessionTests
         await Eventually.TrueAsync(() => reader.Count == 2);
         reader.TakeAll().Select(response => (response.Step, response.Revision)).Should().Equal(
             (WatchStep.Picture, 0), (WatchStep.Picture, 7));
-        await EndAsync(session, end);
+        await CancelSessionAsync(session, cancellation);
     }
 
     private static async Task<FoldedView> WatchAsync(WatchView view, Random random)
     {
         var replica = new InMemoryReplica(new FakeTimeProvider());
         var expected = new Dictionary<long, Lazy<string>>();
-        replica.Observe((snapshot, _) => expected[snapshot.Revision] = new Lazy<string>(() => Expect(view, snapshot)));
+        replica.Observe((snapshot, _) => expected[snapshot.Revision] = new Lazy<string>(() => ExpectedView(view, snapshot)));
         var reader = new PacedWriter();
-        using var end = new CancellationTokenSource();
-        var session = Start(replica, view, reader, end.Token);
+        using var cancellation = new CancellationTokenSource();
+        var session = Start(replica, view, reader, cancellation.Token);
         var folded = new FoldedView();
         for (var round = 0; round < Rounds; round++)
         {
@@ -80,12 +80,12 @@ public sealed class WatchSessionTests
             }
 
             reader.Stall();
-            Carry(replica, random, Behind);
+            Carry(replica, random, CommandsWhileStalled);
         }
 
         reader.Read();
         await CatchUpAsync(reader, folded, expected, replica);
-        await EndAsync(session, end);
+        await CancelSessionAsync(session, cancellation);
         return folded;
     }
 
@@ -115,17 +115,17 @@ public sealed class WatchSessionTests
     private static Task Start(InMemoryReplica replica, WatchView view, PacedWriter reader, CancellationToken cancellationToken)
     {
         var clock = new ProgressClock(replica, new FakeTimeProvider(), TimeSpan.FromSeconds(1));
-        var feed = new WatchFeed(replica, FewChanges);
+        var feed = new WatchFeed(replica, FeedCapacity);
         return Task.Run(() => new WatchSession(feed, view, clock, 1, reader).RunAsync(null, cancellationToken), CancellationToken.None);
     }
 
-    private static async Task EndAsync(Task session, CancellationTokenSource end)
+    private static async Task CancelSessionAsync(Task session, CancellationTokenSource cancellation)
     {
-        await end.CancelAsync();
+        await cancellation.CancelAsync();
         await FluentActions.Awaiting(() => session).Should().ThrowAsync<OperationCanceledException>();
     }
 
-    private static string Expect(WatchView view, PlacementSnapshot snapshot)
+    private static string ExpectedView(WatchView view, PlacementSnapshot snapshot)
     {
         var folded = new FoldedView();
         var parts = view.Picture(snapshot).ToArray();
@@ -161,11 +161,11 @@ public sealed class WatchSessionTests
             6 => new MarkHungReplicas([new HungReplicas((ulong)number, [.. state.Workers[(ulong)number].Shards.Where(_ => random.Next(2) == 0)])]),
             7 => new DrainWorker((ulong)number),
             8 => new StartMoves(MovePlan.Next(state).Moves),
-            _ => Beat(state, (ulong)number, random),
+            _ => RandomHeartbeat(state, (ulong)number, random),
         };
     }
 
-    private static RecordHeartbeat Beat(PlacementSnapshot state, ulong id, Random random)
+    private static RecordHeartbeat RandomHeartbeat(PlacementSnapshot state, ulong id, Random random)
     {
         var shards = state.Workers.GetValueOrDefault(id)?.Shards ?? [];
         var leaders = shards.Select(shard => new Domain.Workers.ShardLeaderReport(

@@ -70,7 +70,7 @@ public sealed class AnswerChecksTests
     [Fact]
     public void Status_ExistingCollectionNotFound_IsABreach()
     {
-        var scene = ContractScene.WithLedDocs();
+        var scene = ContractScene.WithDocsAndLeaders();
 
         scene.Refuse(ContractScene.StatusRequest(), StatusCode.NotFound);
 
@@ -80,7 +80,7 @@ public sealed class AnswerChecksTests
     [Fact]
     public void Status_DeletedCollectionStillServed_IsABreach()
     {
-        var scene = ContractScene.WithLedDocs();
+        var scene = ContractScene.WithDocsAndLeaders();
         scene.Tell(new DeleteCollectionRequest { Name = "docs" }, new DeleteCollectionResponse { Success = true });
 
         scene.Tell(ContractScene.StatusRequest(), ContractScene.Status());
@@ -135,7 +135,7 @@ public sealed class AnswerChecksTests
     [Fact]
     public void ShardIds_DifferFromRecording_IsABreach()
     {
-        var scene = ContractScene.WithLedDocs();
+        var scene = ContractScene.WithDocsAndLeaders();
         var recorded = ContractScene.Status();
         recorded.Shards[0].ShardId = 17;
 
@@ -150,7 +150,7 @@ public sealed class AnswerChecksTests
     [InlineData("docs,ghosts")]
     public void CollectionList_MissingDuplicateOrExtraName_IsABreach(string names)
     {
-        var scene = ContractScene.WithLedDocs();
+        var scene = ContractScene.WithDocsAndLeaders();
 
         scene.Tell(
             new ListCollectionsRequest(),
@@ -162,7 +162,7 @@ public sealed class AnswerChecksTests
     [Fact]
     public void WorkerList_ValidAnswer_IsAccepted()
     {
-        var scene = ContractScene.WithLedDocs();
+        var scene = ContractScene.WithDocsAndLeaders();
 
         scene.Tell(new ListWorkersRequest(), ContractScene.Workers());
 
@@ -176,7 +176,7 @@ public sealed class AnswerChecksTests
     [InlineData("state")]
     public void WorkerList_InvalidAnswer_IsABreach(string what)
     {
-        var scene = ContractScene.WithLedDocs();
+        var scene = ContractScene.WithDocsAndLeaders();
         var workers = ContractScene.Workers();
         switch (what)
         {
@@ -202,7 +202,7 @@ public sealed class AnswerChecksTests
     [Fact]
     public void WorkerHealth_DeadWorkerShownHealthy_IsABreach()
     {
-        var scene = ContractScene.WithLedDocs();
+        var scene = ContractScene.WithDocsAndLeaders();
         scene.Now += TimeSpan.FromSeconds(70);
 
         scene.Tell(new ListWorkersRequest(), ContractScene.Workers());
@@ -213,7 +213,7 @@ public sealed class AnswerChecksTests
     [Fact]
     public void WorkerHealth_LiveWorkerShownUnhealthy_IsABreach()
     {
-        var scene = ContractScene.WithLedDocs();
+        var scene = ContractScene.WithDocsAndLeaders();
         var workers = ContractScene.Workers();
         workers.Workers[2].Healthy = false;
 

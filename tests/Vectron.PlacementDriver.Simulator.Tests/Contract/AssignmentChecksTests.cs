@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Contract;
 public sealed class AssignmentChecksTests
 {
     [Fact]
-    public void ValidLists_AreAccepted() => ContractScene.WithLedDocs().Breaches.Should().BeEmpty();
+    public void ValidLists_AreAccepted() => ContractScene.WithDocsAndLeaders().Breaches.Should().BeEmpty();
 
     [Theory]
     [InlineData("{}")]
@@ -120,7 +120,7 @@ public sealed class AssignmentChecksTests
     public void Bootstrap_TrueAfterLeaderWasReported_IsABreach()
     {
         var scene = ContractScene.WithDocs();
-        scene.BeatWith(ContractScene.Report(1, leader: 1), ContractScene.Docs(bootstrap: false));
+        scene.HeartbeatWith(ContractScene.Report(1, leader: 1), ContractScene.Docs(bootstrap: false));
 
         scene.Beat(2, ContractScene.Docs(bootstrap: true));
 
@@ -234,7 +234,7 @@ public sealed class AssignmentChecksTests
     [Fact]
     public void ShardEpoch_Decreases_IsABreach()
     {
-        var scene = ContractScene.WithLedDocs();
+        var scene = ContractScene.WithDocsAndLeaders();
         scene.Beat(1, ContractScene.Docs(bootstrap: false, epoch: 3));
 
         scene.Beat(1, ContractScene.Docs(bootstrap: false, epoch: 2));
@@ -245,7 +245,7 @@ public sealed class AssignmentChecksTests
     [Fact]
     public void DeletedShard_ListedAtItsOldEpoch_IsABreach()
     {
-        var scene = ContractScene.WithLedDocs();
+        var scene = ContractScene.WithDocsAndLeaders();
         scene.Tell(new DeleteCollectionRequest { Name = "docs" }, new DeleteCollectionResponse { Success = true });
 
         scene.Beat(1, ContractScene.Docs(bootstrap: false));
@@ -256,7 +256,7 @@ public sealed class AssignmentChecksTests
     [Fact]
     public void DeletedShard_ListedAtAHigherEpoch_IsAccepted()
     {
-        var scene = ContractScene.WithLedDocs();
+        var scene = ContractScene.WithDocsAndLeaders();
         scene.Tell(new DeleteCollectionRequest { Name = "docs" }, new DeleteCollectionResponse { Success = true });
 
         scene.Beat(1, ContractScene.Docs(bootstrap: false, epoch: 2));

@@ -14,7 +14,7 @@ public sealed class CollectionStatusCheckTests
     [InlineData("other distance")]
     public void CollectionStatus_InvalidAnswer_IsABreach(string what)
     {
-        var scene = ContractScene.WithLedDocs();
+        var scene = ContractScene.WithDocsAndLeaders();
         var status = ContractScene.Status();
         var shard = status.Shards[0];
         switch (what)
@@ -55,7 +55,7 @@ public sealed class CollectionStatusCheckTests
     [Fact]
     public void CollectionStatus_RoutesOmitTheLeader_IsAccepted()
     {
-        var scene = ContractScene.WithLedDocs();
+        var scene = ContractScene.WithDocsAndLeaders();
         var status = ContractScene.Status();
         status.Shards[0].ReplicaGrpcAddresses.RemoveAt(0);
         status.Shards[0].LeaderGrpcAddress = "g2:1";
@@ -68,17 +68,17 @@ public sealed class CollectionStatusCheckTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void CollectionStatus_ListsDeadWorkers_IsABreachUnlessAllAreDead(bool oneLives)
+    public void CollectionStatus_ListsDeadWorkers_IsABreachUnlessAllAreDead(bool isOneAlive)
     {
-        var scene = ContractScene.WithLedDocs();
+        var scene = ContractScene.WithDocsAndLeaders();
         scene.Now += TimeSpan.FromSeconds(70);
-        if (oneLives)
+        if (isOneAlive)
         {
             scene.Beat(1, ContractScene.Docs(bootstrap: false, leader: 1));
         }
 
         scene.Tell(ContractScene.StatusRequest(), ContractScene.Status());
 
-        scene.BrokenChecks.Should().Equal(oneLives ? ["collection-status"] : []);
+        scene.BrokenChecks.Should().Equal(isOneAlive ? ["collection-status"] : []);
     }
 }

@@ -58,10 +58,10 @@ internal sealed class ContractScene
     }
 
     /// <summary>Like <see cref="WithDocs"/>, but worker 1 is reported as the leader of both shards.</summary>
-    public static ContractScene WithLedDocs()
+    public static ContractScene WithDocsAndLeaders()
     {
         var scene = WithDocs();
-        scene.BeatWith(Report(1, leader: 1), Docs(bootstrap: false, leader: 1));
+        scene.HeartbeatWith(Report(1, leader: 1), Docs(bootstrap: false, leader: 1));
         scene.Tell(StatusRequest(), Status());
         return scene;
     }
@@ -146,9 +146,9 @@ internal sealed class ContractScene
         new RegisterWorkerResponse { WorkerId = id, Success = true });
 
     public void Beat(int worker, JsonArray list, ulong epoch = 1) =>
-        BeatWith(new HeartbeatRequest { WorkerId = worker.ToString(CultureInfo.InvariantCulture) }, list, epoch);
+        HeartbeatWith(new HeartbeatRequest { WorkerId = worker.ToString(CultureInfo.InvariantCulture) }, list, epoch);
 
-    public void BeatWith(HeartbeatRequest request, JsonArray list, ulong epoch = 1) => Tell(
+    public void HeartbeatWith(HeartbeatRequest request, JsonArray list, ulong epoch = 1) => Tell(
         request,
         new HeartbeatResponse { Ok = true, Message = list.ToJsonString(), AssignmentsEpoch = epoch });
 
@@ -169,7 +169,7 @@ internal sealed class ContractScene
     /// <summary>
     /// Checks the response to a heartbeat that was sent when the given number of deletions was known.
     /// </summary>
-    public void BeatSentAt(int retirements, int worker, JsonArray list) => Tell(
+    public void HeartbeatSentAt(int retirements, int worker, JsonArray list) => Tell(
         new HeartbeatRequest { WorkerId = worker.ToString(CultureInfo.InvariantCulture) },
         new HeartbeatResponse { Ok = true, Message = list.ToJsonString(), AssignmentsEpoch = 1 },
         retirements: retirements);

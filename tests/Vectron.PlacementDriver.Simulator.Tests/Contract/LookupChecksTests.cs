@@ -11,9 +11,9 @@ public sealed class LookupChecksTests
     [InlineData("wrong shard", "g1:1", true, 1ul, false)]
     [InlineData("no replica", "g9:1", false, 1ul, false)]
     public void Lookup_ShardAndAddress_AreCheckedAgainstTheRoutes(
-        string vector, string address, bool otherShard, ulong epoch, bool good)
+        string vector, string address, bool otherShard, ulong epoch, bool isValid)
     {
-        var scene = ContractScene.WithLedDocs();
+        var scene = ContractScene.WithDocsAndLeaders();
         var owner = KeyRange.SplitWhole(2)[0].Contains(KeyHash.Of(vector)) ? 1u : 2u;
 
         scene.Tell(
@@ -26,13 +26,13 @@ public sealed class LookupChecksTests
                 LeaseExpiryUnixMs = 1,
             });
 
-        scene.BrokenChecks.Should().Equal(good ? [] : ["lookup"]);
+        scene.BrokenChecks.Should().Equal(isValid ? [] : ["lookup"]);
     }
 
     [Fact]
     public void Lookup_ReturnsADeadWorker_IsABreach()
     {
-        var scene = ContractScene.WithLedDocs();
+        var scene = ContractScene.WithDocsAndLeaders();
         scene.Now += TimeSpan.FromSeconds(70);
 
         scene.Tell(
@@ -45,7 +45,7 @@ public sealed class LookupChecksTests
     [Fact]
     public void Lookup_WithoutVectorReturnsAHigherShard_IsABreach()
     {
-        var scene = ContractScene.WithLedDocs();
+        var scene = ContractScene.WithDocsAndLeaders();
 
         scene.Tell(
             new GetWorkerRequest { Collection = "docs" },

@@ -31,30 +31,30 @@ public sealed class OthersTests
 
     [Fact]
     public void KnownCollection_NeedsNoConfirmation() =>
-        ContractScene.WithLedDocs().CollectionsToVerify(1, ContractScene.Docs(bootstrap: false, leader: 1)).Should().BeEmpty();
+        ContractScene.WithDocsAndLeaders().CollectionsToVerify(1, ContractScene.Docs(bootstrap: false, leader: 1)).Should().BeEmpty();
 
     [Fact]
     public void MissingShard_NeedsConfirmationUntilItsCollectionIsKnownToBeDeleted()
     {
-        var scene = ContractScene.WithLedDocs();
-        var one = ContractScene.Docs(bootstrap: false, leader: 1);
-        one.RemoveAt(1);
+        var scene = ContractScene.WithDocsAndLeaders();
+        var shortenedList = ContractScene.Docs(bootstrap: false, leader: 1);
+        shortenedList.RemoveAt(1);
 
-        scene.CollectionsToVerify(1, one).Should().Equal("docs");
+        scene.CollectionsToVerify(1, shortenedList).Should().Equal("docs");
         scene.Gone();
 
-        scene.CollectionsToVerify(1, one).Should().BeEmpty();
+        scene.CollectionsToVerify(1, shortenedList).Should().BeEmpty();
     }
 
     [Fact]
     public void MissingShard_OfAnExistingCollection_IsABreach()
     {
-        var scene = ContractScene.WithLedDocs();
-        var one = ContractScene.Docs(bootstrap: false, leader: 1);
-        one.RemoveAt(1);
+        var scene = ContractScene.WithDocsAndLeaders();
+        var shortenedList = ContractScene.Docs(bootstrap: false, leader: 1);
+        shortenedList.RemoveAt(1);
         scene.Found();
 
-        scene.Beat(1, one);
+        scene.Beat(1, shortenedList);
 
         scene.BrokenChecks.Should().Equal("assignment-kept");
     }
@@ -62,15 +62,15 @@ public sealed class OthersTests
     [Fact]
     public void HeartbeatSentAfterDeletion_MustGetAHigherShardEpoch()
     {
-        var scene = ContractScene.WithLedDocs();
+        var scene = ContractScene.WithDocsAndLeaders();
         var before = scene.Retirements;
         scene.Gone();
 
-        scene.BeatSentAt(before, 1, ContractScene.Docs(bootstrap: false));
-        scene.BeatSentAt(scene.Retirements, 1, ContractScene.Docs(bootstrap: false, epoch: 2));
+        scene.HeartbeatSentAt(before, 1, ContractScene.Docs(bootstrap: false));
+        scene.HeartbeatSentAt(scene.Retirements, 1, ContractScene.Docs(bootstrap: false, epoch: 2));
         scene.Breaches.Should().BeEmpty();
 
-        scene.BeatSentAt(scene.Retirements, 2, ContractScene.Docs(bootstrap: false));
+        scene.HeartbeatSentAt(scene.Retirements, 2, ContractScene.Docs(bootstrap: false));
         scene.BrokenChecks.Should().Contain("deleted-shard");
     }
 

@@ -14,7 +14,7 @@ public sealed class LifelikeGroupsTests
 
     public LifelikeGroupsTests()
     {
-        groups = new ShardGroups(1, time, GroupTimings.Lifelike);
+        groups = new ShardGroups(1, time, GroupTimings.Realistic);
         var initialMembers = ImmutableSortedDictionary.CreateRange(
             Enumerable.Range(1, 3).Select(id => KeyValuePair.Create((ulong)id, $"r{id}:1")));
         foreach (var id in initialMembers.Keys)
@@ -27,20 +27,20 @@ public sealed class LifelikeGroupsTests
 
     private ulong Leader => groups.View(1)!.Leader;
 
-    private ulong[] Others => [.. new ulong[] { 1, 2, 3 }.Where(id => id != Leader)];
+    private ulong[] Followers => [.. new ulong[] { 1, 2, 3 }.Where(id => id != Leader)];
 
     [Fact]
     public void Leader_Stops_FollowersReportItUntilANewOneIsElected()
     {
-        var old = Leader;
-        var other = Others[0];
+        var oldLeader = Leader;
+        var other = Followers[0];
 
-        groups.Stop(1, old);
+        groups.Stop(1, oldLeader);
 
         Leader.Should().Be(0);
-        groups.LeaderSeenBy(1, other).Should().Be(old, "the follower has not yet noticed that the leader stopped");
+        groups.LeaderSeenBy(1, other).Should().Be(oldLeader, "the follower has not yet noticed that the leader stopped");
         Advance(seconds: 4);
-        Leader.Should().NotBe(0).And.NotBe(old);
+        Leader.Should().NotBe(0).And.NotBe(oldLeader);
         groups.LeaderSeenBy(1, other).Should().Be(Leader);
     }
 
@@ -63,7 +63,7 @@ public sealed class LifelikeGroupsTests
     [Fact]
     public void TryAdd_WhileAMemberIsDown_BlocksWritesUntilTheNewMemberCatchesUp()
     {
-        groups.Stop(1, Others[0]);
+        groups.Stop(1, Followers[0]);
         groups.Start(1, 4);
 
         groups.TryAdd(1, Leader, 4, "r4:1").Done.Should().BeTrue();
@@ -76,7 +76,7 @@ public sealed class LifelikeGroupsTests
     [Fact]
     public void TryAdd_LongAfterAMemberDied_IsAProblem()
     {
-        groups.Stop(1, Others[0]);
+        groups.Stop(1, Followers[0]);
         Advance(seconds: 120);
 
         var change = groups.TryAdd(1, Leader, 4, "r4:1");
@@ -89,7 +89,7 @@ public sealed class LifelikeGroupsTests
     public void TryAdd_RequestedBeforeAMemberDied_IsAllowed()
     {
         groups.RecordEpochSeen(1, epoch: 2);
-        groups.Stop(1, Others[0]);
+        groups.Stop(1, Followers[0]);
         Advance(seconds: 120);
 
         groups.TryAdd(1, Leader, 4, "r4:1", epoch: 2).Should().Be(new GroupChange(true));
@@ -123,9 +123,9 @@ public sealed class LifelikeGroupsTests
     {
         Advance(seconds: 360);
 
-        var change = groups.TryRemove(1, Leader, Others[0]);
+        var change = groups.TryRemove(1, Leader, Followers[0]);
 
-        change.Problem.Should().Contain("has 2 complete ones left, it had 3");
+        change.Problem.Should().Contain("has only 2 complete replicas left instead of 3");
     }
 
     [Fact]
@@ -136,7 +136,7 @@ public sealed class LifelikeGroupsTests
         groups.TryAdd(1, Leader, 4, "r4:1");
         Advance(seconds: 15);
 
-        groups.TryRemove(1, Leader, Others[0]).Should().Be(new GroupChange(true));
+        groups.TryRemove(1, Leader, Followers[0]).Should().Be(new GroupChange(true));
     }
 
     [Fact]
@@ -148,7 +148,7 @@ public sealed class LifelikeGroupsTests
         Advance(seconds: 15);
         groups.RecordEpochSeen(1, epoch: 3);
         Advance(seconds: 1);
-        var wiped = Others[0];
+        var wiped = Followers[0];
         groups.Stop(1, wiped);
         groups.Lose(1, wiped);
         groups.Start(1, wiped);
@@ -156,17 +156,17 @@ public sealed class LifelikeGroupsTests
         groups.RecordEpochSeen(1, epoch: 4);
 
         groups.TryRemove(1, Leader, 4, epoch: 3).Should().Be(new GroupChange(true));
-        groups.TryRemove(1, Leader, Others[1], epoch: 4).Problem.Should().Contain("lost its replica");
+        groups.TryRemove(1, Leader, Followers[1], epoch: 4).Problem.Should().Contain("lost its replica");
     }
 
     [Fact]
     public void TryRemove_DeadReplica_IsAllowed()
     {
         Advance(seconds: 360);
-        groups.Stop(1, Others[0]);
+        groups.Stop(1, Followers[0]);
         Advance(seconds: 600);
 
-        groups.TryRemove(1, Leader, Others[0]).Should().Be(new GroupChange(true));
+        groups.TryRemove(1, Leader, Followers[0]).Should().Be(new GroupChange(true));
     }
 
     [Fact]

@@ -13,7 +13,7 @@ public sealed class SnapshotsTests
 
     public SnapshotsTests()
     {
-        groups = new ShardGroups(1, time, GroupTimings.Lifelike);
+        groups = new ShardGroups(1, time, GroupTimings.Realistic);
         var initialMembers = ImmutableSortedDictionary.CreateRange(
             Enumerable.Range(1, 3).Select(id => KeyValuePair.Create((ulong)id, $"r{id}:1")));
         foreach (var id in initialMembers.Keys)
@@ -69,7 +69,7 @@ public sealed class SnapshotsTests
         Join(4);
 
         groups.TryRemove(1, Leader, new ulong[] { 1, 2, 3 }.First(id => id != Leader)).Problem
-            .Should().EndWith("and has 2 complete ones left, it had 3");
+            .Should().EndWith("and has only 2 complete replicas left instead of 3");
     }
 
     [Fact]
@@ -93,20 +93,20 @@ public sealed class SnapshotsTests
     public void Hang_Leader_StopsServingWhileFollowersStillServe()
     {
         Write(10);
-        var hanging = Leader;
-        var other = new ulong[] { 1, 2, 3 }.First(id => id != hanging);
+        var hungLeader = Leader;
+        var other = new ulong[] { 1, 2, 3 }.First(id => id != hungLeader);
 
-        groups.Hang(hanging, hangs: true);
+        groups.Hang(hungLeader, hangs: true);
 
-        groups.TryWrite(1, hanging, key: 11).Should().BeFalse();
+        groups.TryWrite(1, hungLeader, key: 11).Should().BeFalse();
         groups.TryWrite(1, other, key: 11).Should().BeTrue();
         groups.TryRead(1, other, key: 11).Should().BeTrue();
-        groups.IndexOf(1, hanging).Should().Be(10);
-        Leader.Should().Be(hanging, "a hung leader still sends Raft heartbeats");
-        groups.Stop(1, hanging);
+        groups.IndexOf(1, hungLeader).Should().Be(10);
+        Leader.Should().Be(hungLeader, "a hung leader still sends Raft heartbeats");
+        groups.Stop(1, hungLeader);
         Advance(seconds: 5);
-        groups.Start(1, hanging);
-        groups.TryRead(1, hanging, key: 11).Should().BeTrue();
+        groups.Start(1, hungLeader);
+        groups.TryRead(1, hungLeader, key: 11).Should().BeTrue();
     }
 
     private void SetSnapshotsCarry(bool vectors)

@@ -16,7 +16,7 @@ public sealed class ReplayRunTests
     public async Task Run_AgainstTheRecordedAnswers_FindsTheOriginalDriversBugs()
     {
         var calls = TraceFile.Read(RecordedTrace.Path);
-        await using var node = await FakeDriverNode.StartAsync(Recorded(calls));
+        await using var node = await FakeDriverNode.StartAsync(RecordedAnswers(calls));
 
         var report = await RunAsync(calls, node.Address);
 
@@ -36,7 +36,7 @@ public sealed class ReplayRunTests
         await using var serving = await FakeDriverNode.StartAsync((request, context) =>
         {
             Interlocked.Increment(ref served);
-            return Recorded(calls)(request, context);
+            return RecordedAnswers(calls)(request, context);
         });
 
         var report = await RunAsync(calls, failing.Address, serving.Address);
@@ -66,7 +66,7 @@ public sealed class ReplayRunTests
             TimeProvider.System).RunAsync(calls, null, CancellationToken.None);
 
     // Returns the recorded answer to each request. Identical requests get their answers in the recorded order.
-    private static FakeDriverNode.Handler Recorded(ImmutableArray<TraceCall> calls)
+    private static FakeDriverNode.Handler RecordedAnswers(ImmutableArray<TraceCall> calls)
     {
         var answers = new ConcurrentDictionary<IMessage, Queue<IMessage>>();
         foreach (var call in calls)
@@ -75,10 +75,10 @@ public sealed class ReplayRunTests
         }
 
         // The first two calls check that the driver is empty. They are not part of the recording.
-        var asked = 0;
+        var callCount = 0;
         return (request, _) =>
         {
-            if (Interlocked.Increment(ref asked) <= 2)
+            if (Interlocked.Increment(ref callCount) <= 2)
             {
                 return Task.FromResult<IMessage>(
                     request is ListWorkersRequest ? new ListWorkersResponse() : new ListCollectionsResponse());

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Replay;
 
 public sealed class TraceFileTests : IDisposable
 {
-    private const string Good =
+    private const string ValidLine =
         """{"ms":5,"client":"gateway","method":"ListCollections","request":{},"response":{"collections":["a"]}}""";
 
     private readonly string directory = Directory.CreateTempSubdirectory("vectron-trace-").FullName;
@@ -25,7 +25,7 @@ public sealed class TraceFileTests : IDisposable
     }
 
     [Fact]
-    public void Read_UncompressedFile_Succeeds() => TraceFile.Read(Write(Good)).Single().At.TotalMilliseconds.Should().Be(5);
+    public void Read_UncompressedFile_Succeeds() => TraceFile.Read(Write(ValidLine)).Single().At.TotalMilliseconds.Should().Be(5);
 
     [Theory]
     [InlineData("not json", "line 2")]
@@ -38,7 +38,7 @@ public sealed class TraceFileTests : IDisposable
     [InlineData("""{"ms":4,"client":"x","method":"GetWorker","request":{}}""", "earlier")]
     public void Read_InvalidLine_NamesFileAndLine(string line, string expected)
     {
-        var path = Write(Good, line);
+        var path = Write(ValidLine, line);
 
         var read = () => TraceFile.Read(path);
 
@@ -49,7 +49,7 @@ public sealed class TraceFileTests : IDisposable
     public void Read_InvalidGzip_NamesTheFile()
     {
         var path = Path.Combine(directory, "trace.jsonl.gz");
-        File.WriteAllText(path, Good);
+        File.WriteAllText(path, ValidLine);
 
         var read = () => TraceFile.Read(path);
 
@@ -78,7 +78,7 @@ public sealed class TraceFileTests : IDisposable
 
         var read = () => TraceFile.Read(path);
 
-        read.Should().Throw<TraceFormatException>().WithMessage("*holds no recorded call*");
+        read.Should().Throw<TraceFormatException>().WithMessage("*contains no recorded calls*");
     }
 
     [Fact]

@@ -31,8 +31,8 @@ public sealed class CachedRoutesTests
         var report = Play(name, fullSnapshots);
 
         report.Moves.Should().BePositive();
-        var died = report.ReadyAt + report.Scenario.Steps[0].At;
-        (report.Requests.LastFailure ?? died).Should().BeLessThan(died + TimeToNotice, "{0}", ScenarioText.Explain(report));
+        var diedAt = report.ReadyAt + report.Scenario.Steps[0].At;
+        (report.Requests.LastFailure ?? diedAt).Should().BeLessThan(diedAt + TimeToNotice, "{0}", ScenarioText.Explain(report));
     }
 
     private static ScenarioReport Play(string name, bool fullSnapshots) => VirtualScenario.Play(

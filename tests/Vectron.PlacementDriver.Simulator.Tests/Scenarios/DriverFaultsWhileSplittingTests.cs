@@ -11,28 +11,28 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 /// </summary>
 public sealed class DriverFaultsWhileSplittingTests(ITestOutputHelper output)
 {
-    private static readonly TimeSpan JustAfter = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan KillDelay = TimeSpan.FromMilliseconds(1);
 
     [Fact]
     public void Play_LeaderKilledAsAPhaseBegins_SplitOrMergeCompletes()
     {
         var scenario = ScenarioFile.Read(Path.Combine(ScenarioTests.Folder(), "split-and-merge.json"));
-        var moments = new SortedDictionary<(ReshapeKind, ReshapePhase), TimeSpan>();
+        var phaseStarts = new SortedDictionary<(ReshapeKind, ReshapePhase), TimeSpan>();
         var baseline = VirtualScenario.Play(scenario, (at, state) =>
         {
             foreach (var reshape in state.Reshapes.Values)
             {
-                moments.TryAdd((reshape.Kind, reshape.Phase), at);
+                phaseStarts.TryAdd((reshape.Kind, reshape.Phase), at);
             }
         });
         baseline.Missed.Should().BeEmpty("{0}", ScenarioText.Explain(baseline));
-        moments.Should().HaveCount(4, "splits and merges each have two phases");
+        phaseStarts.Should().HaveCount(4, "splits and merges each have two phases");
 
-        foreach (var (phase, at) in moments)
+        foreach (var (phase, at) in phaseStarts)
         {
             var kill = new ScenarioStep
             {
-                At = at + JustAfter - baseline.ReadyAt,
+                At = at + KillDelay - baseline.ReadyAt,
                 Do = StepKind.Driver,
                 Fault = DriverFault.LeaderKilled,
                 For = TimeSpan.FromSeconds(4),
@@ -49,7 +49,7 @@ public sealed class DriverFaultsWhileSplittingTests(ITestOutputHelper output)
     public void Play_RestoredFromBeforeASplit_StaysFrozenAndNothingIsDeleted()
     {
         var scenario = ScenarioFile.Read(Path.Combine(ScenarioTests.Folder(), "driver-restored-mid-split.json"));
-        var late = scenario with
+        var lateRestore = scenario with
         {
             Steps = [.. scenario.Steps.Select(step => step.Fault switch
             {
@@ -60,11 +60,11 @@ public sealed class DriverFaultsWhileSplittingTests(ITestOutputHelper output)
             End = scenario.End with { Within = TimeSpan.FromMinutes(10) },
         };
 
-        var report = VirtualScenario.Play(late);
+        var report = VirtualScenario.Play(lateRestore);
 
         report.Missed.Should().NotBeEmpty("the restored state has only the old shards, which no worker runs any more");
         report.Narration.Should().Contain(line => line.Contains("workers run shards that this cluster does not know", StringComparison.Ordinal))
             .And.NotContain(line => line.Contains("the freeze has ended", StringComparison.Ordinal));
-        report.Tally.NeededDeleted.Should().Be(0);
+        report.Tally.UnsafeDeletions.Should().Be(0);
     }
 }

@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 [Trait("Category", "Long")]
 public sealed class DriverKilledInEachPhaseTests(ITestOutputHelper output)
 {
-    private static readonly TimeSpan JustAfter = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan KillDelay = TimeSpan.FromMilliseconds(1);
 
     [Theory]
     [InlineData("worker-killed", MovePhase.Starting, MovePhase.Adding, MovePhase.CatchingUp, MovePhase.RemovalDue, MovePhase.Removing)]
@@ -21,22 +21,22 @@ public sealed class DriverKilledInEachPhaseTests(ITestOutputHelper output)
     public void Play_LeaderKilledAsAPhaseBegins_MoveCompletes(string file, params MovePhase[] phases)
     {
         var scenario = ScenarioFile.Read(Path.Combine(ScenarioTests.Folder(), file + ".json"));
-        var moments = new SortedDictionary<MovePhase, TimeSpan>();
+        var phaseStarts = new SortedDictionary<MovePhase, TimeSpan>();
         var baseline = VirtualScenario.Play(scenario, (at, state) =>
         {
             foreach (var id in state.MovingShards)
             {
-                moments.TryAdd(state.Shards[id].Move!.Phase, at);
+                phaseStarts.TryAdd(state.Shards[id].Move!.Phase, at);
             }
         });
         baseline.Missed.Should().BeEmpty("{0}", ScenarioText.Explain(baseline));
-        moments.Keys.Should().Contain(phases);
+        phaseStarts.Keys.Should().Contain(phases);
 
-        foreach (var (phase, at) in moments)
+        foreach (var (phase, at) in phaseStarts)
         {
             var kill = new ScenarioStep
             {
-                At = at + JustAfter - baseline.ReadyAt,
+                At = at + KillDelay - baseline.ReadyAt,
                 Do = StepKind.Driver,
                 Fault = DriverFault.LeaderKilled,
                 For = TimeSpan.FromSeconds(4),

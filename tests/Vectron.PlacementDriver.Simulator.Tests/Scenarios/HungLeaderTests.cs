@@ -9,18 +9,18 @@ public sealed class HungLeaderTests
     public void Play_HungLeader_IsDetectedWithinThreeMinutesAndRecovers()
     {
         var scenario = ScenarioFile.Read(Path.Combine(ScenarioTests.Folder(), "leader-hangs.json"));
-        TimeSpan? found = null, ended = null;
+        TimeSpan? detectedAt = null, recoveredAt = null;
 
         var report = VirtualScenario.Play(scenario, (time, state) =>
         {
             var hangs = state.Workers.Values.Any(worker => worker.HungShards is not null);
-            found ??= hangs ? time : null;
-            ended = hangs ? null : ended ?? time;
+            detectedAt ??= hangs ? time : null;
+            recoveredAt = hangs ? null : recoveredAt ?? time;
         });
 
-        var began = report.ReadyAt + TimeSpan.FromMinutes(2);
+        var hangStartedAt = report.ReadyAt + TimeSpan.FromMinutes(2);
         report.Missed.Should().BeEmpty();
-        (found - began).Should().BeGreaterThan(TimeSpan.Zero).And.BeLessThan(TimeSpan.FromMinutes(3));
-        ended.Should().NotBeNull("the hang must be cleared by the end");
+        (detectedAt - hangStartedAt).Should().BeGreaterThan(TimeSpan.Zero).And.BeLessThan(TimeSpan.FromMinutes(3));
+        recoveredAt.Should().NotBeNull("the hang must be cleared by the end");
     }
 }

@@ -15,21 +15,21 @@ internal static class RandomScenario
     private const int Spare = 2;
 
     // Longer than the down time and the repairs that follow it.
-    private static readonly TimeSpan Recovery = TimeSpan.FromMinutes(45);
+    private static readonly TimeSpan RecoveryTime = TimeSpan.FromMinutes(45);
 
     // The time from a worker's start until its replicas have caught up.
-    private static readonly TimeSpan Rejoin = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RejoinTime = TimeSpan.FromSeconds(30);
 
-    private static readonly StepKind[] Temporary =
+    private static readonly StepKind[] TemporaryFaults =
     [
         StepKind.Restart, StepKind.Restart, StepKind.Cut, StepKind.Lie, StepKind.Stall, StepKind.Readdress,
         StepKind.Create, StepKind.Delete, StepKind.Driver, StepKind.Driver,
     ];
 
-    private static readonly StepKind[] Permanent = [StepKind.Kill, StepKind.Drain, StepKind.Wipe, StepKind.Start];
+    private static readonly StepKind[] PermanentFaults = [StepKind.Kill, StepKind.Drain, StepKind.Wipe, StepKind.Start];
 
     // First split every shard that has a few vectors. Later, allow all shards to merge.
-    private static readonly ImmutableArray<ScenarioStep> Splits =
+    private static readonly ImmutableArray<ScenarioStep> SplitSteps =
     [
         new() { At = TimeSpan.Zero, Do = StepKind.Set, Setting = "split_vectors", Value = 5 },
         new() { At = TimeSpan.FromMinutes(20), Do = StepKind.Set, Setting = "split_vectors", Value = 0 },
@@ -53,7 +53,7 @@ internal static class RandomScenario
             Collections = collections,
             ReportsDiskIds = random.Next(2) == 0,
             LossPerMille = random.Next(3) == 0 ? random.Next(200) : 0,
-            Steps = [.. splits ? Splits : [], .. Steps(random, workers, collections)],
+            Steps = [.. splits ? SplitSteps : [], .. Steps(random, workers, collections)],
             // Allow any number of refusals. The driver rightly refuses a drain while a worker that it needs as a target
             // is silent.
             End = new ScenarioEnd { Within = TimeSpan.FromHours(4), Spread = int.MaxValue, Refusals = null },
@@ -82,43 +82,43 @@ internal static class RandomScenario
         && steps.Where(step => step.Do == StepKind.Restart && step.Workers != wipe.Workers && Overlap(step, wipe))
             .DistinctBy(step => step.Workers).Count() >= 2);
 
-    private static bool Overlap(ScenarioStep one, ScenarioStep other) =>
-        one.At < other.At + other.For + Rejoin && other.At < one.At + one.For + Rejoin;
+    private static bool Overlap(ScenarioStep first, ScenarioStep second) =>
+        first.At < second.At + second.For + RejoinTime && second.At < first.At + first.For + RejoinTime;
 
     private static ImmutableArray<ScenarioStep> Steps(Random random, int workers, int collections)
     {
         var steps = ImmutableArray.CreateBuilder<ScenarioStep>();
         var at = TimeSpan.Zero;
         var nextPermanent = TimeSpan.Zero;
-        var mayLeave = new Queue<int>(Enumerable.Range(1, workers).OrderBy(_ => random.Next()).Take(workers / 3));
-        var mayBeDeleted = new Queue<string>(Enumerable.Range(1, collections).Select(Name));
+        var removableWorkers = new Queue<int>(Enumerable.Range(1, workers).OrderBy(_ => random.Next()).Take(workers / 3));
+        var deletableCollections = new Queue<string>(Enumerable.Range(1, collections).Select(Name));
         for (var i = random.Next(1, 9); i > 0; i--)
         {
             at += TimeSpan.FromSeconds(random.Next(1, 400));
             var step = random.Next(3) == 0 && at >= nextPermanent
-                ? PermanentStep(random, mayLeave)
-                : TemporaryStep(random, workers, i, mayBeDeleted);
+                ? PermanentStep(random, removableWorkers)
+                : TemporaryStep(random, workers, i, deletableCollections);
             if (step is null)
             {
                 continue;
             }
 
-            nextPermanent = Permanent.Contains(step.Do) ? at + Recovery : nextPermanent;
+            nextPermanent = PermanentFaults.Contains(step.Do) ? at + RecoveryTime : nextPermanent;
             steps.Add(step with { At = at });
         }
 
         return steps.ToImmutable();
     }
 
-    private static ScenarioStep? PermanentStep(Random random, Queue<int> mayLeave)
+    private static ScenarioStep? PermanentStep(Random random, Queue<int> removableWorkers)
     {
-        var kind = Permanent[random.Next(Permanent.Length)];
+        var kind = PermanentFaults[random.Next(PermanentFaults.Length)];
         if (kind == StepKind.Start)
         {
             return new ScenarioStep { At = default, Do = kind, Workers = "spare" };
         }
 
-        return mayLeave.TryDequeue(out var leaving)
+        return removableWorkers.TryDequeue(out var leaving)
             ? new ScenarioStep
             {
                 At = default,
@@ -129,14 +129,14 @@ internal static class RandomScenario
             : null;
     }
 
-    private static ScenarioStep? TemporaryStep(Random random, int workers, int number, Queue<string> mayBeDeleted)
+    private static ScenarioStep? TemporaryStep(Random random, int workers, int number, Queue<string> deletableCollections)
     {
-        var kind = Temporary[random.Next(Temporary.Length)];
+        var kind = TemporaryFaults[random.Next(TemporaryFaults.Length)];
         var time = TimeSpan.FromSeconds(random.Next(1, 300));
         return kind switch
         {
             StepKind.Create => new ScenarioStep { At = default, Do = kind, Collection = $"extra-{Text(number)}" },
-            StepKind.Delete => mayBeDeleted.TryDequeue(out var name)
+            StepKind.Delete => deletableCollections.TryDequeue(out var name)
                 ? new ScenarioStep { At = default, Do = kind, Collection = name }
                 : null,
             StepKind.Driver => new ScenarioStep

@@ -17,7 +17,7 @@ public sealed class RandomScenarioTests
     /// <summary>Sets the seeds of the long test, as <c>first-last</c>. The default is 1-20.</summary>
     private const string SeedsVariable = "VECTRON_PD_SCENARIO_SEEDS";
 
-    private const int ShownHistory = 200;
+    private const int MaxHistoryEntries = 200;
 
     public static TheoryData<WorkerKind> Kinds => [.. Enum.GetValues<WorkerKind>()];
 
@@ -43,7 +43,7 @@ public sealed class RandomScenarioTests
             var (report, failures, state) = Play(RandomScenario.Of(seed, kind));
             if (failures.Length > 0)
             {
-                var history = string.Join('\n', state.History.Entries.TakeLast(ShownHistory).Select(entry => $"{entry.UnixMs} {entry.Text}"));
+                var history = string.Join('\n', state.History.Entries.TakeLast(MaxHistoryEntries).Select(entry => $"{entry.UnixMs} {entry.Text}"));
                 failed.Add($"seed {seed}: {kind}: {string.Join("; ", failures)}\n{ScenarioText.Explain(report)}\nThe driver's history:\n{history}");
             }
         }
@@ -62,7 +62,7 @@ public sealed class RandomScenarioTests
 
     private static (int First, int Last) Seeds()
     {
-        var ends = (Environment.GetEnvironmentVariable(SeedsVariable) ?? "1-20").Split('-');
-        return (int.Parse(ends[0], CultureInfo.InvariantCulture), int.Parse(ends[^1], CultureInfo.InvariantCulture));
+        var bounds = (Environment.GetEnvironmentVariable(SeedsVariable) ?? "1-20").Split('-');
+        return (int.Parse(bounds[0], CultureInfo.InvariantCulture), int.Parse(bounds[^1], CultureInfo.InvariantCulture));
     }
 }

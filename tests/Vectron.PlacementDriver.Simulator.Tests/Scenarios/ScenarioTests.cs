@@ -10,11 +10,11 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 public sealed class ScenarioTests(ITestOutputHelper output)
 {
     // Scenarios with many workers. They run only as long tests.
-    private static readonly string[] Large = ["all-restart", "one-of-hundred-killed"];
+    private static readonly string[] LargeScenarios = ["all-restart", "one-of-hundred-killed"];
 
-    public static TheoryData<string> Files => [.. Names.Except(Large)];
+    public static TheoryData<string> Files => [.. Names.Except(LargeScenarios)];
 
-    public static TheoryData<string> LargeFiles => [.. Large];
+    public static TheoryData<string> LargeFiles => [.. LargeScenarios];
 
     private static IEnumerable<string> Names =>
         Directory.GetFiles(Folder(), "*.json").Select(path => Path.GetFileNameWithoutExtension(path)!).Order(StringComparer.Ordinal);
@@ -63,11 +63,11 @@ public sealed class ScenarioTests(ITestOutputHelper output)
         ScenarioText.Write(report, output.WriteLine);
         report.Missed.Should().BeEmpty("{0}", ScenarioText.Explain(report));
         failures.Should().BeEmpty("{0}", ScenarioText.Explain(report));
-        ShouldHaveHappened(scenario, report);
+        FaultsShouldHaveTakenEffect(scenario, report);
     }
 
     // Verify that the faults took effect. Otherwise the scenario would prove nothing.
-    private static void ShouldHaveHappened(Scenario scenario, ScenarioReport report)
+    private static void FaultsShouldHaveTakenEffect(Scenario scenario, ScenarioReport report)
     {
         if (scenario.Steps.Any(step => step.Fault == DriverFault.LeaveFreeze))
         {
@@ -76,10 +76,10 @@ public sealed class ScenarioTests(ITestOutputHelper output)
 
         if (scenario.Steps.Any(step => step.Lie == WorkerLie.RunsForeignShards))
         {
-            report.Tally.RefusedBeats.Should().BePositive("heartbeats with unassigned shards are refused");
+            report.Tally.RefusedHeartbeats.Should().BePositive("heartbeats with unassigned shards are refused");
         }
     }
 
     private static string[] Figures(ScenarioReport report) =>
-        [report.Duration.ToString(), .. report.Narration, $"{report.Tally.Added} {report.Tally.RefusedBeats}"];
+        [report.Duration.ToString(), .. report.Narration, $"{report.Tally.Added} {report.Tally.RefusedHeartbeats}"];
 }

@@ -7,16 +7,16 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 /// <summary>Formats a scenario's report for test output and failure messages.</summary>
 internal static class ScenarioText
 {
-    public static void Write(ScenarioReport report, Action<string> line)
+    public static void Write(ScenarioReport report, Action<string> writeLine)
     {
-        line($"{report.Scenario.About} Seed {report.Scenario.Seed}, {report.Shards} shards.");
-        line($"simulated {report.Duration:hh\\:mm\\:ss}, healed {report.Healed?.ToString("hh\\:mm\\:ss") ?? "never"} after the last step");
-        line($"new replicas {report.Moves}, least possible {report.LeastMoves}; "
-            + $"failed changes {report.Tally.FailedChanges}, heartbeats refused {report.Tally.RefusedBeats}");
-        line($"requests {report.Requests.Of(RequestOutcome.Served)}, refused for a stale epoch "
+        writeLine($"{report.Scenario.About} Seed {report.Scenario.Seed}, {report.Shards} shards.");
+        writeLine($"simulated {report.Duration:hh\\:mm\\:ss}, healed {report.Healed?.ToString("hh\\:mm\\:ss") ?? "never"} after the last step");
+        writeLine($"new replicas {report.Moves}, least possible {report.LeastMoves}; "
+            + $"failed changes {report.Tally.FailedChanges}, heartbeats refused {report.Tally.RefusedHeartbeats}");
+        writeLine($"requests {report.Requests.Of(RequestOutcome.Served)}, refused for a stale epoch "
             + $"{report.Requests.Of(RequestOutcome.StaleEpoch)}, without leader {report.Requests.Of(RequestOutcome.NoLeader)}, "
             + $"not here {report.Requests.Of(RequestOutcome.NotHere)}, unreachable {report.Requests.Unreachable}");
-        line($"searches {Figures(report.Searches)}; fan-out searches {Figures(report.FanOuts)}");
+        writeLine($"searches {Figures(report.Searches)}; fan-out searches {Figures(report.FanOuts)}");
     }
 
     public static string Explain(ScenarioReport report) => string.Join(

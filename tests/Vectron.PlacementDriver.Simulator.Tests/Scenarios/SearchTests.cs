@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 public sealed class SearchTests
 {
     // Allows for routes that were still in flight to the gateway when the driver noticed the dead worker.
-    private static readonly TimeSpan InFlight = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan InFlightAllowance = TimeSpan.FromMilliseconds(200);
 
     public static TheoryData<WorkerKind> Kinds => [.. Enum.GetValues<WorkerKind>()];
 
@@ -27,17 +27,17 @@ public sealed class SearchTests
             Steps = [new() { At = TimeSpan.FromSeconds(20), Do = StepKind.Kill, Workers = "1" }],
             End = new ScenarioEnd { Within = TimeSpan.FromMinutes(12) },
         };
-        TimeSpan? noticed = null;
+        TimeSpan? noticedAt = null;
 
         var report = VirtualScenario.Play(
-            scenario.With(kind), (at, state) => noticed ??= state.Shards.Count > 0 && state.Workers.Values.Any(worker => !worker.Healthy) ? at : null);
+            scenario.With(kind), (at, state) => noticedAt ??= state.Shards.Count > 0 && state.Workers.Values.Any(worker => !worker.Healthy) ? at : null);
 
         report.Broke.Should().BeFalse("{0}", ScenarioText.Explain(report));
-        (noticed - report.ReadyAt).Should().BeLessThan(TimeSpan.FromSeconds(55));
+        (noticedAt - report.ReadyAt).Should().BeLessThan(TimeSpan.FromSeconds(55));
         foreach (var calls in new[] { report.Requests, report.Searches, report.FanOuts })
         {
             calls.Unreachable.Should().BePositive("calls go to the dead worker at first");
-            calls.LastFailure.Should().BeLessThanOrEqualTo(noticed!.Value + CachedRoutes.Kept + InFlight);
+            calls.LastFailure.Should().BeLessThanOrEqualTo(noticedAt!.Value + CachedRoutes.Kept + InFlightAllowance);
             calls.Of(RequestOutcome.Served).Should().BeGreaterThan(600);
         }
     }
@@ -79,7 +79,7 @@ public sealed class SearchTests
     {
         foreach (var seed in Enumerable.Range(1, 6))
         {
-            var scenario = InTurn().With(kind) with { Seed = seed, Workers = 3 + (seed % 3) };
+            var scenario = RollingRestartScenario().With(kind) with { Seed = seed, Workers = 3 + (seed % 3) };
             scenario = scenario with { Steps = [scenario.Steps[0] with { For = TimeSpan.FromSeconds(seed % 2 == 0 ? 0 : 8 * seed) }] };
 
             var report = VirtualScenario.Play(scenario with { End = scenario.End with { Within = TimeSpan.FromMinutes(10), Quiet = CachedRoutes.Kept } });
@@ -95,12 +95,12 @@ public sealed class SearchTests
     [Fact]
     public void Play_RestartWithoutMaintenance_FailsSearches()
     {
-        var scenario = InTurn();
+        var scenario = RollingRestartScenario();
 
         var report = VirtualScenario.Play(scenario with { Steps = [scenario.Steps[0] with { Do = StepKind.Restart, Workers = "1" }] });
 
         report.FanOuts.Unreachable.Should().BePositive("the gateway does not try a second address");
     }
 
-    private static Scenario InTurn() => ScenarioFile.Read(Path.Combine(ScenarioTests.Folder(), "restart-in-turn.json"));
+    private static Scenario RollingRestartScenario() => ScenarioFile.Read(Path.Combine(ScenarioTests.Folder(), "restart-in-turn.json"));
 }

@@ -80,11 +80,11 @@ public sealed class WorkerKindsTests(ITestOutputHelper output)
     public void Play_ZoneOfBasicWorkersLost_RecoversWhenTheZoneReturns()
     {
         var scenario = Read("zone-lost").With(WorkerKind.Specification);
-        var back = scenario.Steps[0] with { At = TimeSpan.FromMinutes(20), Do = StepKind.Start };
+        var zoneReturns = scenario.Steps[0] with { At = TimeSpan.FromMinutes(20), Do = StepKind.Start };
         var whileDown = PlacementSnapshot.Empty;
 
         var report = VirtualScenario.Play(
-            scenario with { Steps = scenario.Steps.Add(back) }, (at, state) => whileDown = at < back.At ? state : whileDown);
+            scenario with { Steps = scenario.Steps.Add(zoneReturns) }, (at, state) => whileDown = at < zoneReturns.At ? state : whileDown);
 
         report.Missed.Should().BeEmpty("{0}", ScenarioText.Explain(report));
         (report.Tally.Added, report.Tally.Removed).Should().Be((0, 0));
@@ -105,7 +105,7 @@ public sealed class WorkerKindsTests(ITestOutputHelper output)
         var report = VirtualScenario.Play(Read("cluster-doubled").With(WorkerKind.Today), featureLevel: FeatureLevels.First);
 
         report.Broke.Should().BeTrue("the first release does not guard against empty copies:\n{0}", ScenarioText.Explain(report));
-        report.Problems.Should().Contain(text => text.Contains("complete ones left, it had 3", StringComparison.Ordinal));
+        report.Problems.Should().Contain(text => text.Contains("complete replicas left instead of 3", StringComparison.Ordinal));
     }
 
     private static Scenario Read(string name) => ScenarioFile.Read(Path.Combine(ScenarioTests.Folder(), name + ".json"));
@@ -114,7 +114,7 @@ public sealed class WorkerKindsTests(ITestOutputHelper output)
     {
         var (report, failures, _) = KindVerdict.Play(Read(name).With(kind));
 
-        output.WriteLine($"{name}: {(report.Missed.IsEmpty ? "reached its required end" : string.Join("; ", report.Missed))}");
+        output.WriteLine($"{name}: {(report.Missed.IsEmpty ? "met its end conditions" : string.Join("; ", report.Missed))}");
         failures.Should().BeEmpty("{0}\n{1}", string.Join("; ", failures), ScenarioText.Explain(report));
     }
 }

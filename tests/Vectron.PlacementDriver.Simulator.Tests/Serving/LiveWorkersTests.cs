@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Serving;
 public sealed class LiveWorkersTests
 {
     // Enough vectors that each of the 16 shards compacts its log.
-    private const int Many = 4000;
+    private const int CompactingWrites = 4000;
 
     [Fact]
     public async Task GetVector_AfterWriteAndDelete_IsFoundOnAllReplicasAndThenOnNone()
@@ -64,7 +64,7 @@ public sealed class LiveWorkersTests
     {
         await using var scene = await StartAsync();
         var shard = scene.Shards[0];
-        var ids = scene.Docs.Write(Many).Where(id => scene.ShardOf(id).Equals(shard)).ToArray();
+        var ids = scene.Docs.Write(CompactingWrites).Where(id => scene.ShardOf(id).Equals(shard)).ToArray();
 
         var foundFirst = 0;
         foreach (var id in ids)
@@ -109,8 +109,8 @@ public sealed class LiveWorkersTests
 
     [Theory]
     [InlineData(WorkerKind.Today, 100)]
-    [InlineData(WorkerKind.FullSnapshots, Many)]
-    [InlineData(WorkerKind.Specification, Many)]
+    [InlineData(WorkerKind.FullSnapshots, CompactingWrites)]
+    [InlineData(WorkerKind.Specification, CompactingWrites)]
     public async Task Start_MissedWritesAreInTheLogOrASnapshot_CatchesUpFully(WorkerKind kind, int missed)
     {
         await using var scene = await StartAsync(kind);
@@ -126,22 +126,22 @@ public sealed class LiveWorkersTests
     public async Task Start_AfterTheLogWasCompacted_MissesWritesAndDeletionsUntilItIsRefilled()
     {
         await using var scene = await StartAsync();
-        var (donor, late) = (scene.Workers[0], scene.Workers[2]);
+        var (donor, staleWorker) = (scene.Workers[0], scene.Workers[2]);
         var deleted = scene.Docs.Write(10)[0];
 
-        await late.StopAsync();
+        await staleWorker.StopAsync();
         scene.Docs.Delete(deleted);
-        var missed = scene.Docs.Write(Many)[0];
-        await late.StartAsync();
+        var missed = scene.Docs.Write(CompactingWrites)[0];
+        await staleWorker.StartAsync();
 
-        (await StatusOf(scene.GetAsync(late, missed))).Should().Be(StatusCode.NotFound);
-        (await scene.GetAsync(late, deleted)).Id.Should().Be(deleted);
-        late.Invoking(worker => worker.RefillFrom(donor)).Should().Throw<InvalidOperationException>();
+        (await StatusOf(scene.GetAsync(staleWorker, missed))).Should().Be(StatusCode.NotFound);
+        (await scene.GetAsync(staleWorker, deleted)).Id.Should().Be(deleted);
+        staleWorker.Invoking(worker => worker.RefillFrom(donor)).Should().Throw<InvalidOperationException>();
 
-        await late.StopAsync();
+        await staleWorker.StopAsync();
         await donor.StopAsync();
-        late.RefillFrom(donor);
-        await late.StartAsync();
+        staleWorker.RefillFrom(donor);
+        await staleWorker.StartAsync();
         await donor.StartAsync();
         scene.Docs.Write(10);
 

@@ -27,11 +27,11 @@ public sealed class SimulationRunTests
         };
 
         await using var run = new SimulationRun(options, TimeProvider.System);
-        using var end = new CancellationTokenSource();
+        using var cancellation = new CancellationTokenSource();
 
-        var result = run.RunAsync(end.Token);
-        await Eventually.TrueAsync(() => run.Counters is { ShardsLed: 48, Lookups: >= 100 } && Started(run) == 144);
-        await end.CancelAsync();
+        var result = run.RunAsync(cancellation.Token);
+        await Eventually.TrueAsync(() => run.Counters is { ShardsWithLeader: 48, Lookups: >= 100 } && StartedReplicas(run) == 144);
+        await cancellation.CancelAsync();
         var report = await result;
 
         report.Missed.Should().BeEmpty();
@@ -53,18 +53,18 @@ public sealed class SimulationRunTests
             Beat = TimeSpan.FromMilliseconds(100),
         };
         await using var run = new SimulationRun(options, TimeProvider.System);
-        using var end = new CancellationTokenSource();
+        using var cancellation = new CancellationTokenSource();
 
-        var result = run.RunAsync(end.Token);
-        await Eventually.TrueAsync(() => run.Counters.ShardsLed == 16 && Started(run) == 48);
+        var result = run.RunAsync(cancellation.Token);
+        await Eventually.TrueAsync(() => run.Counters.ShardsWithLeader == 16 && StartedReplicas(run) == 48);
         await run.RestartWorkersAsync();
         await Eventually.TrueAsync(() => run.Tally.Restarted == 48 && run.Counters.Lookups > 0);
-        await end.CancelAsync();
+        await cancellation.CancelAsync();
         var report = await result;
 
         report.Missed.Should().BeEmpty();
         report.Tally.Deleted.Should().Be(0);
-        report.Tally.RefusedBeats.Should().Be(0);
+        report.Tally.RefusedHeartbeats.Should().Be(0);
     }
 
     [Fact]
@@ -81,10 +81,10 @@ public sealed class SimulationRunTests
             LookupsPerSecond = 200,
         };
         await using var run = new SimulationRun(options, TimeProvider.System);
-        using var end = new CancellationTokenSource();
+        using var cancellation = new CancellationTokenSource();
 
-        var result = run.RunAsync(end.Token);
-        await Eventually.TrueAsync(() => run.Counters.ShardsLed == 32);
+        var result = run.RunAsync(cancellation.Token);
+        await Eventually.TrueAsync(() => run.Counters.ShardsWithLeader == 32);
         for (var dimension = 3; dimension <= 5; dimension++)
         {
             // Reuse the same name for a different collection each time.
@@ -99,14 +99,14 @@ public sealed class SimulationRunTests
         }
 
         await server.Placement.DeleteCollectionAsync(new DeleteCollectionRequest { Name = options.CollectionOf(0) });
-        await Eventually.TrueAsync(() => replica.Current.Shards.Count == 16 && run.Counters.ShardsLed == 16);
-        await end.CancelAsync();
+        await Eventually.TrueAsync(() => replica.Current.Shards.Count == 16 && run.Counters.ShardsWithLeader == 16);
+        await cancellation.CancelAsync();
         var report = await result;
 
         report.Breaches.Should().BeEmpty();
         report.Missed.Should().BeEmpty();
         report.CollectionsDeleted.Should().Be(1);
-        report.Tally.NeededDeleted.Should().Be(0);
+        report.Tally.UnsafeDeletions.Should().Be(0);
     }
 
     [Fact]
@@ -123,12 +123,12 @@ public sealed class SimulationRunTests
         var calls = new DriverCalls("gateway", client, counters, inspector, TimeProvider.System);
         var gateway = new GatewayLoop(
             calls, new SimulationOptions { Addresses = [] }, known, groups, counters, inspector, new CollectionInquiry(calls, inspector, groups), TimeProvider.System);
-        using var end = new CancellationTokenSource();
+        using var cancellation = new CancellationTokenSource();
 
         // The gateway starts without routes, as if its fetch after creating the collection had failed.
-        var watching = gateway.WatchAsync(end.Token);
+        var watching = gateway.WatchAsync(cancellation.Token);
         await Eventually.TrueAsync(() => known.Find("docs") is { Shards.Length: 16 });
-        await end.CancelAsync();
+        await cancellation.CancelAsync();
 
         await watching.Invoking(watch => watch).Should().ThrowAsync<OperationCanceledException>();
     }
@@ -167,5 +167,5 @@ public sealed class SimulationRunTests
 
     // Count joins too: an initial member that starts after the other two have elected a leader joins instead of
     // bootstrapping.
-    private static int Started(SimulationRun run) => run.Tally.Founded + run.Tally.Joined;
+    private static int StartedReplicas(SimulationRun run) => run.Tally.Bootstrapped + run.Tally.Joined;
 }

@@ -33,8 +33,8 @@ public sealed class RecordedDeathTests
     [Fact]
     public void Replay_WorkerDeclaredDown_StartsTheRepairsThatFitAndWaitsForRemoval()
     {
-        var most = 0;
-        var (state, victim) = Play(after => most = Math.Max(most, after.Shards.Values.Max(shard => (int?)shard.Replicas.Length) ?? 0));
+        var maxReplicas = 0;
+        var (state, victim) = Play(after => maxReplicas = Math.Max(maxReplicas, after.Shards.Values.Max(shard => (int?)shard.Replicas.Length) ?? 0));
 
         state.Shards.Should().HaveCount(16);
         state.Workers[victim].IsDown.Should().BeTrue();
@@ -50,13 +50,13 @@ public sealed class RecordedDeathTests
 
         state.Workers[4].Shards.Should().BeEmpty("no member is added before the dead one is removed");
         state.Workers[victim].Shards.Should().HaveCount(16, "the dead worker's removal is not confirmed");
-        most.Should().Be(3, "no shard may ever have a fourth member");
+        maxReplicas.Should().Be(3, "no shard may ever have a fourth member");
     }
 
-    private static (PlacementSnapshot State, ulong Victim) Play(Action<PlacementSnapshot> changed)
+    private static (PlacementSnapshot State, ulong Victim) Play(Action<PlacementSnapshot> onChanged)
     {
         var timeline = new Timeline(DateTimeOffset.FromUnixTimeSeconds(1_800_000_000));
-        using var driver = new VirtualDriver(timeline, Settings, (_, after) => changed(after));
+        using var driver = new VirtualDriver(timeline, Settings, (_, after) => onChanged(after));
         var ids = new WorkerIdMap();
         var victim = "";
         var calls = TraceFile.Read(RecordedTrace.Path);

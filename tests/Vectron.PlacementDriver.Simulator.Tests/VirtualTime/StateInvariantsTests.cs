@@ -44,11 +44,11 @@ public sealed class StateInvariantsTests
 
         Check(state with { Shards = state.Shards.SetItem(1, shard with { Collection = "other", Epoch = 2 }) }).Should()
             .Be("shard 1 of 'docs' now belongs to 'other'");
-        new StateInvariants().Check(state, Later()).Should().BeNull("a new checker does not know which ids were used");
-        Check(Later()).Should().Be("shard id 3 was already used");
+        new StateInvariants().Check(state, WithReusedShardId()).Should().BeNull("a new checker does not know which ids were used");
+        Check(WithReusedShardId()).Should().Be("shard id 3 was already used");
 
         // Ids 1 to 16 were allocated, but the checker has only seen shard 1. Shard 3 is therefore a reused id.
-        PlacementSnapshot Later() => state with { Shards = state.Shards.SetItem(3, shard with { Id = 3 }) };
+        PlacementSnapshot WithReusedShardId() => state with { Shards = state.Shards.SetItem(3, shard with { Id = 3 }) };
     }
 
     private string? Check(PlacementSnapshot after) => invariants.Check(state, after);
@@ -66,7 +66,7 @@ public sealed class StateInvariantsTests
         }
 
         driver.Call(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
-        var made = driver.Current;
-        return made with { Shards = made.Shards.Keys.Where(id => id != 1).Aggregate(made.Shards, (shards, id) => shards.Remove(id)) };
+        var created = driver.Current;
+        return created with { Shards = created.Shards.Keys.Where(id => id != 1).Aggregate(created.Shards, (shards, id) => shards.Remove(id)) };
     }
 }

@@ -22,22 +22,22 @@ internal sealed class TakeoverScenario : IDriver, IDisposable
 
     private static readonly TimeSpan DutyPause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan TakenOverAt = TimeSpan.FromMinutes(5);
-    private static readonly TimeSpan BetweenWorkers = TimeSpan.FromSeconds(40);
-    private static readonly DateTimeOffset Beginning = DateTimeOffset.FromUnixTimeSeconds(1_800_000_000);
+    private static readonly TimeSpan WorkerSwitchInterval = TimeSpan.FromSeconds(40);
+    private static readonly DateTimeOffset StartTime = DateTimeOffset.FromUnixTimeSeconds(1_800_000_000);
 
-    private readonly Timeline timeline = new(Beginning);
-    private readonly VirtualDriver former;
-    private readonly VirtualDriver current;
+    private readonly Timeline timeline = new(StartTime);
+    private readonly VirtualDriver oldDriver;
+    private readonly VirtualDriver newDriver;
     private readonly ScenarioRun run;
     private readonly bool restartsWorkers;
-    private readonly HashSet<string> moved = new(StringComparer.Ordinal);
-    private bool gatewaysMoved;
+    private readonly HashSet<string> switchedWorkers = new(StringComparer.Ordinal);
+    private bool gatewaysSwitched;
 
     private TakeoverScenario(Scenario scenario, bool restartsWorkers)
     {
         this.restartsWorkers = restartsWorkers;
-        former = new VirtualDriver(timeline, ClusterSettings.Default, Check(new StateInvariants()));
-        current = new VirtualDriver(timeline, ClusterSettings.Default, Check(new StateInvariants()));
+        oldDriver = new VirtualDriver(timeline, ClusterSettings.Default, Check(new StateInvariants()));
+        newDriver = new VirtualDriver(timeline, ClusterSettings.Default, Check(new StateInvariants()));
         run = new ScenarioRun(scenario, timeline, this, scenario.Quality);
         timeline.After(DutyPause, Tick);
         timeline.After(TakenOverAt, TakeOver);
@@ -46,35 +46,35 @@ internal sealed class TakeoverScenario : IDriver, IDisposable
     /// <summary>Plays a scenario to its end. Its steps must begin well after the takeover.</summary>
     public static ScenarioReport Play(Scenario scenario, bool restartsWorkers)
     {
-        using var played = new TakeoverScenario(scenario, restartsWorkers);
-        while (played.run.Report is null && played.timeline.RunNext())
+        using var instance = new TakeoverScenario(scenario, restartsWorkers);
+        while (instance.run.Report is null && instance.timeline.RunNext())
         {
         }
 
-        return played.run.Report!;
+        return instance.run.Report!;
     }
 
     public void Send(IMessage request, Action<DriverAnswer> answered)
     {
-        var hasMoved = request switch
+        var hasSwitched = request switch
         {
-            HeartbeatRequest beat => moved.Contains(beat.WorkerId) || gatewaysMoved,
-            RegisterWorkerRequest register => moved.Contains(register.RaftAddress) || gatewaysMoved,
-            _ => gatewaysMoved,
+            HeartbeatRequest heartbeat => switchedWorkers.Contains(heartbeat.WorkerId) || gatewaysSwitched,
+            RegisterWorkerRequest register => switchedWorkers.Contains(register.RaftAddress) || gatewaysSwitched,
+            _ => gatewaysSwitched,
         };
-        var (response, status, detail) = (hasMoved ? current : former).Call(request);
+        var (response, status, detail) = (hasSwitched ? newDriver : oldDriver).Call(request);
         answered(new DriverAnswer(response, status, detail));
     }
 
     public void Set(string setting, long value) =>
-        (gatewaysMoved ? current : former).Carry(new UpdateSettings([new SettingValue(setting, value)], "scenario"));
+        (gatewaysSwitched ? newDriver : oldDriver).Carry(new UpdateSettings([new SettingValue(setting, value)], "scenario"));
 
     public void InjectFault(DriverFault fault, TimeSpan duration) => throw new NotSupportedException("takeover scenarios do not support driver faults");
 
     public void Dispose()
     {
-        former.Dispose();
-        current.Dispose();
+        oldDriver.Dispose();
+        newDriver.Dispose();
     }
 
     // Uses the same checks and import requests as the command line.
@@ -90,7 +90,7 @@ internal sealed class TakeoverScenario : IDriver, IDisposable
 
         foreach (var part in ImportParts.Of(source, Replicas, "former"))
         {
-            var (_, status, detail) = current.Call(part);
+            var (_, status, detail) = newDriver.Call(part);
             if (status != StatusCode.OK)
             {
                 run.Fail($"import: {detail}");
@@ -98,52 +98,52 @@ internal sealed class TakeoverScenario : IDriver, IDisposable
         }
 
         run.Cluster.Log("taken over");
-        MoveWorker(1);
+        SwitchWorker(1);
     }
 
-    private void MoveWorker(int number)
+    private void SwitchWorker(int number)
     {
         if (number > run.Cluster.Processes.Length)
         {
-            gatewaysMoved = true;
+            gatewaysSwitched = true;
             run.Cluster.Log("all workers have switched to the new driver");
             foreach (var kind in Enum.GetValues<SchedulingKind>())
             {
-                current.Carry(new ResumeScheduling(kind));
+                newDriver.Carry(new ResumeScheduling(kind));
             }
 
             return;
         }
 
         var process = run.Cluster.Process(number);
-        moved.Add(process.Worker.Profile.RaftAddress);
-        moved.Add($"{process.Id}");
+        switchedWorkers.Add(process.Worker.Profile.RaftAddress);
+        switchedWorkers.Add($"{process.Id}");
         if (restartsWorkers && process.IsUp)
         {
             process.Kill();
             process.Start(TimeSpan.FromSeconds(3));
-            timeline.After(BetweenWorkers, () => MoveWorker(number + 1));
+            timeline.After(WorkerSwitchInterval, () => SwitchWorker(number + 1));
         }
         else
         {
-            MoveWorker(number + 1);
+            SwitchWorker(number + 1);
         }
     }
 
     private FormerCluster Read()
     {
-        var names = Ask<ListCollectionsResponse>(new ListCollectionsRequest()).Collections;
+        var names = CallOldDriver<ListCollectionsResponse>(new ListCollectionsRequest()).Collections;
         return new FormerCluster(
-            [.. Ask<ListWorkersResponse>(new ListWorkersRequest()).Workers],
+            [.. CallOldDriver<ListWorkersResponse>(new ListWorkersRequest()).Workers],
             [],
             [.. names],
-            [.. names.Select(name => Ask<GetCollectionStatusResponse>(new GetCollectionStatusRequest { Name = name }))],
-            [.. names.Select(name => Ask<ListWorkersForCollectionResponse>(
+            [.. names.Select(name => CallOldDriver<GetCollectionStatusResponse>(new GetCollectionStatusRequest { Name = name }))],
+            [.. names.Select(name => CallOldDriver<ListWorkersForCollectionResponse>(
                 new ListWorkersForCollectionRequest { Collection = name }).GrpcAddresses.ToImmutableArray())],
             []);
     }
 
-    private T Ask<T>(IMessage request) => (T)former.Call(request).Response!;
+    private T CallOldDriver<T>(IMessage request) => (T)oldDriver.Call(request).Response!;
 
     private Action<PlacementSnapshot, PlacementSnapshot> Check(StateInvariants invariants) => (before, after) =>
     {
@@ -155,8 +155,8 @@ internal sealed class TakeoverScenario : IDriver, IDisposable
 
     private void Tick()
     {
-        former.Tick();
-        current.Tick();
+        oldDriver.Tick();
+        newDriver.Tick();
         timeline.After(DutyPause, Tick);
     }
 }

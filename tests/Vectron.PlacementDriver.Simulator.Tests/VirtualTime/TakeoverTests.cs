@@ -41,7 +41,7 @@ public sealed class TakeoverTests(ITestOutputHelper output)
 
         ScenarioText.Write(report, output.WriteLine);
         report.Missed.Should().BeEmpty("{0}", ScenarioText.Explain(report));
-        report.Tally.NeededDeleted.Should().Be(0);
+        report.Tally.UnsafeDeletions.Should().Be(0);
         report.Tally.DoubleBootstraps.Should().Be(0);
         report.Narration.Should().Contain(line => line.Contains("taken over", StringComparison.Ordinal));
     }

@@ -18,16 +18,16 @@ internal sealed class VirtualScenario : IDriver, IDisposable
 {
     private static readonly TimeSpan DutyPause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
-    private static readonly DateTimeOffset Beginning = DateTimeOffset.FromUnixTimeSeconds(1_800_000_000);
+    private static readonly DateTimeOffset StartTime = DateTimeOffset.FromUnixTimeSeconds(1_800_000_000);
 
-    private readonly Timeline timeline = new(Beginning);
+    private readonly Timeline timeline = new(StartTime);
     private readonly StateInvariants invariants = new();
     private readonly VirtualDriver driver;
     private readonly ScenarioRun run;
 
     private VirtualScenario(Scenario scenario, int featureLevel)
     {
-        driver = new VirtualDriver(timeline, ClusterSettings.Default, Applied, featureLevel);
+        driver = new VirtualDriver(timeline, ClusterSettings.Default, OnApplied, featureLevel);
         run = new ScenarioRun(scenario, timeline, this, scenario.Quality);
         timeline.After(DutyPause, Tick);
     }
@@ -42,13 +42,13 @@ internal sealed class VirtualScenario : IDriver, IDisposable
     public static ScenarioReport Play(
         Scenario scenario, Action<TimeSpan, PlacementSnapshot>? changed = null, int featureLevel = FeatureLevels.Newest)
     {
-        using var played = new VirtualScenario(scenario, featureLevel);
-        played.Changed += changed;
-        while (played.run.Report is null && played.timeline.RunNext())
+        using var instance = new VirtualScenario(scenario, featureLevel);
+        instance.Changed += changed;
+        while (instance.run.Report is null && instance.timeline.RunNext())
         {
         }
 
-        return played.run.Report!;
+        return instance.run.Report!;
     }
 
     public void Send(IMessage request, Action<DriverAnswer> answered)
@@ -107,7 +107,7 @@ internal sealed class VirtualScenario : IDriver, IDisposable
         timeline.After(DutyPause, Tick);
     }
 
-    private void Applied(PlacementSnapshot before, PlacementSnapshot after)
+    private void OnApplied(PlacementSnapshot before, PlacementSnapshot after)
     {
         Changed?.Invoke(timeline.Elapsed, after);
         if (invariants.Check(before, after) is { } breach)

@@ -10,32 +10,32 @@ public sealed partial class SimulatedWorkerTests
         var leader = (int)groups.View(1)!.Leader;
         var follower = leader == 1 ? 2 : 1;
 
-        var first = workers[leader - 1].NextBeat(now);
+        var first = workers[leader - 1].NextHeartbeat(now);
         now += TimeSpan.FromSeconds(10);
-        var second = workers[leader - 1].NextBeat(now);
+        var second = workers[leader - 1].NextHeartbeat(now);
         now += TimeSpan.FromSeconds(5);
-        var third = workers[leader - 1].NextBeat(now);
+        var third = workers[leader - 1].NextHeartbeat(now);
 
         first.ShardMembership.Should().ContainSingle().Which.NodeIds.Should().Equal(1ul, 2ul, 3ul);
         second.ShardMembership.Should().BeEmpty();
         third.ShardMembership.Should().ContainSingle();
-        workers[follower - 1].NextBeat(now).ShardMembership.Should().BeEmpty();
+        workers[follower - 1].NextHeartbeat(now).ShardMembership.Should().BeEmpty();
     }
 
     [Fact]
     public void NextBeat_Progress_IsZeroUntilTheProcessHasWritten()
     {
         Bootstrap(1, 2, 3);
-        workers[0].NextBeat(now).ShardProgress.Single().AppliedIndex.Should().Be(0);
+        workers[0].NextHeartbeat(now).ShardProgress.Single().AppliedIndex.Should().Be(0);
         groups.TryWrite(1).Should().BeTrue();
-        workers[0].NextBeat(now).ShardProgress.Single().AppliedIndex.Should().Be(1);
+        workers[0].NextHeartbeat(now).ShardProgress.Single().AppliedIndex.Should().Be(1);
 
         Restart(1);
         Obey(1, List(Item(1, bootstrap: false, 1, 2, 3)));
 
-        workers[0].NextBeat(now).ShardProgress.Single().AppliedIndex.Should().Be(0);
+        workers[0].NextHeartbeat(now).ShardProgress.Single().AppliedIndex.Should().Be(0);
         groups.TryWrite(1);
-        workers[0].NextBeat(now).ShardProgress.Single().AppliedIndex.Should().Be(2);
+        workers[0].NextHeartbeat(now).ShardProgress.Single().AppliedIndex.Should().Be(2);
     }
 
     [Fact]
@@ -45,7 +45,7 @@ public sealed partial class SimulatedWorkerTests
 
         Restart(1);
 
-        var beat = workers[0].NextBeat(now);
+        var beat = workers[0].NextHeartbeat(now);
         beat.RunningShards.Should().BeEmpty();
         beat.ShardProgress.Should().BeEmpty();
         beat.ShardLeaderInfo.Should().BeEmpty();
@@ -136,8 +136,8 @@ public sealed partial class SimulatedWorkerTests
         var view = groups.View(1)!;
         view.Leader.Should().BeOneOf((ulong)others[0], (ulong)others[1]);
         view.Members.Should().HaveCount(3, "the new leader removes the old one");
-        workers[leader - 1].NextBeat(now).LeaderTransferAcks.Should().ContainSingle()
+        workers[leader - 1].NextHeartbeat(now).LeaderTransferAcks.Should().ContainSingle()
             .Which.ToNodeId.Should().Be(view.Leader);
-        workers[leader - 1].NextBeat(now).LeaderTransferAcks.Should().BeEmpty();
+        workers[leader - 1].NextHeartbeat(now).LeaderTransferAcks.Should().BeEmpty();
     }
 }

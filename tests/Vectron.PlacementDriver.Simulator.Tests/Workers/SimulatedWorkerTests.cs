@@ -117,7 +117,7 @@ public sealed partial class SimulatedWorkerTests
     {
         Bootstrap(1, 2, 3);
         workers[1].Lie = lies ? WorkerLie.NamesStrangeLeader : WorkerLie.None;
-        workers[1].NextBeat(now).ShardLeaderInfo.Should().ContainSingle().Which.LeaderId.Should().NotBe(0);
+        workers[1].NextHeartbeat(now).ShardLeaderInfo.Should().ContainSingle().Which.LeaderId.Should().NotBe(0);
         workers[1].Obey(new HeartbeatResponse { Ok = answered });
         workers[0].Stop();
         workers[0].LoseDisk();
@@ -168,7 +168,7 @@ public sealed partial class SimulatedWorkerTests
         });
 
         workers[0].RunningShards.Should().Equal(1ul);
-        tally.RefusedBeats.Should().Be(1);
+        tally.RefusedHeartbeats.Should().Be(1);
     }
 
     [Fact]
@@ -186,12 +186,12 @@ public sealed partial class SimulatedWorkerTests
     public void NextBeat_AfterANewShardEpoch_ReportsIt()
     {
         Bootstrap(1, 2, 3);
-        var before = workers[0].NextBeat(now).ShardProgress.Single().ShardEpoch;
+        var before = workers[0].NextHeartbeat(now).ShardProgress.Single().ShardEpoch;
 
         Obey(1, List(Item(1, bootstrap: false, epoch: 2, 1, 2, 3)));
 
         before.Should().Be(1);
-        workers[0].NextBeat(now).ShardProgress.Single().ShardEpoch.Should().Be(2);
+        workers[0].NextHeartbeat(now).ShardProgress.Single().ShardEpoch.Should().Be(2);
     }
 
     [Fact]
@@ -199,7 +199,7 @@ public sealed partial class SimulatedWorkerTests
     {
         Bootstrap(1, 2, 3);
 
-        var leaders = workers[..3].Select(worker => worker.NextBeat(now).ShardLeaderInfo.Single().LeaderId).Distinct();
+        var leaders = workers[..3].Select(worker => worker.NextHeartbeat(now).ShardLeaderInfo.Single().LeaderId).Distinct();
 
         leaders.Should().ContainSingle().Which.Should().BeOneOf(1ul, 2ul, 3ul);
     }

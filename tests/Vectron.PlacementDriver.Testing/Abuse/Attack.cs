@@ -111,10 +111,10 @@ public sealed record Attack(string Name, string ListenerKind, Func<Uri, Cancella
     /// </summary>
     public async Task TryAsync(Uri server, TimeSpan limit)
     {
-        using var end = new CancellationTokenSource(limit);
+        using var timeout = new CancellationTokenSource(limit);
         try
         {
-            await RunAsync(server, end.Token).ConfigureAwait(false);
+            await RunAsync(server, timeout.Token).ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is IOException or SocketException or OperationCanceledException)
         {

@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Testing.Abuse;
 /// </summary>
 public sealed class RawHttp2 : IAsyncDisposable
 {
-    private const int FlushAt = 64 * 1024;
+    private const int FlushThreshold = 64 * 1024;
 
     /// <summary>The source address of attacks. Well-behaved clients use a different loopback address.</summary>
     public static readonly IPAddress From = IPAddress.Parse("127.0.0.66");
@@ -74,7 +74,7 @@ public sealed class RawHttp2 : IAsyncDisposable
 
     /// <summary>Sends the buffered frames once they reach 64 KiB.</summary>
     public Task FlushWhenLargeAsync(CancellationToken cancellationToken) =>
-        pending.Length < FlushAt ? Task.CompletedTask : FlushAsync(cancellationToken);
+        pending.Length < FlushThreshold ? Task.CompletedTask : FlushAsync(cancellationToken);
 
     /// <summary>Sends the buffered frames.</summary>
     /// <exception cref="IOException">The server closed the connection, which it is allowed to do.</exception>
@@ -104,10 +104,10 @@ public sealed class RawHttp2 : IAsyncDisposable
     /// </summary>
     public async Task<bool> IsAnsweredAsync(TimeSpan within)
     {
-        using var end = new CancellationTokenSource(within);
+        using var timeout = new CancellationTokenSource(within);
         try
         {
-            return await socket.GetStream().ReadAsync(new byte[1], end.Token).ConfigureAwait(false) > 0;
+            return await socket.GetStream().ReadAsync(new byte[1], timeout.Token).ConfigureAwait(false) > 0;
         }
         catch (OperationCanceledException)
         {
@@ -121,10 +121,10 @@ public sealed class RawHttp2 : IAsyncDisposable
         await pending.DisposeAsync().ConfigureAwait(false);
     }
 
-    private static byte[] Text(string text) => [.. Number(Encoding.ASCII.GetByteCount(text)), .. Encoding.ASCII.GetBytes(text)];
+    private static byte[] Text(string text) => [.. EncodeInteger(Encoding.ASCII.GetByteCount(text)), .. Encoding.ASCII.GetBytes(text)];
 
     // Encodes an integer with a 7-bit prefix. RFC 7541 section 5.1.
-    private static IEnumerable<byte> Number(int value)
+    private static IEnumerable<byte> EncodeInteger(int value)
     {
         if (value < 127)
         {

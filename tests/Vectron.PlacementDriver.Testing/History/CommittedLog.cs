@@ -27,11 +27,11 @@ public sealed class CommittedLog(IReadOnlyDictionary<string, CommittedWrite> wri
         string directory, long index, Func<string, CommandOutcome, (Outcome Outcome, string? Answer)> answer)
     {
         var indexes = new Dictionary<string, long>(StringComparer.Ordinal);
-        var read = await OfflineDirectory.ReadAsync(directory, index, withUncommitted: true, CancellationToken.None, (at, batch) =>
+        var read = await OfflineDirectory.ReadAsync(directory, index, withUncommitted: true, CancellationToken.None, (entryIndex, batch) =>
         {
             foreach (var key in batch.Proposals.Select(proposal => proposal.Key?.Value).OfType<string>())
             {
-                _ = indexes.TryAdd(key, at);
+                _ = indexes.TryAdd(key, entryIndex);
             }
         });
         var ledger = read.State.Idempotency;
@@ -43,7 +43,7 @@ public sealed class CommittedLog(IReadOnlyDictionary<string, CommittedWrite> wri
         return new CommittedLog(ledger.InOrder.Select((key, position) =>
         {
             var (outcome, reported) = answer(key, ledger.ByKey[key].Outcome);
-            return (key, Write: new CommittedWrite(position, indexes.TryGetValue(key, out var at) ? at : null, outcome, reported));
+            return (key, Write: new CommittedWrite(position, indexes.TryGetValue(key, out var entryIndex) ? entryIndex : null, outcome, reported));
         }).ToDictionary(each => each.key, each => each.Write, StringComparer.Ordinal));
     }
 
@@ -58,7 +58,7 @@ public sealed class CommittedLog(IReadOnlyDictionary<string, CommittedWrite> wri
     {
         var contradictions = ImmutableArray.CreateBuilder<string>();
         var settled = 0;
-        var definite = history.Select(operation =>
+        var resolved = history.Select(operation =>
         {
             if (operation.IdempotencyKey is not { } key)
             {
@@ -80,21 +80,21 @@ public sealed class CommittedLog(IReadOnlyDictionary<string, CommittedWrite> wri
                 _ => operation,
             };
         }).ToImmutableArray();
-        contradictions.AddRange(MonotoneCheck.Run(definite.Where(each => each.Position is not null), each => (ulong)each.Position!.Value)
+        contradictions.AddRange(MonotoneCheck.Run(resolved.Where(each => each.Position is not null), each => (ulong)each.Position!.Value)
             .Select(pair => $"{pair.Earlier} ended before {pair.Lower} began, but the log has them in the opposite order"));
-        return (definite, settled, contradictions.ToImmutable());
+        return (resolved, settled, contradictions.ToImmutable());
     }
 
     private static string? FindContradiction(Operation reported, CommittedWrite? write) => (reported.Outcome, write) switch
     {
         (Outcome.Ok, null) => $"{reported} was acknowledged, but the log does not hold it",
-        (Outcome.Ok, { Outcome: not Outcome.Ok }) => $"{reported} was acknowledged, but refused by the log {Place(write)}",
-        (Outcome.Ok, { Answer: { } answer }) when answer != reported.Answer => $"{reported} was answered, but the log {Place(write)} says {answer}",
-        (Outcome.Failed, { Outcome: Outcome.Ok }) => $"{reported} was reported as not written, but the log holds it {Place(write)}",
+        (Outcome.Ok, { Outcome: not Outcome.Ok }) => $"{reported} was acknowledged, but refused by the log {DescribePosition(write)}",
+        (Outcome.Ok, { Answer: { } answer }) when answer != reported.Answer => $"{reported} differs from the answer {answer}, which the log holds {DescribePosition(write)}",
+        (Outcome.Failed, { Outcome: Outcome.Ok }) => $"{reported} was reported as not written, but the log holds it {DescribePosition(write)}",
         _ => null,
     };
 
-    private static string Place(CommittedWrite write) => write.Index is { } index
+    private static string DescribePosition(CommittedWrite write) => write.Index is { } index
         ? string.Create(CultureInfo.InvariantCulture, $"at index {index}")
         : "before its snapshot";
 }

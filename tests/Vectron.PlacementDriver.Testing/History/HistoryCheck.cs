@@ -18,7 +18,7 @@ public sealed class HistoryCheck<TState>(IHistoryModel<TState> model)
             switch (checker.Check(key).Verdict)
             {
                 case Verdict.Violated:
-                    violations.Add(Shorten(key.Key, [.. key]));
+                    violations.Add(Shrink(key.Key, [.. key]));
                     break;
                 case Verdict.Undecided:
                     undecided.Add(key.Key);
@@ -29,14 +29,14 @@ public sealed class HistoryCheck<TState>(IHistoryModel<TState> model)
         return (violations.ToImmutable(), undecided.ToImmutable());
     }
 
-    private Violation Shorten(string key, ImmutableArray<Operation> operations)
+    private Violation Shrink(string key, ImmutableArray<Operation> operations)
     {
-        var shortest = WithoutReads(UpToTheFirstFailure(operations));
+        var shortest = WithoutIrrelevantReads(ShortestViolatingPrefix(operations));
         var result = checker.Check(shortest);
         var state = model.Initial;
         foreach (var operation in result.Order)
         {
-            _ = model.TryCarryOut(state, operation, out state);
+            _ = model.TryApply(state, operation, out state);
         }
 
         return new Violation(key, shortest, result.Order, model.Describe(state), result.Blocked!);
@@ -44,31 +44,31 @@ public sealed class HistoryCheck<TState>(IHistoryModel<TState> model)
 
     // Binary search for the shortest prefix of the history that is not linearizable. Calls that are still running at
     // the end of a prefix get an unknown outcome.
-    private ImmutableArray<Operation> UpToTheFirstFailure(ImmutableArray<Operation> operations)
+    private ImmutableArray<Operation> ShortestViolatingPrefix(ImmutableArray<Operation> operations)
     {
         long[] ends = [.. operations.Where(operation => operation.Outcome == Outcome.Ok).Select(operation => operation.End).Order()];
         var (low, high) = (0, ends.Length - 1);
         while (low < high)
         {
             var middle = (low + high) / 2;
-            (low, high) = IsBroken(Before(operations, ends[middle])) ? (low, middle) : (middle + 1, high);
+            (low, high) = IsViolated(PrefixUntil(operations, ends[middle])) ? (low, middle) : (middle + 1, high);
         }
 
-        return Before(operations, ends[high]);
+        return PrefixUntil(operations, ends[high]);
     }
 
-    private static ImmutableArray<Operation> Before(ImmutableArray<Operation> operations, long time) =>
+    private static ImmutableArray<Operation> PrefixUntil(ImmutableArray<Operation> operations, long time) =>
         [.. operations.Where(operation => operation.Begin <= time && operation.Outcome != Outcome.Failed)
             .Select(operation => operation.End <= time ? operation
                 : operation with { End = Operation.Never, Outcome = Outcome.Unknown, Answer = string.Empty })];
 
     // Remove only reads. Removing a write could make a correct answer look wrong.
-    private ImmutableArray<Operation> WithoutReads(ImmutableArray<Operation> operations)
+    private ImmutableArray<Operation> WithoutIrrelevantReads(ImmutableArray<Operation> operations)
     {
         foreach (var operation in operations.Where(model.IsRead))
         {
             var without = operations.Remove(operation);
-            if (IsBroken(without))
+            if (IsViolated(without))
             {
                 operations = without;
             }
@@ -77,5 +77,5 @@ public sealed class HistoryCheck<TState>(IHistoryModel<TState> model)
         return operations;
     }
 
-    private bool IsBroken(ImmutableArray<Operation> operations) => checker.Check(operations).Verdict == Verdict.Violated;
+    private bool IsViolated(ImmutableArray<Operation> operations) => checker.Check(operations).Verdict == Verdict.Violated;
 }

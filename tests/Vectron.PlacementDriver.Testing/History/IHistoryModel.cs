@@ -12,7 +12,7 @@ public interface IHistoryModel<TState>
     /// Applies a call to a state. Returns false if the state cannot produce the recorded answer. A call with an unknown
     /// outcome has no answer, so it always succeeds.
     /// </summary>
-    bool TryCarryOut(TState state, Operation operation, out TState next);
+    bool TryApply(TState state, Operation operation, out TState next);
 
     /// <summary>Whether a call is read-only. Removing such a call from a history cannot create a violation.</summary>
     bool IsRead(Operation operation);

@@ -22,7 +22,7 @@ public sealed class LinearizabilityChecker<TState>(IHistoryModel<TState> model, 
         Operation[] calls = [.. operations.Where(operation => operation.Outcome != Outcome.Failed).OrderBy(operation => operation.Begin)];
         var head = Link(calls);
         var predecessors = Predecessors(calls);
-        var left = calls.Count(call => call.Outcome == Outcome.Ok);
+        var remaining = calls.Count(call => call.Outcome == Outcome.Ok);
         var done = new BitArray(calls.Length);
         var tried = new HashSet<Attempt>();
         var placed = new Stack<(Entry Entry, TState Before)>();
@@ -30,7 +30,7 @@ public sealed class LinearizabilityChecker<TState>(IHistoryModel<TState> model, 
         ImmutableArray<Operation> longest = [];
         Operation? blocked = null;
         var entry = head.Next;
-        for (var steps = 0; left > 0; steps++)
+        for (var steps = 0; remaining > 0; steps++)
         {
             if (steps > mostSteps)
             {
@@ -41,7 +41,7 @@ public sealed class LinearizabilityChecker<TState>(IHistoryModel<TState> model, 
                 && (predecessors[position] < 0 || done[predecessors[position]])
                 && TryPlace(entry.Operation!, state, done, position, tried) is { Found: true } placement)
             {
-                left -= entry.Operation!.Outcome == Outcome.Ok ? 1 : 0;
+                remaining -= entry.Operation!.Outcome == Outcome.Ok ? 1 : 0;
                 placed.Push((entry, state));
                 state = placement.Next;
                 done[position] = true;
@@ -69,7 +69,7 @@ public sealed class LinearizabilityChecker<TState>(IHistoryModel<TState> model, 
                 }
 
                 (entry, state) = placed.Pop();
-                left += entry.Operation!.Outcome == Outcome.Ok ? 1 : 0;
+                remaining += entry.Operation!.Outcome == Outcome.Ok ? 1 : 0;
                 done[entry.Position] = false;
                 entry.End!.Relink();
                 entry.Relink();
@@ -114,9 +114,9 @@ public sealed class LinearizabilityChecker<TState>(IHistoryModel<TState> model, 
         {
             if (calls[i] is { Outcome: Outcome.Unknown, Position: null })
             {
-                var asked = (calls[i].Call, calls[i].Argument);
-                before[i] = last.GetValueOrDefault(asked, -1);
-                last[asked] = i;
+                var signature = (calls[i].Call, calls[i].Argument);
+                before[i] = last.GetValueOrDefault(signature, -1);
+                last[signature] = i;
             }
         }
 
@@ -125,7 +125,7 @@ public sealed class LinearizabilityChecker<TState>(IHistoryModel<TState> model, 
 
     private (bool Found, TState Next) TryPlace(Operation operation, TState state, BitArray done, int position, HashSet<Attempt> tried)
     {
-        if (!model.TryCarryOut(state, operation, out var next)
+        if (!model.TryApply(state, operation, out var next)
             || (operation is { Outcome: Outcome.Unknown, Position: null } && next.Equals(state)))
         {
             return (false, next);

@@ -22,11 +22,11 @@ public sealed class NameSetModel : IHistoryModel<string>
     public string Describe(string state) => state.Length == 0 ? "nothing" : state;
 
     /// <inheritdoc/>
-    public bool TryCarryOut(string state, Operation operation, out string next)
+    public bool TryApply(string state, Operation operation, out string next)
     {
         ImmutableSortedSet<string> names = ImmutableSortedSet.CreateRange(
             StringComparer.Ordinal, state.Split(',', StringSplitOptions.RemoveEmptyEntries));
-        var isThere = names.Contains(operation.Argument);
+        var exists = names.Contains(operation.Argument);
         next = operation.Call switch
         {
             "create" => string.Join(',', names.Add(operation.Argument)),
@@ -35,9 +35,9 @@ public sealed class NameSetModel : IHistoryModel<string>
         };
         var answer = operation.Call switch
         {
-            "create" => isThere ? "exists" : "created",
-            "delete" => isThere ? "deleted" : "absent",
-            "get" => isThere ? "present" : "absent",
+            "create" => exists ? "exists" : "created",
+            "delete" => exists ? "deleted" : "absent",
+            "get" => exists ? "present" : "absent",
             "list" => state,
             _ => throw new InvalidOperationException($"no such call: {operation.Call}"),
         };

@@ -4,10 +4,10 @@ namespace Vectron.PlacementDriver.Testing.History;
 /// <remarks>write(value) → written; read() → the value.</remarks>
 public sealed class RegisterModel : IHistoryModel<string>
 {
-    private const string Anything = "?";
+    private const string UnknownValue = "?";
 
     /// <inheritdoc/>
-    public string Initial => Anything;
+    public string Initial => UnknownValue;
 
     /// <inheritdoc/>
     public bool IsRead(Operation operation) => operation.Call == "read";
@@ -16,7 +16,7 @@ public sealed class RegisterModel : IHistoryModel<string>
     public string Describe(string state) => state;
 
     /// <inheritdoc/>
-    public bool TryCarryOut(string state, Operation operation, out string next)
+    public bool TryApply(string state, Operation operation, out string next)
     {
         var isUnknown = operation.Outcome == Outcome.Unknown;
         switch (operation.Call)
@@ -25,7 +25,7 @@ public sealed class RegisterModel : IHistoryModel<string>
                 next = operation.Argument;
                 return true;
             case "read":
-                next = state == Anything && !isUnknown ? operation.Answer : state;
+                next = state == UnknownValue && !isUnknown ? operation.Answer : state;
                 return isUnknown || next == operation.Answer;
             default:
                 throw new InvalidOperationException($"no such call: {operation.Call}");

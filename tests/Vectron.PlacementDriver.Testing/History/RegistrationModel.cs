@@ -25,15 +25,15 @@ public sealed class RegistrationModel : IHistoryModel<string>
     public string Describe(string state) => state;
 
     /// <inheritdoc/>
-    public bool TryCarryOut(string state, Operation operation, out string next)
+    public bool TryApply(string state, Operation operation, out string next)
     {
         var isUnknown = operation.Outcome == Outcome.Unknown;
         var parts = state == Absent ? [AnyId, string.Empty, string.Empty] : state.Split(' ');
         switch (operation.Call)
         {
             case "register":
-                next = $"{(isUnknown ? parts[0] : Learn(parts[0], operation.Answer))} {operation.Argument} joining";
-                return isUnknown || Fits(parts[0], operation.Answer);
+                next = $"{(isUnknown ? parts[0] : ResolveId(parts[0], operation.Answer))} {operation.Argument} joining";
+                return isUnknown || IdMatches(parts[0], operation.Answer);
             case "beat":
                 next = state == Absent ? state : $"{parts[0]} {parts[1]} ready";
                 return isUnknown || state != Absent;
@@ -42,14 +42,14 @@ public sealed class RegistrationModel : IHistoryModel<string>
                 return isUnknown || state == Absent;
             case "show":
                 var shown = operation.Answer.Split(' ');
-                next = state == Absent ? state : $"{Learn(parts[0], shown[0])} {parts[1]} {parts[2]}";
-                return state != Absent && Fits(parts[0], shown[0]) && parts[1] == shown[1] && parts[2] == shown[2];
+                next = state == Absent ? state : $"{ResolveId(parts[0], shown[0])} {parts[1]} {parts[2]}";
+                return state != Absent && IdMatches(parts[0], shown[0]) && parts[1] == shown[1] && parts[2] == shown[2];
             default:
                 throw new InvalidOperationException($"no such call: {operation.Call}");
         }
     }
 
-    private static string Learn(string known, string reported) => known == AnyId ? reported : known;
+    private static string ResolveId(string known, string reported) => known == AnyId ? reported : known;
 
-    private static bool Fits(string known, string reported) => known == AnyId || known == reported;
+    private static bool IdMatches(string known, string reported) => known == AnyId || known == reported;
 }

@@ -28,7 +28,7 @@ public static class TimelineSvg
             <svg xmlns="http://www.w3.org/2000/svg" width="{Width}" height="{height}" font-family="sans-serif" font-size="12">
             <rect width="100%" height="100%" fill="white"/>
             <text x="10" y="20" font-size="15">'{Text(violation.Key)}' is not linearizable</text>
-            <text x="10" y="40">after {violation.Order.Length} calls in the order of their numbers it holds {Text(violation.State)}; nothing explains the red call</text>
+            <text x="10" y="40">after {violation.Order.Length} numbered calls the state is {Text(violation.State)}; no valid order includes the red call</text>
 
             """);
         for (var row = 0; row < clients.Length; row++)
@@ -51,9 +51,9 @@ public static class TimelineSvg
 
     private static void AppendBar(StringBuilder svg, Violation violation, Operation operation, int y, long begin, long end)
     {
-        double Place(long time) => Left + ((double)(time - begin) / Math.Max(1, end - begin) * (Width - Left - 20));
-        var from = Place(operation.Begin);
-        var to = operation.End == Operation.Never ? Width - 10 : Math.Max(Place(operation.End), from + 4);
+        double XPosition(long time) => Left + ((double)(time - begin) / Math.Max(1, end - begin) * (Width - Left - 20));
+        var from = XPosition(operation.Begin);
+        var to = operation.End == Operation.Never ? Width - 10 : Math.Max(XPosition(operation.End), from + 4);
         var number = violation.Order.IndexOf(operation);
         var (fill, stroke) = operation == violation.Blocked ? ("#fdd", "#c00")
             : operation.Outcome == Outcome.Unknown ? ("#eee", "#999") : ("#def", "#36c");

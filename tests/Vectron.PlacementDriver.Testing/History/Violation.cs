@@ -13,6 +13,6 @@ public sealed record Violation(
 {
     /// <summary>Describes the violation, with one call per line.</summary>
     public override string ToString() =>
-        $"'{Key}' is not linearizable: after {Order.Length} calls it holds {State}, and nothing explains {Blocked}\n  " +
+        $"'{Key}' is not linearizable: after {Order.Length} calls the state is {State}, and no valid order includes {Blocked}\n  " +
         string.Join("\n  ", Operations.Select(operation => (Order.Contains(operation) ? "  " : operation == Blocked ? "! " : "? ") + operation));
 }

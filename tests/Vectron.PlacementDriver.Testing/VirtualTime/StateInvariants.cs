@@ -48,7 +48,7 @@ public sealed class StateInvariants
     {
         foreach (var (id, shard) in after.Shards)
         {
-            if (before.Shards.TryGetValue(id, out var same) && ReferenceEquals(same, shard))
+            if (before.Shards.TryGetValue(id, out var previous) && ReferenceEquals(previous, shard))
             {
                 continue;
             }

@@ -33,7 +33,7 @@ public sealed class VirtualDriver : IDisposable
     private readonly InMemoryReplica replica;
     private ServiceProvider node;
     private PlacementSnapshot? backup;
-    private bool serves = true;
+    private bool isServing = true;
 
     /// <summary>Creates a driver with a newly initialized cluster.</summary>
     /// <param name="time">The clock.</param>
@@ -61,7 +61,7 @@ public sealed class VirtualDriver : IDisposable
     /// <summary>Calls the RPC that matches the request's type.</summary>
     public (IMessage? Response, StatusCode Status, string Detail) Call(IMessage request)
     {
-        if (!serves)
+        if (!isServing)
         {
             return (null, StatusCode.Unavailable, "no leader");
         }
@@ -79,7 +79,7 @@ public sealed class VirtualDriver : IDisposable
     /// <summary>Runs each scheduled task once and applies its command. Call this four times per second.</summary>
     public void Tick()
     {
-        if (!serves)
+        if (!isServing)
         {
             return;
         }
@@ -94,7 +94,7 @@ public sealed class VirtualDriver : IDisposable
     }
 
     /// <summary>Simulates the loss of the leader. All calls fail until <see cref="Elect"/> is called.</summary>
-    public void LoseLeader() => serves = false;
+    public void LoseLeader() => isServing = false;
 
     /// <summary>Simulates the election of another node in a new term.</summary>
     public void Elect()
@@ -102,7 +102,7 @@ public sealed class VirtualDriver : IDisposable
         replica.Become(status => status with { Term = status.Term + 1 });
         node.Dispose();
         node = StartNode();
-        serves = true;
+        isServing = true;
     }
 
     /// <summary>Takes a backup of the state.</summary>
@@ -122,16 +122,16 @@ public sealed class VirtualDriver : IDisposable
     public void Restore()
     {
         replica.Restore(PlacementSnapshot.Empty with { AppliedIndex = Current.AppliedIndex, FeatureLevel = Current.FeatureLevel });
-        Require(replica.Carry(new InitializeCluster(new ClusterIdentity(2, new string('6', 32)), ClusterSettings.Default)));
-        var restoreId = Require(replica.Carry(new BeginRestore("")));
+        RequireAccepted(replica.Carry(new InitializeCluster(new ClusterIdentity(2, new string('6', 32)), ClusterSettings.Default)));
+        var restoreId = RequireAccepted(replica.Carry(new BeginRestore("")));
         var parts = Compress(LastBackup).Chunk(RestoreRule.MaxPartBytes / 8).ToArray();
         for (var number = 0; number < parts.Length; number++)
         {
-            Require(replica.Carry(new AddRestorePart(restoreId, number, [.. parts[number]])));
+            RequireAccepted(replica.Carry(new AddRestorePart(restoreId, number, [.. parts[number]])));
         }
 
         var sha256 = Convert.ToHexStringLower(SHA256.HashData([.. parts.SelectMany(part => part)]));
-        Require(replica.Carry(new FinishRestore(restoreId, parts.Length, sha256)));
+        RequireAccepted(replica.Carry(new FinishRestore(restoreId, parts.Length, sha256)));
         Elect();
     }
 
@@ -140,7 +140,7 @@ public sealed class VirtualDriver : IDisposable
 
     private PlacementSnapshot LastBackup => backup ?? throw new InvalidOperationException("there is no backup");
 
-    private static ulong Require(CommandOutcome outcome) =>
+    private static ulong RequireAccepted(CommandOutcome outcome) =>
         outcome.IsAccepted ? outcome.Id : throw new InvalidOperationException(outcome.Message);
 
     private static byte[] Compress(PlacementSnapshot state)
@@ -188,26 +188,26 @@ public sealed class VirtualDriver : IDisposable
         var call = new InProcessCall(request.Descriptor.Name);
         return request switch
         {
-            HeartbeatRequest beat => Now(service.Heartbeat(beat, call)),
-            RegisterWorkerRequest register => Now(service.RegisterWorker(register, call)),
-            ListWorkersRequest list => Now(service.ListWorkers(list, call)),
-            DrainWorkerRequest drain => Now(service.DrainWorker(drain, call)),
-            RemoveWorkerRequest remove => Now(service.RemoveWorker(remove, call)),
-            RebalanceRequest rebalance => Now(service.Rebalance(rebalance, call)),
-            CreateCollectionRequest create => Now(service.CreateCollection(create, call)),
-            DeleteCollectionRequest delete => Now(service.DeleteCollection(delete, call)),
-            GetCollectionStatusRequest status => Now(service.GetCollectionStatus(status, call)),
-            GetWorkerRequest worker => Now(service.GetWorker(worker, call)),
-            ListCollectionsRequest names => Now(service.ListCollections(names, call)),
-            ListWorkersForCollectionRequest holders => Now(service.ListWorkersForCollection(holders, call)),
-            SetMaintenanceRequest maintenance => Now(ActivatorUtilities.CreateInstance<Server.Rpc.WorkerService>(node).SetMaintenance(maintenance, call)),
-            ImportClusterRequest import => Now(new ImportService(node.GetRequiredService<ReplicaCalls>()).ImportCluster(import, call)),
+            HeartbeatRequest heartbeat => CompletedResult(service.Heartbeat(heartbeat, call)),
+            RegisterWorkerRequest register => CompletedResult(service.RegisterWorker(register, call)),
+            ListWorkersRequest list => CompletedResult(service.ListWorkers(list, call)),
+            DrainWorkerRequest drain => CompletedResult(service.DrainWorker(drain, call)),
+            RemoveWorkerRequest remove => CompletedResult(service.RemoveWorker(remove, call)),
+            RebalanceRequest rebalance => CompletedResult(service.Rebalance(rebalance, call)),
+            CreateCollectionRequest create => CompletedResult(service.CreateCollection(create, call)),
+            DeleteCollectionRequest delete => CompletedResult(service.DeleteCollection(delete, call)),
+            GetCollectionStatusRequest status => CompletedResult(service.GetCollectionStatus(status, call)),
+            GetWorkerRequest worker => CompletedResult(service.GetWorker(worker, call)),
+            ListCollectionsRequest names => CompletedResult(service.ListCollections(names, call)),
+            ListWorkersForCollectionRequest holders => CompletedResult(service.ListWorkersForCollection(holders, call)),
+            SetMaintenanceRequest maintenance => CompletedResult(ActivatorUtilities.CreateInstance<Server.Rpc.WorkerService>(node).SetMaintenance(maintenance, call)),
+            ImportClusterRequest import => CompletedResult(new ImportService(node.GetRequiredService<ReplicaCalls>()).ImportCluster(import, call)),
             _ => throw new ArgumentException($"{request.Descriptor.Name} is not served here", nameof(request)),
         };
     }
 
     // The service only ever awaits the replica, which completes synchronously here.
-    private static T Now<T>(Task<T> answer) => answer.IsCompleted
+    private static T CompletedResult<T>(Task<T> answer) => answer.IsCompleted
         ? answer.GetAwaiter().GetResult()
         : throw new InvalidOperationException("the service did not complete synchronously, which virtual time requires");
 }

@@ -20,7 +20,7 @@ internal sealed class DiskChecker : WorkerChecker
 
     public override string Name => "worker-disk-full";
 
-    public override SchedulingKind? MendedBy => SchedulingKind.Rebalance;
+    public override SchedulingKind? FixedBy => SchedulingKind.Rebalance;
 
     public override Violation? Check(HealthContext context, Worker worker) => IsFull(context.Snapshot, worker)
         ? new Violation(

@@ -14,7 +14,7 @@ internal sealed class DrainChecker : WorkerChecker
 {
     public override string Name => "worker-draining";
 
-    public override SchedulingKind? MendedBy => SchedulingKind.Drain;
+    public override SchedulingKind? FixedBy => SchedulingKind.Drain;
 
     public override Violation? Check(HealthContext context, Worker worker) => IsDraining(worker) && worker.Shards.Count - worker.RetiringShards.Count is > 0 and var replicas
         ? new Violation(
@@ -27,7 +27,7 @@ internal sealed class DrainChecker : WorkerChecker
         IsDraining(worker) ? WorkerCopies.ShardsOf(planning.Snapshot, worker).Where(shard => shard.Replicas.Contains(worker.Id)) : [];
 
     public override Wait? Mend(MovePlanning planning, Worker worker, Shard shard) =>
-        planning.FindWaitForAllLive(shard)
+        planning.FindWaitUnlessAllLive(shard)
         ?? (shard.Replicas.Length > shard.ReplicationFactor
             ? new Wait(WaitReason.NotIntact, shard)
             : planning.TryAdd(shard, MoveKind.Drain, worker.Id, MessageCode.DeciderDraining.With(worker.Id)));

@@ -12,6 +12,6 @@ internal sealed class DrainedWorkerChecker : WorkerChecker
         ? new Violation(
             Severity.Warning,
             $"{NameOf(worker)} is drained and holds no replicas",
-            Sentence.Of($"stop it and run worker remove {worker.Id}; to use it again: stop it, empty its data directory, run worker disk-lost {worker.Id}, and start it"))
+            Sentence.Of($"stop it and run worker remove {worker.Id}; to reuse the worker: stop it, empty its data directory, run worker disk-lost {worker.Id}, and start it"))
         : null;
 }

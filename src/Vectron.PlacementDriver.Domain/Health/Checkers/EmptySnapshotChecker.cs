@@ -22,9 +22,9 @@ internal sealed class EmptySnapshotChecker : ShardChecker
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Warning,
-        $"new replicas of {Wording.Shards(shardIds)} might be empty, so the present ones stay where they are, even on dead workers; see docs/vectron-workers.md",
+        $"new replicas of {Wording.Shards(shardIds)} might be empty, so the current replicas stay where they are, even on dead workers; see docs/vectron-workers.md",
         "use workers that announce full_snapshots");
 
     private static bool KeepsDeadReplica(PlacementSnapshot snapshot, Shard shard) =>
-        shard.Replicas.Any(id => snapshot.IsDead(shard, id) && CopyRule.IsKeptInSilence(snapshot, shard, id));
+        shard.Replicas.Any(id => snapshot.IsDead(shard, id) && CopyRule.IsKeptWhileSilent(snapshot, shard, id));
 }

@@ -19,7 +19,7 @@ internal sealed class FreezeChecker : ClusterChecker
                 Severity.Error,
                 $"the cluster has been frozen since {Wording.Time(freeze.SinceUnixMs)}, so nothing is placed, moved or removed: {freeze.Reason}",
                 obstacles.Any()
-                    ? $"before freeze leave can end it: {string.Join("; ", obstacles)}"
+                    ? $"resolve this before you run freeze leave: {string.Join("; ", obstacles)}"
                     : "check that every worker is back, then end it with freeze leave");
         }
     }

@@ -13,6 +13,6 @@ internal sealed class JoiningWorkerChecker : WorkerChecker
         ? new Violation(
             Severity.Warning,
             $"{NameOf(worker)} is joining: it has registered, but has sent no heartbeat since",
-            "see its log: it should send one every 5 s")
+            "see its log: a worker should send a heartbeat every 5 s")
         : null;
 }

@@ -19,8 +19,8 @@ internal sealed class LastCopyChecker : ShardChecker
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Error,
-        shardIds.Count(id => ShardTally.Of(context.Snapshot, context.Snapshot.Shards[id]).CompleteCopies == 0) is var none && none == shardIds.Count
+        shardIds.Count(id => ShardTally.Of(context.Snapshot, context.Snapshot.Shards[id]).CompleteCopies == 0) is var withoutCompleteCopy && withoutCompleteCopy == shardIds.Count
             ? $"{Wording.Shards(shardIds, "has", "have")} no complete copy on a live worker"
-            : $"{Wording.Shards(shardIds, "has", "have")} {(none == 0 ? "only" : "at most")} one complete copy left on a live worker",
+            : $"{Wording.Shards(shardIds, "has", "have")} {(withoutCompleteCopy == 0 ? "only" : "at most")} one complete copy left on a live worker",
         "do not stop or wipe the workers that hold these copies; explain SHARD shows what each replica needs");
 }

@@ -13,6 +13,6 @@ internal sealed class LaterStateChecker : WorkerChecker
         ? new Violation(
             Severity.Error,
             $"{NameOf(worker)} is impaired: it reports a worker, shard or epoch that the driver's state has not reached, so it gets empty lists",
-            "if its data directory belongs to another cluster, mount the right one; if the driver was put back to an old state, run freeze declare")
+            "if its data directory belongs to another cluster, mount the right one; if the driver was restored to an old state, run freeze declare")
         : null;
 }

@@ -16,5 +16,5 @@ internal sealed class MajorityChecker : ShardChecker
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Error,
         $"{Wording.Shards(shardIds, "has", "have")} no live majority, so writes fail",
-        "bring the missing workers back: a group without a majority cannot replace them");
+        "bring the missing workers back: a shard without a majority cannot replace its replicas");
 }

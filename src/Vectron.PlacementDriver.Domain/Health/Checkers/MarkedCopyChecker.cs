@@ -29,7 +29,7 @@ internal sealed class MarkedCopyChecker : ShardChecker
         return new Violation(
             Severity.Error,
             $"a scrub found that {Wording.Shards(shardIds, "lacks", "lack")} vectors on {Wording.Workers(workers)}"
-                + (allMarked.Length == 0 ? "" : $"; {Wording.Shards(allMarked, "has", "have")} no complete replica, so gateways are sent to all"),
+                + (allMarked.Length == 0 ? "" : $"; {Wording.Shards(allMarked, "has", "have")} no complete replica, so gateways use all replicas"),
             "refill the worker as docs/vectron-workers.md describes, then run worker confirm ID");
     }
 }

@@ -13,7 +13,7 @@ internal sealed class RackSpreadChecker : SpreadChecker
     public override string Name => "rack-spread";
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
-        Sentence.Of($"{Topology.CountMostTogether(snapshot, tally.Shard).InRack} replicas in one rack");
+        Sentence.Of($"{Topology.CountMaxColocated(snapshot, tally.Shard).InRack} replicas in one rack");
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Warning,
@@ -21,7 +21,7 @@ internal sealed class RackSpreadChecker : SpreadChecker
         "add workers to the other racks; former members of a shard cannot rejoin it");
 
     // With one rack per zone, ZoneSpreadChecker finds the same shards.
-    protected override bool HasChoice(Topology workers) => workers.Racks > workers.Zones;
+    protected override bool HasEnoughLocations(Topology workers) => workers.Racks > workers.Zones;
 
     protected override bool IsCrowded(Shard shard, Topology workers, (int InZone, int InRack) together) => together.InRack > 1;
 

@@ -22,7 +22,7 @@ internal sealed class RedundancyChecker : ShardChecker
 
     public override bool Degrades => true;
 
-    public override SchedulingKind? MendedBy => SchedulingKind.Repair;
+    public override SchedulingKind? FixedBy => SchedulingKind.Repair;
 
     public override bool IsViolated(HealthContext context, in ShardTally tally) => tally.Health != ShardHealth.Full;
 
@@ -54,7 +54,7 @@ internal sealed class RedundancyChecker : ShardChecker
             : new Wait(WaitReason.NeedsOperator, shard);
     }
 
-    protected override IEnumerable<Shard> FindShardsToMend(MovePlanning planning)
+    protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning)
     {
         var snapshot = planning.Snapshot;
         var found = new SortedSet<(bool IsOnlyShort, int Live, ulong ShardId)>();
@@ -72,7 +72,7 @@ internal sealed class RedundancyChecker : ShardChecker
         found.UnionWith(snapshot.MisreplicatedShards.Select(id => snapshot.Shards[id])
             .Where(shard => shard.Replicas.Length < shard.ReplicationFactor && snapshot.CountLive(shard) == shard.Replicas.Length)
             .Select(shard => (true, shard.Replicas.Length, shard.Id)));
-        return found.Select(one => snapshot.Shards[one.ShardId]);
+        return found.Select(entry => snapshot.Shards[entry.ShardId]);
     }
 
     private static Wait? Repair(MovePlanning planning, Shard shard, int live)
@@ -89,12 +89,12 @@ internal sealed class RedundancyChecker : ShardChecker
             }
         }
 
-        var why = MessageCode.PlanDeadReplica.With(source, live, shard.Replicas.Length);
+        var explanation = MessageCode.PlanDeadReplica.With(source, live, shard.Replicas.Length);
         return source == 0 ? wait
-            : dead > 1 ? planning.TryRemove(shard, MoveKind.Repair, source, MessageCode.PlanMoreDead.With(why, dead))
+            : dead > 1 ? planning.TryRemove(shard, MoveKind.Repair, source, MessageCode.PlanMoreDead.With(explanation, dead))
             : shard.Replicas.Length > shard.ReplicationFactor
-                ? planning.TryRemove(shard, MoveKind.Repair, source, MessageCode.PlanFewerWanted.With(why, shard.ReplicationFactor))
-            : planning.TryAdd(shard, MoveKind.Repair, source, why);
+                ? planning.TryRemove(shard, MoveKind.Repair, source, MessageCode.PlanFewerWanted.With(explanation, shard.ReplicationFactor))
+            : planning.TryAdd(shard, MoveKind.Repair, source, explanation);
     }
 
     private static WaitReason? FindReasonToKeep(MovePlanning planning, Shard shard, ulong workerId) =>

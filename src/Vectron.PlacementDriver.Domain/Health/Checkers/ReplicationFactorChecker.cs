@@ -18,7 +18,7 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
         {
             yield return new Violation(
                 Severity.Error,
-                $"shards should have {Wording.Count(wanted, "replica")}, but {Wording.Count(context.HealthyStorageWorkers, "healthy worker")} can hold one",
+                $"shards should have {Wording.Count(wanted, "replica")}, but the cluster has {Wording.Count(context.HealthyStorageWorkers, "healthy worker")} that can hold replicas",
                 "start more workers, or lower replication_factor for new collections");
         }
     }

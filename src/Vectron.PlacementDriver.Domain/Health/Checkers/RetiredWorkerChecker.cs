@@ -14,6 +14,6 @@ internal sealed class RetiredWorkerChecker : WorkerChecker
         ? new Violation(
             Severity.Warning,
             $"{NameOf(worker)} is retired, with {Wording.Count(worker.Shards.Count, "replica")} still to replace",
-            "see moves; if no other worker may take them, stop this one, empty its data directory and start it: it gets a new id and takes them")
+            "see moves; if no other worker is eligible, stop this worker, empty its data directory and start it: it gets a new id and can take the replicas")
         : null;
 }

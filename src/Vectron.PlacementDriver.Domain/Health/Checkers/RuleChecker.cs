@@ -12,13 +12,13 @@ internal sealed class RuleChecker : ShardChecker
 {
     public override string Name => "collection-rules";
 
-    public override SchedulingKind? MendedBy => SchedulingKind.Rebalance;
+    public override SchedulingKind? FixedBy => SchedulingKind.Rebalance;
 
     public override bool IsViolated(HealthContext context, in ShardTally tally) =>
         context.HasRules && FindOffenders(context.Snapshot, tally.Shard, context.WorkersFor(tally.Shard).Rules).Any();
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
-        $"the collection's rules forbid {Wording.Workers([.. FindOffenders(snapshot, tally.Shard, RulesOf(snapshot, tally.Shard)).Select(one => one.WorkerId)])}";
+        $"the collection's rules forbid {Wording.Workers([.. FindOffenders(snapshot, tally.Shard, RulesOf(snapshot, tally.Shard)).Select(offender => offender.WorkerId)])}";
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Warning,
@@ -27,26 +27,26 @@ internal sealed class RuleChecker : ShardChecker
 
     public override Wait? Mend(MovePlanning planning, Shard shard)
     {
-        if (planning.FindWaitForAllLive(shard) is { } notReady)
+        if (planning.FindWaitUnlessAllLive(shard) is { } notReady)
         {
             return notReady;
         }
 
-        Wait? first = null;
-        foreach (var (workerId, lack) in FindOffenders(planning.Snapshot, shard, RulesOf(planning.Snapshot, shard)))
+        Wait? firstWait = null;
+        foreach (var (workerId, unmetRequirement) in FindOffenders(planning.Snapshot, shard, RulesOf(planning.Snapshot, shard)))
         {
-            if (planning.TryAdd(shard, MoveKind.Rule, workerId, MessageCode.PlanLack.With(workerId, lack)) is not { } wait)
+            if (planning.TryAdd(shard, MoveKind.Rule, workerId, MessageCode.PlanLack.With(workerId, unmetRequirement)) is not { } wait)
             {
                 return null;
             }
 
-            first ??= wait;
+            firstWait ??= wait;
         }
 
-        return first;
+        return firstWait;
     }
 
-    protected override IEnumerable<Shard> FindShardsToMend(MovePlanning planning) => planning.Snapshot.Collections.Values
+    protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning) => planning.Snapshot.Collections.Values
         .Where(collection => !collection.Placement.AllowsAll)
         .SelectMany(collection => collection.Routes.ShardIds.Select(id => planning.Snapshot.Shards[id])
             .Where(shard => FindOffenders(planning.Snapshot, shard, collection.Placement).Any()));
@@ -57,9 +57,9 @@ internal sealed class RuleChecker : ShardChecker
     {
         foreach (var id in rules.AllowsAll ? [] : shard.Replicas)
         {
-            if (snapshot.Workers[id] is var worker && rules.FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is { } lack)
+            if (snapshot.Workers[id] is var worker && rules.FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is { } unmetRequirement)
             {
-                yield return (id, lack);
+                yield return (id, unmetRequirement);
             }
         }
     }

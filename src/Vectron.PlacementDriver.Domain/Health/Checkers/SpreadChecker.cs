@@ -20,9 +20,9 @@ internal abstract class SpreadChecker : ShardChecker
     // When limits hold back this many moves, the targets are busy, and the remaining shards can wait for a later plan.
     private const int MaxHeldBack = 1_000;
 
-    public override SchedulingKind? MendedBy => SchedulingKind.Rebalance;
+    public override SchedulingKind? FixedBy => SchedulingKind.Rebalance;
 
-    public override bool IsViolated(HealthContext context, in ShardTally tally) => IsCrowded(context, tally.Shard) && FindCrowded(context, tally.Shard).Any();
+    public override bool IsViolated(HealthContext context, in ShardTally tally) => IsCrowded(context, tally.Shard) && FindCrowdedWorkers(context, tally.Shard).Any();
 
     public override Wait? Mend(MovePlanning planning, Shard shard)
     {
@@ -32,7 +32,7 @@ internal abstract class SpreadChecker : ShardChecker
         }
 
         var snapshot = planning.Snapshot;
-        var source = FindCrowded(planning.Health, shard)
+        var source = FindCrowdedWorkers(planning.Health, shard)
             .MaxBy(worker => (
                 Topology.CountNeighbours(snapshot, shard, worker.Location, worker.Id),
                 planning.Context.InFlight.ReplicasOf(worker),
@@ -42,15 +42,15 @@ internal abstract class SpreadChecker : ShardChecker
         return planning.TryAdd(shard, MoveKind.Rebalance, source.Id, Explain(shard, source.Location, neighbours), LimitFor(neighbours));
     }
 
-    protected override IEnumerable<Shard> FindShardsToMend(MovePlanning planning) =>
-        planning.Snapshot.FeatureLevel >= FeatureLevels.MendedPlacement && HasChoice(planning.Health.WorkersFor(CollectionPlacement.Anywhere).Eligible)
-            ? planning.Health.Shards.TakeWhile(_ => !planning.IsFullForBalance && planning.HeldBack < MaxHeldBack)
+    protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning) =>
+        planning.Snapshot.FeatureLevel >= FeatureLevels.PlacementFixes && HasEnoughLocations(planning.Health.WorkersFor(CollectionPlacement.Anywhere).Eligible)
+            ? planning.Health.Shards.TakeWhile(_ => !planning.IsBalancingLimitReached && planning.HeldBack < MaxHeldBack)
                 .Where(shard => IsCrowded(planning.Health, shard) && !CopyRule.NewReplicaMayBeEmpty(planning.Snapshot, shard))
-                .Where(shard => FindCrowded(planning.Health, shard).Any())
+                .Where(shard => FindCrowdedWorkers(planning.Health, shard).Any())
             : [];
 
     /// <summary>Whether the workers span enough zones or racks for this check to apply.</summary>
-    protected abstract bool HasChoice(Topology workers);
+    protected abstract bool HasEnoughLocations(Topology workers);
 
     /// <summary>Whether too many replicas of a shard share a zone or rack.</summary>
     /// <param name="shard">The shard.</param>
@@ -69,11 +69,11 @@ internal abstract class SpreadChecker : ShardChecker
     // A moving shard has an extra replica for a while, which is no violation.
     private bool IsCrowded(HealthContext context, Shard shard) =>
         context.WorkersFor(shard).Known is var workers
-        && HasChoice(workers)
+        && HasEnoughLocations(workers)
         && shard.Replicas.Length <= shard.ReplicationFactor
-        && IsCrowded(shard, workers, Topology.CountMostTogether(context.Snapshot, shard));
+        && IsCrowded(shard, workers, Topology.CountMaxColocated(context.Snapshot, shard));
 
-    private IEnumerable<Worker> FindCrowded(HealthContext context, Shard shard)
+    private IEnumerable<Worker> FindCrowdedWorkers(HealthContext context, Shard shard)
     {
         var workers = context.WorkersFor(shard).Known;
         foreach (var id in shard.Replicas)
@@ -81,7 +81,7 @@ internal abstract class SpreadChecker : ShardChecker
             var worker = context.Snapshot.Workers[id];
             var neighbours = Topology.CountNeighbours(context.Snapshot, shard, worker.Location, id);
             if (IsCrowded(shard, workers, (neighbours.InZone + 1, worker.Location.Rack.Length == 0 ? 1 : neighbours.InRack + 1))
-                && workers.HasPlaceBelow(context.Snapshot, shard, id, LimitFor(neighbours)))
+                && workers.HasLocationWithinLimit(context.Snapshot, shard, id, LimitFor(neighbours)))
             {
                 yield return worker;
             }

@@ -13,7 +13,7 @@ internal sealed class SurplusChecker : ShardChecker
 {
     public override string Name => "shards-over-replicated";
 
-    public override SchedulingKind? MendedBy => SchedulingKind.Repair;
+    public override SchedulingKind? FixedBy => SchedulingKind.Repair;
 
     public override bool IsViolated(HealthContext context, in ShardTally tally) =>
         tally.Shard.Replicas.Length > tally.Shard.ReplicationFactor && tally.Shard.Move is null or { Kind: MoveKind.Trim };
@@ -26,17 +26,17 @@ internal sealed class SurplusChecker : ShardChecker
         $"{Wording.Shards(shardIds, "has", "have")} more replicas than the replication factor",
         "see moves");
 
-    public override Wait? Mend(MovePlanning planning, Shard shard) => planning.FindWaitForAllLive(shard) ?? planning.TryRemove(
-        shard, MoveKind.Trim, FindSurplus(planning, shard), MessageCode.PlanReplicasWanted.With(shard.Id, shard.Replicas.Length, shard.ReplicationFactor));
+    public override Wait? Mend(MovePlanning planning, Shard shard) => planning.FindWaitUnlessAllLive(shard) ?? planning.TryRemove(
+        shard, MoveKind.Trim, ChooseReplicaToRemove(planning, shard), MessageCode.PlanReplicasWanted.With(shard.Id, shard.Replicas.Length, shard.ReplicationFactor));
 
-    protected override IEnumerable<Shard> FindShardsToMend(MovePlanning planning) => planning.Snapshot.MisreplicatedShards
+    protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning) => planning.Snapshot.MisreplicatedShards
         .Select(id => planning.Snapshot.Shards[id])
         .Where(shard => shard.Replicas.Length > shard.ReplicationFactor)
         .OrderBy(shard => shard.Replicas.Length);
 
     // Chooses the replica to remove. In order of preference: a replica that may be empty, a replica that must leave
     // anyway, the replica in the most crowded zone or rack, a follower, and the replica on the fullest worker.
-    private static ulong FindSurplus(MovePlanning planning, Shard shard)
+    private static ulong ChooseReplicaToRemove(MovePlanning planning, Shard shard)
     {
         var snapshot = planning.Snapshot;
         var rules = snapshot.FindCollection(shard.Collection)?.Placement;

@@ -15,7 +15,7 @@ internal sealed class ZoneSpreadChecker : SpreadChecker
     public override string Name => "zone-spread";
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
-        Sentence.Of($"{Topology.CountMostTogether(snapshot, tally.Shard).InZone} replicas in one zone");
+        Sentence.Of($"{Topology.CountMaxColocated(snapshot, tally.Shard).InZone} replicas in one zone");
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
     {
@@ -27,7 +27,7 @@ internal sealed class ZoneSpreadChecker : SpreadChecker
             "add workers to the other zones; former members of a shard cannot rejoin it");
     }
 
-    protected override bool HasChoice(Topology workers) => workers.Zones > 1;
+    protected override bool HasEnoughLocations(Topology workers) => workers.Zones > 1;
 
     protected override bool IsCrowded(Shard shard, Topology workers, (int InZone, int InRack) together) =>
         together.InZone > (shard.Replicas.Length + workers.Zones - 1) / workers.Zones;

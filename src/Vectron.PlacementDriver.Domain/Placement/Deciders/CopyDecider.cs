@@ -22,5 +22,5 @@ internal sealed class CopyDecider : IDecider
     public CodedMessage Explain(in PlacementQuestion question) =>
         Judge(question) == Verdict.Yes
             ? MessageCode.DeciderCopy.With(question.Worker.Id, question.Shard!.Id)
-            : CopyRule.ExplainKeeping(question.Context.State, question.Shard!, question.SourceId);
+            : CopyRule.ExplainWhyKept(question.Context.State, question.Shard!, question.SourceId);
 }

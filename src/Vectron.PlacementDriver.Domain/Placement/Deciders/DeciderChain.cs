@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 public static class DeciderChain
 {
     /// <summary>Deciders that look only at the worker, in the order in which they are asked.</summary>
-    public static ImmutableArray<IDecider> AboutWorkers { get; } =
+    public static ImmutableArray<IDecider> WorkerDeciders { get; } =
     [
         new JoinedDecider(),
         new AliveDecider(),
@@ -18,7 +18,7 @@ public static class DeciderChain
     ];
 
     /// <summary>Deciders that look at the worker and the shard, in the order in which they are asked.</summary>
-    public static ImmutableArray<IDecider> AboutShards { get; } =
+    public static ImmutableArray<IDecider> ShardDeciders { get; } =
     [
         new MemberDecider(),
         new FormerMemberDecider(),
@@ -35,10 +35,10 @@ public static class DeciderChain
     ];
 
     /// <summary>The verdict of the worker deciders: the first objection, or Yes.</summary>
-    public static Verdict JudgeWorker(in PlacementQuestion question) => Judge(AboutWorkers, question);
+    public static Verdict JudgeWorker(in PlacementQuestion question) => Judge(WorkerDeciders, question);
 
     /// <summary>The verdict of the shard deciders: the first objection, or Yes.</summary>
-    public static Verdict JudgeShard(in PlacementQuestion question) => Judge(AboutShards, question);
+    public static Verdict JudgeShard(in PlacementQuestion question) => Judge(ShardDeciders, question);
 
     /// <summary>The verdict of the whole chain: the first objection, or Yes.</summary>
     public static Verdict Judge(in PlacementQuestion question)
@@ -49,14 +49,14 @@ public static class DeciderChain
 
     /// <summary>The first decider that objects; null when none does.</summary>
     public static IDecider? FindRefusal(in PlacementQuestion question) =>
-        FindRefusal(AboutWorkers, question)
-        ?? (question.Shard is null ? null : FindRefusal(AboutShards, question));
+        FindRefusal(WorkerDeciders, question)
+        ?? (question.Shard is null ? null : FindRefusal(ShardDeciders, question));
 
     /// <summary>Returns the answer of every decider, with its reason.</summary>
     public static ImmutableArray<Decision> Explain(in PlacementQuestion question)
     {
         var decisions = ImmutableArray.CreateBuilder<Decision>();
-        foreach (var decider in question.Shard is null ? AboutWorkers : AboutWorkers.AddRange(AboutShards))
+        foreach (var decider in question.Shard is null ? WorkerDeciders : WorkerDeciders.AddRange(ShardDeciders))
         {
             decisions.Add(new Decision(decider.Name, decider.Judge(question), decider.Explain(question)));
         }

@@ -23,18 +23,18 @@ internal sealed class DiskSpaceDecider : IDecider
     public CodedMessage Short { get; } = MessageCode.WorkersWithoutSpace.With();
 
     /// <summary>The value of <see cref="Worker.DiskWasFull"/> after a worker has reported its disk usage.</summary>
-    public static bool WasFull(IPlacementState state, Worker worker, int milliPercent) => state.FeatureLevel >= FeatureLevels.MendedPlacement
+    public static bool WasFull(IPlacementState state, Worker worker, int milliPercent) => state.FeatureLevel >= FeatureLevels.PlacementFixes
         && milliPercent >= state.Settings.DiskHighWaterMilliPercent / (worker.DiskWasFull == true ? 2 : 1);
 
     /// <summary>Whether a worker's disk is too full for any further balancing move.</summary>
     public static bool IsTooFullToBalance(PlacementContext context, Worker worker)
     {
         var (state, used) = (context.State, (long)worker.Load.DiskMilliPercent);
-        return state.FeatureLevel >= FeatureLevels.MendedPlacement
+        return state.FeatureLevel >= FeatureLevels.PlacementFixes
             && (used >= LimitFor(state, MoveKind.Rebalance) || (worker.DiskWasFull == true && WouldRefill()));
 
         // The worker gets one replica at a time, because its disk usage does not show the effect of a move in progress.
-        bool WouldRefill() => context.InFlight.OfWorker(worker.Id) > 0
+        bool WouldRefill() => context.InFlight.CountForWorker(worker.Id) > 0
             || (!worker.Shards.IsEmpty && used + (used / worker.Shards.Count) >= state.Settings.DiskHighWaterMilliPercent);
     }
 
@@ -42,7 +42,7 @@ internal sealed class DiskSpaceDecider : IDecider
     public Verdict Judge(in PlacementQuestion question)
     {
         var (context, worker) = (question.Context, question.Worker);
-        if (context.State.FeatureLevel < FeatureLevels.MendedPlacement || question.Kind is not { } kind)
+        if (context.State.FeatureLevel < FeatureLevels.PlacementFixes || question.Kind is not { } kind)
         {
             return Verdict.Yes;
         }

@@ -18,8 +18,8 @@ internal sealed class FailedStartDecider : IDecider
     {
         var now = question.Context.State.ClockUnixMs;
         if (question.Kind == MoveKind.Rebalance
-            && question.Worker.StartFailedUnixMs is var failed and not 0
-            && now - failed < MoveLimits.BalancingCooldownMs)
+            && question.Worker.StartFailedUnixMs is var failedUnixMs and not 0
+            && now - failedUnixMs < MoveLimits.BalancingCooldownMs)
         {
             return Verdict.No;
         }

@@ -18,7 +18,7 @@ internal sealed class MoveLimitDecider : IDecider
     /// <inheritdoc/>
     public CodedMessage Explain(in PlacementQuestion question) =>
         FindLimit(question) ?? MessageCode.DeciderMovesInFlight.With(
-            question.Context.InFlight.Total, question.Context.InFlight.OfWorker(question.Worker.Id), question.Worker.Id);
+            question.Context.InFlight.Total, question.Context.InFlight.CountForWorker(question.Worker.Id), question.Worker.Id);
 
     private static CodedMessage? FindLimit(in PlacementQuestion question)
     {
@@ -30,9 +30,9 @@ internal sealed class MoveLimitDecider : IDecider
 
         var (moves, settings) = (context.InFlight, context.State.Settings);
         return moves.FindLimit(settings, shard.LeaderId, question.SourceId)
-            ?? (moves.OfWorker(question.Worker.Id) >= settings.MaxMovesPerWorker
+            ?? (moves.CountForWorker(question.Worker.Id) >= settings.MaxMovesPerWorker
                 ? MessageCode.TooManyMovesOfWorker.With(question.Worker.Id, settings.MaxMovesPerWorker)
-                : moves.IntoZone(question.Worker.Location) >= settings.MaxMovesPerZone
+                : moves.CountIntoZone(question.Worker.Location) >= settings.MaxMovesPerZone
                     ? MessageCode.TooManyMovesIntoZone.With(question.Worker.Location.Zone, settings.MaxMovesPerZone)
                     : null);
     }

@@ -55,8 +55,8 @@ public sealed class PlacementContext
     /// </summary>
     internal bool HasRoomInList(Worker worker, Shard shard, int added = 1)
     {
-        var more = InFlight.ArrivingAt(worker.Id) + added;
-        if (State.FeatureLevel < FeatureLevels.DeliverableLists || worker.Shards.Count + more <= ListSize.AlwaysFit)
+        var additionalShards = InFlight.ArrivingAt(worker.Id) + added;
+        if (State.FeatureLevel < FeatureLevels.DeliverableLists || worker.Shards.Count + additionalShards <= ListSize.ShardsThatAlwaysFit)
         {
             return true;
         }
@@ -66,6 +66,6 @@ public sealed class PlacementContext
             listBytes.Add(worker.Id, bytes = ListSize.Of(State, worker));
         }
 
-        return bytes + (more * ListSize.Of(State, shard)) <= ListSize.MaxBytes;
+        return bytes + (additionalShards * ListSize.Of(State, shard)) <= ListSize.MaxBytes;
     }
 }

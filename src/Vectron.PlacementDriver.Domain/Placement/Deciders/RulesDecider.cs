@@ -21,8 +21,8 @@ internal sealed class RulesDecider : IDecider
 
     /// <inheritdoc/>
     public CodedMessage Explain(in PlacementQuestion question) =>
-        RulesOf(question)?.FindUnmetRequirement(question.Worker.Capabilities, question.Worker.Location.Zone) is { } lack
-            ? MessageCode.DeciderLacks.With(question.Worker.Id, lack, question.Shard!.Collection)
+        RulesOf(question)?.FindUnmetRequirement(question.Worker.Capabilities, question.Worker.Location.Zone) is { } unmetRequirement
+            ? MessageCode.DeciderLacks.With(question.Worker.Id, unmetRequirement, question.Shard!.Collection)
             : MessageCode.DeciderHasAll.With(question.Worker.Id, question.Shard!.Collection);
 
     private static CollectionPlacement? RulesOf(in PlacementQuestion question) =>

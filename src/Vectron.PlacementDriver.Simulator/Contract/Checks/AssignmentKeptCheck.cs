@@ -29,7 +29,7 @@ internal sealed class AssignmentKeptCheck : IContractCheck
                 && cluster.Shards[shardId].Replicas.Contains(sender.Id))
             {
                 yield return
-                    $"shard {shardId} of '{before.Collection}' is missing from the list, so worker {sender.Id} deletes its data";
+                    $"shard {shardId} of '{before.Collection}' is missing from the list, so worker {sender.Id} would delete its data";
             }
         }
     }

@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Simulator.Contract.Checks;
 /// <summary>Checks the epoch of the assignment lists.</summary>
 internal sealed class AssignmentsEpochCheck : IContractCheck
 {
-    private readonly Dictionary<string, ulong> highest = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, ulong> highestEpochs = new(StringComparer.Ordinal);
 
     public string Name => "assignments-epoch";
 
@@ -18,7 +18,7 @@ internal sealed class AssignmentsEpochCheck : IContractCheck
             yield break;
         }
 
-        var seen = highest.GetValueOrDefault(request.WorkerId);
+        var seen = highestEpochs.GetValueOrDefault(request.WorkerId);
         if (response.AssignmentsEpoch == 0)
         {
             yield return "assignments_epoch is missing";
@@ -28,7 +28,7 @@ internal sealed class AssignmentsEpochCheck : IContractCheck
             yield return $"worker {request.WorkerId} got epoch {response.AssignmentsEpoch} after {seen}";
         }
 
-        highest[request.WorkerId] = Math.Max(seen, response.AssignmentsEpoch);
+        highestEpochs[request.WorkerId] = Math.Max(seen, response.AssignmentsEpoch);
     }
 
     // After a silent restore, the driver's epoch may be lower than an epoch that it sent earlier. That is allowed as

@@ -3,7 +3,7 @@ namespace Vectron.PlacementDriver.Simulator.Contract.Checks;
 /// <summary>Checks when a group may be bootstrapped.</summary>
 internal sealed class BootstrapCheck : IContractCheck
 {
-    private readonly HashSet<ulong> ended = [];
+    private readonly HashSet<ulong> bootstrappedShards = [];
 
     public string Name => "bootstrap";
 
@@ -13,16 +13,16 @@ internal sealed class BootstrapCheck : IContractCheck
     {
         foreach (var item in exchange.Assignments?.Items ?? [])
         {
-            var led = cluster.Shards.GetValueOrDefault(item.ShardId) is { Led: true };
-            if (item.Bootstrap && (led || ended.Contains(item.ShardId)))
+            var hadLeader = cluster.Shards.GetValueOrDefault(item.ShardId) is { Led: true };
+            if (item.Bootstrap && (hadLeader || bootstrappedShards.Contains(item.ShardId)))
             {
                 yield return $"shard {item.ShardId} has bootstrap = true although "
-                    + (led ? "a leader was reported" : "an earlier list had false");
+                    + (hadLeader ? "a leader was reported" : "an earlier list had bootstrap = false");
             }
 
             if (!item.Bootstrap)
             {
-                ended.Add(item.ShardId);
+                bootstrappedShards.Add(item.ShardId);
             }
         }
     }

@@ -7,7 +7,7 @@ internal sealed class CollectionListCheck : IContractCheck
 {
     public string Name => "collection-list";
 
-    public string Sentence => "ListCollections shows every collection that exists, once, and no other.";
+    public string Sentence => "ListCollections shows each existing collection exactly once, and nothing else.";
 
     public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
     {

@@ -8,7 +8,7 @@ internal sealed class CollectionStatusCheck : IContractCheck
     public string Name => "collection-status";
 
     public string Sentence =>
-        "A collection's status matches its definition, its replicas are registered workers, and its routes avoid dead ones.";
+        "A collection's status matches its definition, its replicas are registered workers, and its routes avoid dead workers.";
 
     public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
     {
@@ -57,8 +57,8 @@ internal sealed class CollectionStatusCheck : IContractCheck
         // The addresses can therefore be a subset of the replicas.
         var listed = shard.ReplicaGrpcAddresses;
         var members = shard.Replicas.Select(id => AddressOf(id, cluster)).ToArray();
-        var searchers = cluster.Workers.Values.Where(worker => worker.SearchOnly).Select(worker => worker.GrpcAddress);
-        if (!listed.Any(members.Contains) || listed.Distinct().Count() != listed.Count || listed.Except(members).Except(searchers).Any())
+        var searchOnlyAddresses = cluster.Workers.Values.Where(worker => worker.SearchOnly).Select(worker => worker.GrpcAddress);
+        if (!listed.Any(members.Contains) || listed.Distinct().Count() != listed.Count || listed.Except(members).Except(searchOnlyAddresses).Any())
         {
             yield return $"has addresses [{string.Join(", ", listed)}], but its replicas are at [{string.Join(", ", members)}]";
         }
@@ -90,9 +90,9 @@ internal sealed class CollectionStatusCheck : IContractCheck
         var listed = cluster.Workers.Values
             .Where(worker => shard.ReplicaGrpcAddresses.Contains(worker.GrpcAddress) || shard.LeaderGrpcAddress == worker.GrpcAddress)
             .ToArray();
-        var healthy = Array.Find(listed, worker => !worker.SearchOnly && now - worker.LastBeat < ObservedWorker.AliveWithin);
-        return listed.Where(worker => healthy is not null && now - worker.LastBeat > ObservedWorker.DeadAfter)
-            .Select(dead => $"lists worker {dead.Id}, silent for {(now - dead.LastBeat!.Value).TotalSeconds:0} s, although worker {healthy!.Id} is healthy");
+        var healthy = Array.Find(listed, worker => !worker.SearchOnly && now - worker.LastHeartbeatAt < ObservedWorker.AliveWithin);
+        return listed.Where(worker => healthy is not null && now - worker.LastHeartbeatAt > ObservedWorker.DeadAfter)
+            .Select(dead => $"lists worker {dead.Id} (silent for {(now - dead.LastHeartbeatAt!.Value).TotalSeconds:0} s) although worker {healthy!.Id} is healthy");
     }
 
     private static string AddressOf(ulong id, ObservedCluster cluster) =>

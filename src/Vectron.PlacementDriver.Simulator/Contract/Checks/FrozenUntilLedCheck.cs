@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Simulator.Contract.Checks;
 /// <summary>Checks that a shard's members do not change before its group has a leader.</summary>
 internal sealed class FrozenUntilLedCheck : IContractCheck
 {
-    private readonly Dictionary<ulong, string> first = [];
+    private readonly Dictionary<ulong, string> firstMembers = [];
 
     public string Name => "frozen-until-led";
 
@@ -27,16 +27,16 @@ internal sealed class FrozenUntilLedCheck : IContractCheck
                 continue;
             }
 
-            var now = string.Join(", ", item.Replicas.Order()) + " at "
+            var currentMembers = string.Join(", ", item.Replicas.Order()) + " at "
                 + string.Join(", ", item.InitialMembers.Select(member => $"{member.Key}:{member.Value}"));
-            if (first.TryAdd(item.ShardId, now))
+            if (firstMembers.TryAdd(item.ShardId, currentMembers))
             {
                 continue;
             }
 
-            if (first[item.ShardId] != now)
+            if (firstMembers[item.ShardId] != currentMembers)
             {
-                yield return $"shard {item.ShardId} was served with {first[item.ShardId]}, now with {now}";
+                yield return $"shard {item.ShardId} changed its members from {firstMembers[item.ShardId]} to {currentMembers}";
             }
         }
     }

@@ -47,7 +47,7 @@ internal sealed class InitialMembersCheck : IContractCheck
         {
             if (cluster.Workers.GetValueOrDefault(id)?.RaftAddress is var known && known != address)
             {
-                yield return $"has {address} for worker {id}, but that worker registered {known ?? "nothing"}";
+                yield return $"has the address {address} for worker {id}, but that worker registered {known ?? "nothing"}";
             }
         }
     }

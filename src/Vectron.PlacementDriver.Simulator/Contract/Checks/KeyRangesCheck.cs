@@ -34,8 +34,8 @@ internal sealed class KeyRangesCheck : IContractCheck
             var shard = status.Shards[i];
             if (shard.KeyRangeStart != expected[i].Start || shard.KeyRangeEnd != expected[i].End)
             {
-                yield return $"shard {shard.ShardId}, number {i + 1} of {expected.Length}, "
-                    + $"has {shard.KeyRangeStart} to {shard.KeyRangeEnd}, not {expected[i].Start} to {expected[i].End}";
+                yield return $"shard {shard.ShardId} ({i + 1} of {expected.Length}) "
+                    + $"has the key range {shard.KeyRangeStart} to {shard.KeyRangeEnd}, not {expected[i].Start} to {expected[i].End}";
             }
         }
     }

@@ -26,7 +26,7 @@ internal sealed class LookupCheck : IContractCheck
 
         if (response.ShardId != owner.Id)
         {
-            yield return $"'{request.VectorId}' was sent to shard {response.ShardId}, but belongs to shard {owner.Id}";
+            yield return $"'{request.VectorId}' was routed to shard {response.ShardId}, but belongs to shard {owner.Id}";
             yield break;
         }
 
@@ -43,12 +43,12 @@ internal sealed class LookupCheck : IContractCheck
         var worker = cluster.Workers.Values.FirstOrDefault(worker => worker.GrpcAddress == response.GrpcAddress);
         if (worker is null || !owner.Replicas.Contains(worker.Id))
         {
-            yield return $"shard {owner.Id} was sent to {response.GrpcAddress}, which is not one of its replicas";
+            yield return $"shard {owner.Id} was routed to {response.GrpcAddress}, which is not one of its replicas";
         }
-        else if (worker.LastBeat is { } beat && exchange.At - beat > ObservedWorker.DeadAfter)
+        else if (worker.LastHeartbeatAt is { } lastHeartbeat && exchange.At - lastHeartbeat > ObservedWorker.DeadAfter)
         {
-            yield return $"shard {owner.Id} was sent to worker {worker.Id}, silent for "
-                + $"{(exchange.At - beat).TotalSeconds:0} s";
+            yield return $"shard {owner.Id} was routed to worker {worker.Id}, which has been silent for "
+                + $"{(exchange.At - lastHeartbeat).TotalSeconds:0} s";
         }
     }
 

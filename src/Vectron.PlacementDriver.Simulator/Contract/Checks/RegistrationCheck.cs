@@ -36,7 +36,7 @@ internal sealed class RegistrationCheck : IContractCheck
             }
             else if (known.Id != id && known.RaftAddress == request.RaftAddress)
             {
-                yield return $"{request.RaftAddress} got id {id}, but had {known.Id}";
+                yield return $"{request.RaftAddress} got id {id}, but earlier it had id {known.Id}";
             }
         }
     }

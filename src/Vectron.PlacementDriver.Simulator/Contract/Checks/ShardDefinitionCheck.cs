@@ -16,7 +16,7 @@ internal sealed class ShardDefinitionCheck : IContractCheck
                 && (known.Collection != item.Collection || known.Range != item.Range))
             {
                 yield return $"shard {item.ShardId} is {item.Collection} {item.Range.Start} to {item.Range.End}, "
-                    + $"was {known.Collection} {known.Range.Start} to {known.Range.End}";
+                    + $"but earlier it was {known.Collection} {known.Range.Start} to {known.Range.End}";
             }
 
             // A newer collection may have reused the name.
@@ -32,7 +32,7 @@ internal sealed class ShardDefinitionCheck : IContractCheck
             else if (collection.Dimension != item.Dimension || collection.Distance != item.Distance)
             {
                 yield return $"shard {item.ShardId} has dimension {item.Dimension} and distance '{item.Distance}', "
-                    + $"'{collection.Name}' has {collection.Dimension} and '{collection.Distance}'";
+                    + $"but '{collection.Name}' has {collection.Dimension} and '{collection.Distance}'";
             }
         }
     }

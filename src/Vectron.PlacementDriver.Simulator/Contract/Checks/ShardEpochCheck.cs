@@ -11,7 +11,7 @@ internal sealed class ShardEpochCheck : IContractCheck
 
     public IEnumerable<string> Examine(Exchange exchange, ObservedCluster cluster)
     {
-        foreach (var (shardId, epoch) in Shown(exchange))
+        foreach (var (shardId, epoch) in ReportedEpochs(exchange))
         {
             if (epoch == 0)
             {
@@ -24,7 +24,7 @@ internal sealed class ShardEpochCheck : IContractCheck
         }
     }
 
-    private static IEnumerable<(ulong ShardId, ulong Epoch)> Shown(Exchange exchange) => exchange.Response switch
+    private static IEnumerable<(ulong ShardId, ulong Epoch)> ReportedEpochs(Exchange exchange) => exchange.Response switch
     {
         GetCollectionStatusResponse status => status.Shards.Select(shard => ((ulong)shard.ShardId, shard.ShardEpoch)),
         GetWorkerResponse worker => [(worker.ShardId, worker.ShardEpoch)],

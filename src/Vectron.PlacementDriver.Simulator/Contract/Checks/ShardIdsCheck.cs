@@ -18,22 +18,22 @@ internal sealed class ShardIdsCheck : IContractCheck
             yield break;
         }
 
-        var shown = status.Shards.Select(shard => (ulong)shard.ShardId).Order().ToArray();
+        var shardIds = status.Shards.Select(shard => (ulong)shard.ShardId).Order().ToArray();
         if (exchange.Recorded is GetCollectionStatusResponse recorded
             && recorded.Shards.Select(shard => (ulong)shard.ShardId).Order().ToArray() is var expected
-            && !shown.SequenceEqual(expected))
+            && !shardIds.SequenceEqual(expected))
         {
-            yield return $"'{request.Name}' has shards {string.Join(", ", shown)}, "
+            yield return $"'{request.Name}' has shards {string.Join(", ", shardIds)}, "
                 + $"but the recording has {string.Join(", ", expected)}";
         }
 
-        if (cluster.Existing(request.Name) is { ShardsComplete: true } known && !known.ShardIds.SetEquals(shown))
+        if (cluster.Existing(request.Name) is { ShardsComplete: true } known && !known.ShardIds.SetEquals(shardIds))
         {
-            yield return $"'{request.Name}' has shards {string.Join(", ", shown)}, "
+            yield return $"'{request.Name}' has shards {string.Join(", ", shardIds)}, "
                 + $"but earlier it had {string.Join(", ", known.ShardIds)}";
         }
 
-        foreach (var shard in shown)
+        foreach (var shard in shardIds)
         {
             if (cluster.Shards.GetValueOrDefault(shard)?.Collection is { } owner && owner != request.Name)
             {

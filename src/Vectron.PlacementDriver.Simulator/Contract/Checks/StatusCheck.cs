@@ -56,7 +56,7 @@ internal sealed class StatusCheck(ImmutableArray<string> unimplementedAllowed) :
             return [StatusCode.AlreadyExists];
         }
 
-        if (!cluster.Workers.Values.Any(worker => worker.LastBeat is not null && !worker.SearchOnly))
+        if (!cluster.Workers.Values.Any(worker => worker.LastHeartbeatAt is not null && !worker.SearchOnly))
         {
             return [StatusCode.FailedPrecondition];
         }

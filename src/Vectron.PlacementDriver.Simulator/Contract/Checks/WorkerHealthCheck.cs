@@ -16,19 +16,19 @@ internal sealed class WorkerHealthCheck : IContractCheck
             yield break;
         }
 
-        foreach (var shown in response.Workers)
+        foreach (var listed in response.Workers)
         {
-            if (!ObservedCluster.TryParseId(shown.WorkerId, out var id)
-                || cluster.Workers.GetValueOrDefault(id)?.LastBeat is not { } lastBeat)
+            if (!ObservedCluster.TryParseId(listed.WorkerId, out var id)
+                || cluster.Workers.GetValueOrDefault(id)?.LastHeartbeatAt is not { } lastHeartbeat)
             {
                 continue;
             }
 
-            var silence = exchange.At - lastBeat;
-            if (shown.Healthy ? silence > ObservedWorker.DeadAfter : silence < ObservedWorker.AliveWithin)
+            var silence = exchange.At - lastHeartbeat;
+            if (listed.Healthy ? silence > ObservedWorker.DeadAfter : silence < ObservedWorker.AliveWithin)
             {
                 yield return
-                    $"worker {id} is healthy={shown.Healthy} {silence.TotalSeconds:0} s after its last heartbeat";
+                    $"worker {id} is healthy={listed.Healthy} {silence.TotalSeconds:0} s after its last heartbeat";
             }
         }
     }

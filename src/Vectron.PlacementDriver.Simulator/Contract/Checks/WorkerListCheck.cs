@@ -25,12 +25,12 @@ internal sealed class WorkerListCheck : IContractCheck
                 + $"but the registered workers are [{string.Join(", ", cluster.Workers.Keys)}]";
         }
 
-        foreach (var shown in response.Workers)
+        foreach (var listed in response.Workers)
         {
-            if (ObservedCluster.TryParseId(shown.WorkerId, out var id)
+            if (ObservedCluster.TryParseId(listed.WorkerId, out var id)
                 && cluster.Workers.TryGetValue(id, out var worker))
             {
-                foreach (var problem in CheckWorker(shown, worker))
+                foreach (var problem in CheckWorker(listed, worker))
                 {
                     yield return $"worker {id} {problem}";
                 }
@@ -38,24 +38,24 @@ internal sealed class WorkerListCheck : IContractCheck
         }
     }
 
-    private static IEnumerable<string> CheckWorker(WorkerInfo shown, ObservedWorker worker)
+    private static IEnumerable<string> CheckWorker(WorkerInfo listed, ObservedWorker worker)
     {
-        if (shown.GrpcAddress != worker.GrpcAddress || shown.RaftAddress != worker.RaftAddress)
+        if (listed.GrpcAddress != worker.GrpcAddress || listed.RaftAddress != worker.RaftAddress)
         {
-            yield return $"is at {shown.GrpcAddress} and {shown.RaftAddress}, "
+            yield return $"is at {listed.GrpcAddress} and {listed.RaftAddress}, "
                 + $"but registered {worker.GrpcAddress} and {worker.RaftAddress}";
         }
 
         var role = worker.SearchOnly ? "search_only" : "write";
-        if (!shown.Metadata.TryGetValue("role", out var shownRole) || shownRole != role)
+        if (!listed.Metadata.TryGetValue("role", out var listedRole) || listedRole != role)
         {
-            yield return $"has role '{shownRole}', but registered as '{role}'";
+            yield return $"has role '{listedRole}', but registered as '{role}'";
         }
 
-        var joining = worker.LastBeat is null;
-        if (joining != (shown.State == WorkerState.Joining) || shown.State == WorkerState.Unknown)
+        var joining = worker.LastHeartbeatAt is null;
+        if (joining != (listed.State == WorkerState.Joining) || listed.State == WorkerState.Unknown)
         {
-            yield return $"is {shown.State} {(joining ? "before" : "after")} its first heartbeat";
+            yield return $"is {listed.State} {(joining ? "before" : "after")} its first heartbeat";
         }
     }
 }
