@@ -49,8 +49,8 @@ replace $domain/Command.cs '^public abstract record Command$' '[JsonDerivedType(
 replace src/Vectron.PlacementDriver.Server/Scheduling/MoveScheduler.cs '^        lastLook = time.GetTimestamp();$' \
   '&\n        if (snapshot.FeatureLevel >= Domain.Upgrades.FeatureLevels.TrialCommand \&\& snapshot.Revision % 20 == 0) { return new Trial(); }'
 replace tests/Vectron.PlacementDriver.Domain.Tests/Serialization/SampleCommands.cs '^        \["ReviewMoves"\]' '        ["Trial"] = new Trial(),\n&'
-replace $domain/PlacementDraft.cs 'TakeShardId() => .*;' \
-  'TakeShardId() => (NextShardId += FeatureLevel >= Upgrades.FeatureLevels.TrialDecision ? 2UL : 1UL) - 1;'
+replace $domain/PlacementDraft.cs 'AllocateShardId() => .*;' \
+  'AllocateShardId() => (NextShardId += FeatureLevel >= Upgrades.FeatureLevels.TrialDecision ? 2UL : 1UL) - 1;'
 replace $domain/Workers/Worker.cs '^    public required ulong Id ' \
   '    [Upgrades.SinceLevel(Upgrades.FeatureLevels.TrialMember)]\n    public int Trial { get; init; } = 7;\n\n&'
 check Domain.Tests 'GoldenFileTests.Commands_AddedAfterTheFirstRelease|GoldenFileTests.Write_Snapshot'

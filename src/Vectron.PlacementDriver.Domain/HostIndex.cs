@@ -40,13 +40,13 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot start)
         {
             if (after is null || !after.IsHost(host))
             {
-                Tell(host, shardId, isHost: false, after);
+                UpdateWorker(host, shardId, isHost: false, after);
             }
         }
 
         foreach (var host in after?.Hosts ?? [])
         {
-            Tell(host, shardId, isHost: true, after);
+            UpdateWorker(host, shardId, isHost: true, after);
         }
     }
 
@@ -59,7 +59,7 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot start)
         && before.Bootstrapped == after.Bootstrapped
         && before.IsMoving == after.IsMoving;
 
-    private void Tell(ulong workerId, ulong shardId, bool isHost, Shard? shard)
+    private void UpdateWorker(ulong workerId, ulong shardId, bool isHost, Shard? shard)
     {
         if (draft.FindWorker(workerId) is not { } worker)
         {

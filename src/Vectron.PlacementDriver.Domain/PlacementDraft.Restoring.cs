@@ -53,7 +53,7 @@ internal sealed partial class PlacementDraft
     /// Replaces this state with <paramref name="other"/>, but keeps this cluster's identity and nodes. The clock and
     /// the counters never go back. Ends any freeze.
     /// </summary>
-    public void TakeOver(PlacementSnapshot other)
+    public void ReplaceWith(PlacementSnapshot other)
     {
         ClockUnixMs = Math.Max(ClockUnixMs, other.ClockUnixMs);
         AssignmentsEpoch = Math.Max(AssignmentsEpoch, other.AssignmentsEpoch);

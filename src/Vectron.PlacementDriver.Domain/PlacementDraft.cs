@@ -193,7 +193,7 @@ internal sealed partial class PlacementDraft : IPlacementState
     /// <summary>Releases a Raft address, so that no worker owns it.</summary>
     public void ReleaseAddress(string raftAddress) => changed |= workerIds.Remove(raftAddress);
 
-    public ulong TakeWorkerId()
+    public ulong AllocateWorkerId()
     {
         while (StrangerIds?.Contains(NextWorkerId) == true)
         {
@@ -217,7 +217,7 @@ internal sealed partial class PlacementDraft : IPlacementState
         }
     }
 
-    public ulong TakeRerankerId() => NextRerankerId++;
+    public ulong AllocateRerankerId() => NextRerankerId++;
 
     public void Put(Reranker reranker)
     {
@@ -250,7 +250,7 @@ internal sealed partial class PlacementDraft : IPlacementState
         changed = true;
     }
 
-    public ulong TakeShardId() => NextShardId++;
+    public ulong AllocateShardId() => NextShardId++;
 
     public void Put(Collection collection)
     {

@@ -21,7 +21,7 @@ public sealed record MemberReport(ulong NodeId, string RaftAddress, string Incar
     public int MaxFeatureLevel { get; init; }
 
     /// <summary>The member's role and progress; null if it did not answer.</summary>
-    public ReplicaStatus? Status { get; init; }
+    public RaftNodeStatus? Status { get; init; }
 
     /// <summary>The index of the member's newest snapshot; 0 if it has none.</summary>
     public long SnapshotIndex { get; init; }

@@ -18,7 +18,7 @@ namespace Vectron.PlacementDriver.Replication;
 /// start, and start it once they are up. Stop the host before the listeners shut down, so that it can transfer
 /// leadership.
 /// </summary>
-public sealed class ReplicationHost : IReplica, IAsyncDisposable
+public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
 {
     private readonly ReplicatedPlacement placement;
     private readonly ClusterClock clock;
@@ -31,10 +31,10 @@ public sealed class ReplicationHost : IReplica, IAsyncDisposable
     private readonly MemberSurvey survey;
     private readonly Quarantine quarantine;
     private readonly StateComparison comparison;
-    private readonly WipedMemberWatch wipedMembers;
+    private readonly WipedMemberMonitor wipedMembers;
     private Task wipedMemberLoop = Task.CompletedTask;
-    private readonly LeaderWatch leaders;
-    private readonly ReplicaGauges gauges;
+    private readonly LeaderMonitor leaders;
+    private readonly ReplicationGauges gauges;
     private readonly TimeProvider time;
     private readonly TimeSpan transferTimeout;
     private readonly TimeSpan maxElectionTime;
@@ -51,7 +51,7 @@ public sealed class ReplicationHost : IReplica, IAsyncDisposable
         // Allow time for one election, but no more: when the whole cluster is stopping, there is no successor.
         transferTimeout = options.Timings.ElectionTimeoutMax * 2;
         maxElectionTime = transferTimeout > ProposalBatcher.LeaderWait ? transferTimeout : ProposalBatcher.LeaderWait;
-        leaders = new LeaderWatch(time);
+        leaders = new LeaderMonitor(time);
         this.node = node;
         var logger = loggers.CreateLogger<ReplicationHost>();
         quarantine = new Quarantine(node, placement, digests, options.NodeId, logger);
@@ -60,7 +60,7 @@ public sealed class ReplicationHost : IReplica, IAsyncDisposable
         status = new StatusReporter(node, quarantine, options.NodeId);
         survey = new MemberSurvey(node, status, options, time);
         Members = new MemberAdministration(node, survey, options.InitialMembers, FeatureLevel);
-        wipedMembers = new WipedMemberWatch(node, survey, Members, time, logger);
+        wipedMembers = new WipedMemberMonitor(node, survey, Members, time, logger);
         node.Engine.LeadershipChanged += () => leaders.Signal(node.Leader is not null);
         placement.Identified = node.Directory.LearnClusterUid;
 
@@ -73,7 +73,7 @@ public sealed class ReplicationHost : IReplica, IAsyncDisposable
         batcher = new ProposalBatcher(queue, route, leaders, time, logger);
         barrier = new ReadBarrier(node, placement, leaders, () => status.UnavailableReason, time);
 
-        gauges = new ReplicaGauges(node, queue, options.DataDirectory);
+        gauges = new ReplicationGauges(node, queue, options.DataDirectory);
 
         var proposals = new PeerProposals(commit);
         node.PeerHandlers.Propose = (request, context) => proposals.HandleAsync(request, context.CancellationToken);
@@ -95,10 +95,10 @@ public sealed class ReplicationHost : IReplica, IAsyncDisposable
     public Task<Exception> Broken => node.Broken;
 
     /// <inheritdoc/>
-    public ReplicaStatus Status => status.Describe();
+    public RaftNodeStatus Status => status.Describe();
 
     /// <inheritdoc/>
-    public ReplicaRole Role => status.Role;
+    public RaftRole Role => status.Role;
 
     /// <inheritdoc/>
     public PlacementSnapshot Current => placement.Current;
@@ -107,7 +107,7 @@ public sealed class ReplicationHost : IReplica, IAsyncDisposable
     public long NowUnixMs => clock.NowUnixMs;
 
     /// <inheritdoc/>
-    public BeatLedger Beats { get; } = new();
+    public HeartbeatBuffer Beats { get; } = new();
 
     /// <summary>Changes the cluster's members, on the leader.</summary>
     public MemberAdministration Members { get; }
@@ -218,17 +218,17 @@ public sealed class ReplicationHost : IReplica, IAsyncDisposable
     {
         if (status.BlockedReason is { Length: > 0 } reason)
         {
-            throw new ReplicaException(ReplicaFailure.Unavailable, reason);
+            throw new ReplicationException(ReplicationFailure.Unavailable, reason);
         }
 
         if (status.NotStartedReason is { Length: > 0 } obstacle)
         {
-            throw new ReplicaException(ReplicaFailure.Unavailable, obstacle);
+            throw new ReplicationException(ReplicationFailure.Unavailable, obstacle);
         }
 
         if (leaders.IsLeaderlessFor(maxElectionTime))
         {
-            throw new ReplicaException(ReplicaFailure.Unavailable, status.UnavailableReason);
+            throw new ReplicationException(ReplicationFailure.Unavailable, status.UnavailableReason);
         }
     }
 }

@@ -4,7 +4,7 @@ namespace Vectron.PlacementDriver.Replication;
 
 /// <summary>
 /// The process-wide replication counters and histograms, under the meter <see cref="MeterName"/>. The gauges of a node
-/// are in <see cref="Diagnostics.ReplicaGauges"/>.
+/// are in <see cref="Diagnostics.ReplicationGauges"/>.
 /// </summary>
 public static class ReplicationMetrics
 {

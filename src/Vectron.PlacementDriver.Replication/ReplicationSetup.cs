@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Replication;
 public static class ReplicationSetup
 {
     /// <summary>
-    /// Registers this node's <see cref="ReplicationHost"/>, also as <see cref="IReplica"/>. The host opens its data
+    /// Registers this node's <see cref="ReplicationHost"/>, also as <see cref="IReplicationHost"/>. The host opens its data
     /// directory when it is first resolved, which may throw a <see cref="DataDirectoryException"/>.
     /// </summary>
     /// <param name="services">The program's services.</param>
@@ -33,7 +33,7 @@ public static class ReplicationSetup
                 complete?.Invoke(provider, options) ?? options,
                 provider.GetRequiredService<ILoggerFactory>(),
                 provider.GetRequiredService<TimeProvider>()))
-            .AddSingleton<IReplica>(provider => provider.GetRequiredService<ReplicationHost>())
+            .AddSingleton<IReplicationHost>(provider => provider.GetRequiredService<ReplicationHost>())
             .AddSingleton(provider => provider.GetRequiredService<ReplicationHost>().PeerServer);
     }
 

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
-using Vectron.PlacementDriver.Cli.Commands;
+using Vectron.PlacementDriver.Cli.Commands.Backups;
 
 namespace Vectron.PlacementDriver.Cli.Tests;
 

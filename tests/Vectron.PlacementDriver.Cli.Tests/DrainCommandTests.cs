@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Cli.Commands;
+using Vectron.PlacementDriver.Cli.Commands.Workers;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 

@@ -8,11 +8,13 @@ using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Replication;
-using Vectron.PlacementDriver.Replication.FirstLog;
+using Vectron.PlacementDriver.Replication.LegacyLog;
 using Vectron.PlacementDriver.Replication.Members;
 using Vectron.PlacementDriver.Replication.Storage;
 using Vectron.PlacementDriver.Replication.Transport;
-using Vectron.PlacementDriver.Server.Rpc;
+using Vectron.PlacementDriver.Server.Rpc.Collections;
+using Vectron.PlacementDriver.Server.Rpc.Rerankers;
+using Vectron.PlacementDriver.Server.Rpc.Workers;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Settings;
 

@@ -71,10 +71,10 @@ internal static class StateTargets
 
         var data = packed.ToArray();
         var machine = new PlacementStateMachine();
-        _ = Carry(machine, new InitializeCluster(new ClusterIdentity(1, new string('1', 32)), new ClusterSettings()));
-        var restore = Carry(machine, new BeginRestore("fuzz"));
-        _ = Carry(machine, new AddRestorePart(restore.Id, 0, [.. data]));
-        if (Carry(machine, new FinishRestore(restore.Id, 1, Convert.ToHexStringLower(SHA256.HashData(data)))).IsAccepted)
+        _ = Apply(machine, new InitializeCluster(new ClusterIdentity(1, new string('1', 32)), new ClusterSettings()));
+        var restore = Apply(machine, new BeginRestore("fuzz"));
+        _ = Apply(machine, new AddRestorePart(restore.Id, 0, [.. data]));
+        if (Apply(machine, new FinishRestore(restore.Id, 1, Convert.ToHexStringLower(SHA256.HashData(data)))).IsAccepted)
         {
             RequireRoundTrip(machine.Current);
         }
@@ -88,7 +88,7 @@ internal static class StateTargets
         Apply(GoldenState, CommandBatchCodec.Read(new ReadOnlySequence<byte>(entry.WrittenMemory)));
     }
 
-    private static CommandOutcome Carry(PlacementStateMachine machine, Command command) =>
+    private static CommandOutcome Apply(PlacementStateMachine machine, Command command) =>
         machine.Apply(new CommandBatch(1_000, [new Proposal(Guid.Empty, command)]), machine.Current.AppliedIndex + 1)[0];
 
     private static void Apply(PlacementSnapshot state, CommandBatch batch)

@@ -19,27 +19,27 @@ public sealed class AccessibilityTests(StillScenes scenes) : IClassFixture<Still
     [SkippableTheory]
     [InlineData("overview")]
     [InlineData("shards/5")]
-    public Task View_DesktopLightMode_HasNoViolation(string view) => JudgeAsync(view, ColorScheme.Light, 1400);
+    public Task View_DesktopLightMode_HasNoViolation(string view) => CheckAccessibilityAsync(view, ColorScheme.Light, 1400);
 
     [SkippableTheory]
     [MemberData(nameof(Views))]
     [Trait("Category", "Long")]
-    public Task EveryView_DesktopLightMode_HasNoViolation(string view) => JudgeAsync(view, ColorScheme.Light, 1400);
+    public Task EveryView_DesktopLightMode_HasNoViolation(string view) => CheckAccessibilityAsync(view, ColorScheme.Light, 1400);
 
     [SkippableTheory]
     [MemberData(nameof(Views))]
     [Trait("Category", "Long")]
-    public Task EveryView_PhoneDarkMode_HasNoViolation(string view) => JudgeAsync(view, ColorScheme.Dark, 390);
+    public Task EveryView_PhoneDarkMode_HasNoViolation(string view) => CheckAccessibilityAsync(view, ColorScheme.Dark, 390);
 
     private static string Describe(AxeResultItem violation) =>
         $"{violation.Id}: {violation.Help}: {string.Join(" | ", violation.Nodes.Take(3).Select(node => $"{node.Html} ({string.Join(", ", node.Any.Concat(node.All).Select(check => check.Message))})"))}";
 
-    private async Task JudgeAsync(string view, ColorScheme scheme, int width)
+    private async Task CheckAccessibilityAsync(string view, ColorScheme scheme, int width)
     {
         Browser.Require();
         var scene = await scenes.OfAsync(width, scheme: scheme);
-        scene.Judge(1, healthy: false);
-        scene.Judge(2, healthy: false);
+        scene.SetHealthy(1, healthy: false);
+        scene.SetHealthy(2, healthy: false);
         await scene.GoAsync(view);
         await Assertions.Expect(scene.Page.Locator(".health")).ToHaveAttributeAsync("data-state", "critical");
         if (view.Contains('/', StringComparison.Ordinal))

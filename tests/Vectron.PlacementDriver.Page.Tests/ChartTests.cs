@@ -72,8 +72,8 @@ public sealed class ChartTests(Browser browser)
 
     private void AdvanceRevision(PageScene scene, int changes, int seconds)
     {
-        var now = scene.Replica.Current;
-        scene.Replica.Restore(now with { Revision = now.Revision + changes });
+        var now = scene.Replication.Current;
+        scene.Replication.Restore(now with { Revision = now.Revision + changes });
         time.Advance(TimeSpan.FromSeconds(seconds));
     }
 }

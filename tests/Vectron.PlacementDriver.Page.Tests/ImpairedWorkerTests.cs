@@ -1,6 +1,7 @@
 using Microsoft.Playwright;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Replicas;
 using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Page.Tests;
@@ -14,9 +15,9 @@ public sealed class ImpairedWorkerTests(Browser browser)
     {
         Browser.Require();
         await using var scene = await PageScene.OpenAsync(browser);
-        var shard = scene.Replica.Current.Workers[2].Shards.First();
+        var shard = scene.Replication.Current.Workers[2].Shards.First();
 
-        scene.Replica.Carry(new MarkHungReplicas([new HungReplicas(2, [shard])]));
+        scene.Replication.Apply(new MarkHungReplicas([new HungReplicas(2, [shard])]));
 
         await ShouldBeFlaggedAsync(scene, "impaired", "is impaired: it sends heartbeats, but does not serve");
     }
@@ -46,7 +47,7 @@ public sealed class ImpairedWorkerTests(Browser browser)
             Capabilities = { WorkerCapability.SearchOnly },
         });
         await scene.Server.Placement.HeartbeatAsync(new HeartbeatRequest { WorkerId = registered.WorkerId });
-        scene.Replica.Carry(new UpdateSettings([new SettingValue("shards_per_collection", 4096)]));
+        scene.Replication.Apply(new UpdateSettings([new SettingValue("shards_per_collection", 4096)]));
         for (var i = 1; i <= 4; i++)
         {
             await scene.Server.Placement.CreateCollectionAsync(new CreateCollectionRequest { Name = $"large-{i}", Dimension = 4 });

@@ -32,8 +32,8 @@ public sealed class LayoutTests(Browser browser, StillScenes scenes) : IClassFix
     {
         Browser.Require();
         await using var scene = await PageScene.OpenAsync(browser, workers: 12, width: 1200, height: 860);
-        var now = scene.Replica.Current;
-        scene.Replica.Restore(now with
+        var now = scene.Replication.Current;
+        scene.Replication.Restore(now with
         {
             Revision = now.Revision + 1,
             Shards = now.Shards.SetItem(1, now.Shards[1] with { Replicas = [9, 10, 11, 12], LeaderId = 9 }),

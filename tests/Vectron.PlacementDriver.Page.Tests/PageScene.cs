@@ -12,9 +12,9 @@ internal sealed class PageScene : IAsyncDisposable
 
     private readonly IBrowserContext context;
 
-    private PageScene(InMemoryReplica replica, RunningServer server, IBrowserContext context, IPage page)
+    private PageScene(InMemoryReplicationHost replication, RunningServer server, IBrowserContext context, IPage page)
     {
-        Replica = replica;
+        Replication = replication;
         Server = server;
         this.context = context;
         Page = page;
@@ -29,7 +29,7 @@ internal sealed class PageScene : IAsyncDisposable
         page.Request += (_, request) => Requested.Enqueue(new Uri(request.Url));
     }
 
-    public InMemoryReplica Replica { get; }
+    public InMemoryReplicationHost Replication { get; }
 
     public RunningServer Server { get; }
 
@@ -53,13 +53,13 @@ internal sealed class PageScene : IAsyncDisposable
         TimeProvider? time = null)
     {
         time ??= TimeProvider.System;
-        var replica = new InMemoryReplica(time);
-        var server = await RunningServer.StartAsync(replica, time);
-        await Eventually.TrueAsync(() => replica.Current.Peers.Count == 1);
+        var replication = new InMemoryReplicationHost(time);
+        var server = await RunningServer.StartAsync(replication, time);
+        await Eventually.TrueAsync(() => replication.Current.Peers.Count == 1);
         // Use a long heartbeat timeout, so that no worker becomes unhealthy during a slow test.
-        replica.Restore(replica.Current with { Settings = replica.Current.Settings with { UnhealthyAfterMs = 3_600_000 } });
+        replication.Restore(replication.Current with { Settings = replication.Current.Settings with { UnhealthyAfterMs = 3_600_000 } });
         var context = await browser.OpenAsync(width, height, scheme);
-        var scene = new PageScene(replica, server, context, await context.NewPageAsync());
+        var scene = new PageScene(replication, server, context, await context.NewPageAsync());
         await scene.FillAsync(workers, collections);
         return scene;
     }
@@ -72,10 +72,10 @@ internal sealed class PageScene : IAsyncDisposable
     }
 
     /// <summary>Marks a worker as healthy or unhealthy, as the leader would.</summary>
-    public void Judge(ulong worker, bool healthy)
+    public void SetHealthy(ulong worker, bool healthy)
     {
-        var now = Replica.Current;
-        Replica.Restore(now with
+        var now = Replication.Current;
+        Replication.Restore(now with
         {
             Revision = now.Revision + 1,
             Workers = now.Workers.SetItem(worker, now.Workers[worker] with { Healthy = healthy }),
@@ -114,8 +114,8 @@ internal sealed class PageScene : IAsyncDisposable
     // Reports the first replica of each shard as its leader.
     private async Task ReportLeadersAsync()
     {
-        var shardsByLeader = Replica.Current.Shards.Values.ToLookup(shard => shard.Replicas[0], shard => shard.Id);
-        foreach (var worker in Replica.Current.Workers.Values)
+        var shardsByLeader = Replication.Current.Shards.Values.ToLookup(shard => shard.Replicas[0], shard => shard.Id);
+        foreach (var worker in Replication.Current.Workers.Values)
         {
             var heartbeat = new HeartbeatRequest
             {

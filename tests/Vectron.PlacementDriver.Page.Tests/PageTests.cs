@@ -40,17 +40,17 @@ public sealed class PageTests(Browser browser, StillScenes scenes, ITestOutputHe
         await using var scene = await PageScene.OpenAsync(browser);
         await scene.GoAsync("overview");
 
-        scene.Judge(1, healthy: false);
+        scene.SetHealthy(1, healthy: false);
         var problems = scene.Page.GetByRole(AriaRole.List, new() { Name = "Problems" });
         await Assertions.Expect(problems).ToContainTextAsync("Worker 1 at worker-1:9191 is silent");
         await Assertions.Expect(problems).ToContainTextAsync("have too few replicas");
 
-        scene.Judge(2, healthy: false);
+        scene.SetHealthy(2, healthy: false);
         await Assertions.Expect(problems).ToContainTextAsync("no live majority, so writes fail");
         await Assertions.Expect(scene.Page.Locator(".health")).ToHaveAttributeAsync("data-state", "critical");
 
-        scene.Judge(1, healthy: true);
-        scene.Judge(2, healthy: true);
+        scene.SetHealthy(1, healthy: true);
+        scene.SetHealthy(2, healthy: true);
         await Assertions.Expect(scene.Page.Locator(".health")).ToContainTextAsync("Healthy");
     }
 
@@ -60,7 +60,7 @@ public sealed class PageTests(Browser browser, StillScenes scenes, ITestOutputHe
         Browser.Require();
         await using var scene = await PageScene.OpenAsync(browser);
         await scene.GoAsync("shards");
-        var shard = scene.Replica.Current.Shards[5];
+        var shard = scene.Replication.Current.Shards[5];
 
         await scene.Page.Locator("#shard-5").ClickAsync();
 
@@ -70,7 +70,7 @@ public sealed class PageTests(Browser browser, StillScenes scenes, ITestOutputHe
         await Assertions.Expect(dialog).ToContainTextAsync($"{shard.Range.Start:x16}");
         scene.Page.Url.Should().EndWith("#/shards/5", "the URL can be shared");
 
-        scene.Judge(shard.Replicas[1], healthy: false);
+        scene.SetHealthy(shard.Replicas[1], healthy: false);
         await Assertions.Expect(dialog).ToContainTextAsync("Serving with reduced redundancy: 2 of 3 replicas.");
         scene.BrowserErrors.Should().BeEmpty();
     }
@@ -80,8 +80,8 @@ public sealed class PageTests(Browser browser, StillScenes scenes, ITestOutputHe
     {
         Browser.Require();
         await using var scene = await PageScene.OpenAsync(browser);
-        var shard = scene.Replica.Current.Shards[5];
-        var nonMemberId = scene.Replica.Current.Workers.Keys.First(worker => !shard.Replicas.Contains(worker));
+        var shard = scene.Replication.Current.Shards[5];
+        var nonMemberId = scene.Replication.Current.Workers.Keys.First(worker => !shard.Replicas.Contains(worker));
         await scene.GoAsync("shards/5");
         var dialog = scene.Page.GetByRole(AriaRole.Dialog);
 
@@ -116,7 +116,7 @@ public sealed class PageTests(Browser browser, StillScenes scenes, ITestOutputHe
         await Assertions.Expect(rows.First).ToContainTextAsync("starting");
         await Assertions.Expect(scene.Page.GetByLabel("Progress")).ToContainTextAsync("in progress");
         await Assertions.Expect(scene.Page.GetByRole(AriaRole.Progressbar)).ToBeVisibleAsync();
-        var moving = scene.Replica.Current.Shards.Values.First(shard => shard.Move is not null);
+        var moving = scene.Replication.Current.Shards.Values.First(shard => shard.Move is not null);
         await rows.First.ClickAsync();
         var dialog = scene.Page.GetByRole(AriaRole.Dialog);
         await Assertions.Expect(dialog).ToContainTextAsync("Move in progress: drain");

@@ -51,16 +51,16 @@ public sealed class RunningServer : IAsyncDisposable
     public PlacementService.PlacementServiceClient Placement { get; }
 
     /// <summary>Starts a server.</summary>
-    /// <param name="replica">The replica that holds the server's state.</param>
+    /// <param name="replication">The replica that holds the server's state.</param>
     /// <param name="time">The server's clock.</param>
     /// <param name="mapPeers">Maps the endpoints for other nodes. There are none by default.</param>
     public static Task<RunningServer> StartAsync(
-        IReplica replica, TimeProvider time, Action<IEndpointRouteBuilder>? mapPeers = null) =>
-        StartAsync(replica, time, mapPeers, options => options);
+        IReplicationHost replication, TimeProvider time, Action<IEndpointRouteBuilder>? mapPeers = null) =>
+        StartAsync(replication, time, mapPeers, options => options);
 
     /// <summary>Starts a server with adjusted options. <paramref name="replace"/> can override its services.</summary>
     internal static async Task<RunningServer> StartAsync(
-        IReplica replica,
+        IReplicationHost replication,
         TimeProvider time,
         Action<IEndpointRouteBuilder>? mapPeers,
         Func<PlacementDriverOptions, PlacementDriverOptions> adjust,
@@ -74,9 +74,9 @@ public sealed class RunningServer : IAsyncDisposable
             HttpListen = anyPort,
             GrpcAdvertised = new HostPort("node-1.test", 6001),
             RaftAdvertised = new HostPort("node-1.test", 7001),
-            NodeId = replica.Status.NodeId,
+            NodeId = replication.Status.NodeId,
             ClusterId = 1,
-            InitialMembers = [new Member(replica.Status.NodeId, new HostPort("node-1.test", 7001))],
+            InitialMembers = [new Member(replication.Status.NodeId, new HostPort("node-1.test", 7001))],
             DataDirectory = "unused",
             LogThreshold = LogThreshold.Error,
         };
@@ -85,7 +85,7 @@ public sealed class RunningServer : IAsyncDisposable
             builder =>
             {
                 builder.Services
-                    .AddSingleton(replica)
+                    .AddSingleton(replication)
                     .AddSingleton(time)
                     .AddSingleton(new NodeIncarnation(new string('a', 32)))
                     .AddSingleton<IHostLifetime, QuietLifetime>();

@@ -1,5 +1,10 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
+using Vectron.PlacementDriver.Cli.Commands.Backups;
+using Vectron.PlacementDriver.Cli.Commands.Cluster;
+using Vectron.PlacementDriver.Cli.Commands.Collections;
+using Vectron.PlacementDriver.Cli.Commands.Scheduling;
+using Vectron.PlacementDriver.Cli.Commands.Workers;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 

@@ -9,14 +9,14 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 internal static class Pictures
 {
     /// <summary>Fetches the whole state.</summary>
-    public static Task<ClusterPicture> TakeAsync(Session session, CancellationToken cancellationToken) =>
+    public static Task<ClusterPicture> FetchAsync(Session session, CancellationToken cancellationToken) =>
         session.Client.GetPictureAsync(new WatchRequest(), null, cancellationToken);
 
     /// <summary>
     /// Fetches the whole state with the health of each shard. Prints a warning if the node's version is too old to
     /// report health.
     /// </summary>
-    public static async Task<ClusterPicture> TakeWithHealthAsync(Session session, CancellationToken cancellationToken)
+    public static async Task<ClusterPicture> FetchWithHealthAsync(Session session, CancellationToken cancellationToken)
     {
         var picture = await session.Client.GetPictureAsync(new WatchRequest { ShardHealth = true }, null, cancellationToken);
         if (LacksHealth(picture))

@@ -1,5 +1,5 @@
 using Spectre.Console;
-using Vectron.PlacementDriver.Cli.Commands;
+using Vectron.PlacementDriver.Cli.Commands.Backups;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 

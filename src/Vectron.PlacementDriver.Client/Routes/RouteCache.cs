@@ -95,7 +95,7 @@ public sealed class RouteCache : IAsyncDisposable
         {
             await foreach (var update in client.WatchPicturesAsync(request, stopSource.Token).ConfigureAwait(false))
             {
-                current = builder.Take(update);
+                current = builder.Apply(update);
 
                 // Changes alone do not prove that the table is up to date.
                 if (update.Step != WatchStep.Changes)

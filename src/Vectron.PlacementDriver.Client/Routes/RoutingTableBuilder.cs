@@ -16,7 +16,7 @@ internal sealed class RoutingTableBuilder
     /// <summary>Builds the table for a snapshot.</summary>
     /// <param name="update">The snapshot and its changes since the previous snapshot.</param>
     /// <exception cref="ArgumentException">A collection's shards do not cover the key space exactly once.</exception>
-    public RoutingTable Take(PictureUpdate update)
+    public RoutingTable Apply(PictureUpdate update)
     {
         if (update.Step == WatchStep.Picture)
         {

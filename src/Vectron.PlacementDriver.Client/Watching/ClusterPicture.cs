@@ -52,15 +52,15 @@ public sealed record ClusterPicture
 
     internal ClusterPicture With(StateView changes) => this with
     {
-        Workers = Take(Workers, changes.Workers, worker => worker.WorkerId, changes.RemovedWorkerIds),
-        Collections = Take(Collections, changes.Collections, collection => collection.Name, changes.RemovedCollections),
-        Shards = Take(Shards, changes.Shards, shard => shard.ShardId, changes.RemovedShardIds),
-        Nodes = Take(Nodes, changes.Nodes, node => node.NodeId, changes.RemovedNodeIds),
+        Workers = Merge(Workers, changes.Workers, worker => worker.WorkerId, changes.RemovedWorkerIds),
+        Collections = Merge(Collections, changes.Collections, collection => collection.Name, changes.RemovedCollections),
+        Shards = Merge(Shards, changes.Shards, shard => shard.ShardId, changes.RemovedShardIds),
+        Nodes = Merge(Nodes, changes.Nodes, node => node.NodeId, changes.RemovedNodeIds),
         Settings = changes.Settings.Count == 0 ? Settings : Settings.Clear().AddRange(changes.Settings),
         Assignments = changes.Assignments ?? Assignments,
     };
 
-    private static ImmutableSortedDictionary<TKey, T> Take<TKey, T>(
+    private static ImmutableSortedDictionary<TKey, T> Merge<TKey, T>(
         ImmutableSortedDictionary<TKey, T> known, IEnumerable<T> changed, Func<T, TKey> key, IEnumerable<TKey> removed)
         where TKey : notnull =>
         known.SetItems(changed.Select(item => KeyValuePair.Create(key(item), item))).RemoveRange(removed);

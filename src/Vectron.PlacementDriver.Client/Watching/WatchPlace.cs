@@ -13,7 +13,7 @@ internal sealed class WatchPlace(WatchRequest first)
     /// <summary>
     /// Returns whether a message continues from the previous message. If not, the next request asks for a snapshot.
     /// </summary>
-    public bool Take(WatchResponse response)
+    public bool TryAdvance(WatchResponse response)
     {
         var isContiguous = response.Step switch
         {

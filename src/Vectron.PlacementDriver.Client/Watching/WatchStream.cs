@@ -33,7 +33,7 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
             using var call = node.Watching.Watch(place.Request, cancellationToken: silence.Token);
             while (await NextAsync(call, silence, cancellationToken).ConfigureAwait(false) is { } response)
             {
-                if (!place.Take(response))
+                if (!place.TryAdvance(response))
                 {
                     break;
                 }

@@ -97,7 +97,7 @@ public static class StopCheck
         foreach (var other in others)
         {
             var question = new PlacementQuestion(context, other, shard, MoveKind.Repair, source);
-            if (DeciderChain.JudgeShard(question) != Verdict.No && --needed == 0)
+            if (DeciderChain.EvaluateShard(question) != Verdict.No && --needed == 0)
             {
                 return true;
             }

@@ -40,7 +40,7 @@ internal static class WaitSentences
     /// <summary>Explains the wait of a shard that has never had a leader.</summary>
     public static string ExplainLeaderless(PlacementSnapshot snapshot, Shard shard) =>
         "Its members cannot change before it has elected a leader. "
-        + Wording.AsSentence(ShardFounding.FindObstacle(snapshot, shard) ?? "most initial members are dead or never started it, so a new shard will replace it");
+        + Wording.AsSentence(ShardBootstrap.FindObstacle(snapshot, shard) ?? "most initial members are dead or never started it, so a new shard will replace it");
 
     /// <summary>Says that a freeze or a pause stops a kind of move; null if neither does.</summary>
     public static string? FindFreezeOrPause(PlacementSnapshot snapshot, SchedulingKind kind) =>

@@ -123,7 +123,7 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
         var routes = new (ulong ShardId, KeyRange Range)[ranges.Length];
         for (var i = 0; i < ranges.Length; i++)
         {
-            var shard = ToShard(draft.TakeShardId(), ranges[i], sets[i], draft);
+            var shard = ToShard(draft.AllocateShardId(), ranges[i], sets[i], draft);
             routes[i] = (shard.Id, shard.Range);
             draft.Put(shard);
             draft.ListsChanged(shard, instructions: true);

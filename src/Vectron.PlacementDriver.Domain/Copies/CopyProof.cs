@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Domain.Copies;
 
@@ -100,7 +101,7 @@ public static class CopyProof
     /// </summary>
     internal static bool IsUnwritten(IPlacementState state, Shard shard)
     {
-        if (shard.Epoch >= RaisedState.Step
+        if (shard.Epoch >= EpochBump.Step
             || HighestIndex(state, shard) != 0
             || state.FindCollection(shard.Collection) is not { } collection)
         {

@@ -1,7 +1,7 @@
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Upgrades;
-using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 
 namespace Vectron.PlacementDriver.Domain.Freezing;
 
@@ -30,7 +30,7 @@ internal static class FreezeEvidence
     /// Whether the sender must get an empty list because it shows a newer state; always false below
     /// <see cref="FeatureLevels.ConfirmedFreezes"/>.
     /// </returns>
-    public static bool Take(PlacementDraft draft, RecordHeartbeat heartbeat)
+    public static bool Evaluate(PlacementDraft draft, RecordHeartbeat heartbeat)
     {
         var needsConfirmation = draft.FeatureLevel >= FeatureLevels.ConfirmedFreezes;
         if (needsConfirmation && !IsKnown(draft, heartbeat.WorkerId))
@@ -83,7 +83,7 @@ internal static class FreezeEvidence
 
         if (draft.Freeze is not null)
         {
-            ReportedMembers.Take(draft, heartbeat);
+            ReportedMembers.Record(draft, heartbeat);
         }
 
         return needsConfirmation && showsNewerState;

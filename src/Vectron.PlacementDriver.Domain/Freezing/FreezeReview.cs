@@ -50,7 +50,7 @@ public sealed record FreezeReview
         var claimed = ImmutableArray.CreateBuilder<ulong>();
         var (differing, foreign, unheard) = (
             ImmutableArray.CreateBuilder<ulong>(), ImmutableArray.CreateBuilder<ulong>(), ImmutableArray.CreateBuilder<ulong>());
-        var dropped = LostEnd.Find(state, freeze).SelectMany(reshape => reshape.Origins).ToImmutableSortedSet();
+        var dropped = CompletedReshapes.Find(state, freeze).SelectMany(reshape => reshape.Origins).ToImmutableSortedSet();
         foreach (var shard in shards)
         {
             if (shard.Retiring || dropped.Contains(shard.Id))
@@ -65,7 +65,7 @@ public sealed record FreezeReview
 
             if (shard.Reported is not { } group)
             {
-                if (((shard.Bootstrapped && !HasFixedMembers(state, shard)) || !AllReplicasHadTimeToReport(state, shard, freeze)) && !LostEnd.IsSpare(state, shard))
+                if (((shard.Bootstrapped && !HasFixedMembers(state, shard)) || !AllReplicasHadTimeToReport(state, shard, freeze)) && !CompletedReshapes.IsSpare(state, shard))
                 {
                     unheard.Add(shard.Id);
                 }

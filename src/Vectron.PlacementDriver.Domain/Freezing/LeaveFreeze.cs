@@ -18,7 +18,7 @@ namespace Vectron.PlacementDriver.Domain.Freezing;
 /// <param name="Force">Ends the freeze even if data may be lost.</param>
 public sealed record LeaveFreeze(bool Force) : Command
 {
-    private const ulong Margin = RaisedState.Step;
+    private const ulong Margin = EpochBump.Step;
 
     // The assignments epoch grows with every change in the cluster, so it needs a larger margin.
     private const ulong AssignmentsEpochMargin = 1UL << 40;
@@ -52,7 +52,7 @@ public sealed record LeaveFreeze(bool Force) : Command
             return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, MessageCode.ClusterStaysFrozen.With(overflow));
         }
 
-        var completedReshapes = LostEnd.Find(draft, freeze);
+        var completedReshapes = CompletedReshapes.Find(draft, freeze);
         draft.LeaveFreeze(workerId + Margin, shardId + Margin, AssignmentsEpochMargin, Force);
         UpdateShards(draft, freeze);
         foreach (var reshape in completedReshapes)
@@ -75,9 +75,9 @@ public sealed record LeaveFreeze(bool Force) : Command
             epoch = Math.Max(epoch, shard.Epoch);
         }
 
-        return RaisedState.FindOverflow(MessageCode.NextWorkerIdName.With(), workerId, uint.MaxValue)
-            ?? RaisedState.FindOverflow(MessageCode.NextShardIdName.With(), shardId, uint.MaxValue)
-            ?? RaisedState.FindOverflow(MessageCode.HighestShardEpochName.With(), epoch, long.MaxValue);
+        return EpochBump.FindOverflow(MessageCode.NextWorkerIdName.With(), workerId, uint.MaxValue)
+            ?? EpochBump.FindOverflow(MessageCode.NextShardIdName.With(), shardId, uint.MaxValue)
+            ?? EpochBump.FindOverflow(MessageCode.HighestShardEpochName.With(), epoch, long.MaxValue);
     }
 
     private static void UpdateShards(PlacementDraft draft, ClusterFreeze freeze)

@@ -1,7 +1,7 @@
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
-using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 
 namespace Vectron.PlacementDriver.Domain.Freezing;
 
@@ -14,12 +14,12 @@ namespace Vectron.PlacementDriver.Domain.Freezing;
 /// </remarks>
 internal static class ReportedMembers
 {
-    public static void Take(PlacementDraft draft, RecordHeartbeat heartbeat)
+    public static void Record(PlacementDraft draft, RecordHeartbeat heartbeat)
     {
         var needsConfirmation = draft.FeatureLevel >= FeatureLevels.ConfirmedFreezes;
         if (needsConfirmation)
         {
-            TakeLeaders(draft, heartbeat);
+            RecordLeaders(draft, heartbeat);
         }
 
         foreach (var report in heartbeat.Memberships)
@@ -60,7 +60,7 @@ internal static class ReportedMembers
         }
     }
 
-    private static void TakeLeaders(PlacementDraft draft, RecordHeartbeat heartbeat)
+    private static void RecordLeaders(PlacementDraft draft, RecordHeartbeat heartbeat)
     {
         foreach (var (shardId, leaderId) in LeaderViews.Of(heartbeat))
         {

@@ -2,6 +2,7 @@ using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 
 namespace Vectron.PlacementDriver.Domain.Moves;
 
@@ -20,13 +21,13 @@ internal static class MoveEvidence
     /// <summary>
     /// Applies a heartbeat to the worker's moving shards. The leaders in the heartbeat must be recorded first.
     /// </summary>
-    public static void TakeHeartbeat(PlacementDraft draft, Worker worker, RecordHeartbeat heartbeat)
+    public static void ApplyHeartbeat(PlacementDraft draft, Worker worker, RecordHeartbeat heartbeat)
     {
         foreach (var id in worker.MovingShards)
         {
             if (draft.FindShard(id) is { IsMoving: true } shard)
             {
-                Take(draft, shard, worker, ShardReport.Of(heartbeat, id));
+                ApplyReport(draft, shard, worker, ShardReport.Of(heartbeat, id));
             }
         }
     }
@@ -49,21 +50,21 @@ internal static class MoveEvidence
         }
     }
 
-    private static void Take(PlacementDraft draft, Shard shard, Worker worker, ShardReport report)
+    private static void ApplyReport(PlacementDraft draft, Shard shard, Worker worker, ShardReport report)
     {
         var isLeader = shard.LeaderId == worker.Id && shard.LeaderViewOf(worker.Id) == worker.Id;
         if (isLeader && report.Membership is { } membership && ConfirmsCurrentMembers(shard, worker.Id, membership))
         {
-            TakeMembership(draft, shard with { ConfigChangeId = membership.ConfigChangeId }, worker.Id, membership);
+            ApplyMembership(draft, shard with { ConfigChangeId = membership.ConfigChangeId }, worker.Id, membership);
         }
 
         Observe(draft, shard.Id, worker.Id, report, isLeader);
         if (report.Runs && draft.FindShard(shard.Id) is { Move.Phase: MovePhase.CatchingUp } joined && joined.Move.TargetId == worker.Id)
         {
-            JudgeCatchUp(draft, joined, joined.Move);
+            EvaluateCatchUp(draft, joined, joined.Move);
         }
 
-        TakeNextStep(draft, shard.Id, worker, isLeader);
+        Advance(draft, shard.Id, worker, isLeader);
     }
 
     // The leader must have seen the current epoch, and its report must list every replica of that epoch.
@@ -86,7 +87,7 @@ internal static class MoveEvidence
         return true;
     }
 
-    private static void TakeMembership(
+    private static void ApplyMembership(
         PlacementDraft draft, Shard shard, ulong leaderId, ShardMembershipReport membership)
     {
         var move = shard.Move!;
@@ -150,7 +151,7 @@ internal static class MoveEvidence
         return found;
     }
 
-    private static void JudgeCatchUp(PlacementDraft draft, Shard shard, ShardMove move)
+    private static void EvaluateCatchUp(PlacementDraft draft, Shard shard, ShardMove move)
     {
         var target = move.EvidenceOf(move.TargetId);
         var highest = move.HighestIndexOfMembers();
@@ -173,7 +174,7 @@ internal static class MoveEvidence
         }
     }
 
-    private static void TakeNextStep(PlacementDraft draft, ulong shardId, Worker worker, bool isLeader)
+    private static void Advance(PlacementDraft draft, ulong shardId, Worker worker, bool isLeader)
     {
         if (draft.FindShard(shardId) is not { Move: { } move } shard)
         {

@@ -26,7 +26,7 @@ public static class MoveTimeouts
         var due = ImmutableArray.CreateBuilder<ulong>();
         foreach (var id in snapshot.MovingShards)
         {
-            if (Judge(snapshot, snapshot.Shards[id], nowUnixMs).Action != MoveAction.Wait)
+            if (Evaluate(snapshot, snapshot.Shards[id], nowUnixMs).Action != MoveAction.Wait)
             {
                 due.Add(id);
             }
@@ -39,16 +39,16 @@ public static class MoveTimeouts
     /// <param name="state">The state.</param>
     /// <param name="shard">A shard of that state with a move in progress.</param>
     /// <param name="nowUnixMs">Unix milliseconds, cluster clock.</param>
-    public static MoveVerdict Judge(IPlacementState state, Shard shard, long nowUnixMs) => shard.Move switch
+    public static MoveVerdict Evaluate(IPlacementState state, Shard shard, long nowUnixMs) => shard.Move switch
     {
-        { Phase: MovePhase.Starting } move => JudgeStarting(state, shard, move, nowUnixMs),
-        { Phase: MovePhase.Adding or MovePhase.CatchingUp } move => JudgeAdded(state, shard, move, nowUnixMs),
-        { Phase: MovePhase.RemovalDue } move => JudgeRemoval(state, shard, move, nowUnixMs),
+        { Phase: MovePhase.Starting } move => EvaluateStarting(state, shard, move, nowUnixMs),
+        { Phase: MovePhase.Adding or MovePhase.CatchingUp } move => EvaluateAdded(state, shard, move, nowUnixMs),
+        { Phase: MovePhase.RemovalDue } move => EvaluateRemoval(state, shard, move, nowUnixMs),
         { Phase: MovePhase.Removing } move => RetryWhenDue(move, nowUnixMs),
         _ => new MoveVerdict(MoveAction.Wait),
     };
 
-    private static MoveVerdict JudgeStarting(IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
+    private static MoveVerdict EvaluateStarting(IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
     {
         // A basic worker is recognized only once it runs its first replica, which may be the replica of this move.
         if ((FindRefusal(state, move.TargetId) ?? BasicWorkers.FindObstacle(state, shard)) is { } refusal)
@@ -70,7 +70,7 @@ public static class MoveTimeouts
             : RetryWhenDue(move, nowUnixMs);
     }
 
-    private static MoveVerdict JudgeAdded(IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
+    private static MoveVerdict EvaluateAdded(IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
     {
         if (state.IsDead(shard, move.TargetId))
         {
@@ -94,10 +94,10 @@ public static class MoveTimeouts
     private static bool CanAnotherJoin(IPlacementState state, Shard shard)
     {
         var context = new PlacementContext(state);
-        return state.AllWorkers.Any(worker => DeciderChain.Judge(new PlacementQuestion(context, worker, shard, shard.Move!.Kind)) == Verdict.Yes);
+        return state.AllWorkers.Any(worker => DeciderChain.Evaluate(new PlacementQuestion(context, worker, shard, shard.Move!.Kind)) == Verdict.Yes);
     }
 
-    private static MoveVerdict JudgeRemoval(IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
+    private static MoveVerdict EvaluateRemoval(IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
     {
         if (move.RemovesFirst)
         {

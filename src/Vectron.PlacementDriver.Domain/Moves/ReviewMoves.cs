@@ -27,7 +27,7 @@ public sealed record ReviewMoves(ImmutableArray<ulong> ShardIds) : Command
                 continue;
             }
 
-            var verdict = MoveTimeouts.Judge(draft, shard, draft.ClockUnixMs);
+            var verdict = MoveTimeouts.Evaluate(draft, shard, draft.ClockUnixMs);
             switch (verdict.Action)
             {
                 case MoveAction.Retry:

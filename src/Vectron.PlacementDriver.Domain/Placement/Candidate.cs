@@ -55,14 +55,14 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     }
 
     /// <summary>Adds one replica to the load. The caller must first remove the candidate from all sorted sets.</summary>
-    public void TakeReplica()
+    public void AddReplica()
     {
         Load++;
         InCollection++;
     }
 
     /// <summary>Removes one replica from the load. The caller must first remove the candidate from all sorted sets.</summary>
-    public void LoseReplica() => Load--;
+    public void RemoveReplica() => Load--;
 
     /// <summary>
     /// Whether moving one replica to the other candidate leaves this candidate at least as loaded, relative to

@@ -83,10 +83,10 @@ internal sealed class CandidatePool
         : null;
 
     /// <summary>Adds a replica to a candidate and re-sorts it.</summary>
-    public void TakeReplica(Candidate candidate) => Change(candidate, static one => one.TakeReplica());
+    public void AddReplica(Candidate candidate) => Change(candidate, static one => one.AddReplica());
 
     /// <summary>Removes a replica from a candidate and re-sorts it.</summary>
-    public void LoseReplica(Candidate candidate) => Change(candidate, static one => one.LoseReplica());
+    public void RemoveReplica(Candidate candidate) => Change(candidate, static one => one.RemoveReplica());
 
     private void Change(Candidate candidate, Action<Candidate> change)
     {
@@ -108,11 +108,11 @@ internal sealed class CandidatePool
     /// </summary>
     public IEnumerable<Candidate> Best(IReadOnlyList<Candidate> chosen)
     {
-        foreach (var apart in (ReadOnlySpan<Apart>)[Apart.Zone, Apart.Rack, Apart.Worker])
+        foreach (var separation in (ReadOnlySpan<Separation>)[Separation.Zone, Separation.Rack, Separation.Worker])
         {
-            if (FindBestAt(chosen, apart, donor: null, static _ => true) is { } best)
+            if (FindBestAt(chosen, separation, donor: null, static _ => true) is { } best)
             {
-                return FindTies(best, chosen, apart).Take(MaxTied);
+                return FindTies(best, chosen, separation).Take(MaxTied);
             }
         }
 
@@ -131,11 +131,11 @@ internal sealed class CandidatePool
     /// </param>
     /// <returns>Null when no candidate fits.</returns>
     public Candidate? FindBest(
-        IReadOnlyList<Candidate> others, Apart closest, Candidate? donor, Func<Candidate, bool> accepts)
+        IReadOnlyList<Candidate> others, Separation closest, Candidate? donor, Func<Candidate, bool> accepts)
     {
-        for (var apart = Apart.Zone; apart <= closest; apart++)
+        for (var separation = Separation.Zone; separation <= closest; separation++)
         {
-            if (FindBestAt(others, apart, donor, accepts) is { } best)
+            if (FindBestAt(others, separation, donor, accepts) is { } best)
             {
                 return best;
             }
@@ -147,7 +147,7 @@ internal sealed class CandidatePool
     // Zones and racks are sorted by their best candidates, so the search can stop at the first zone or rack that is
     // worse than the current best.
     private Candidate? FindBestAt(
-        IReadOnlyList<Candidate> chosen, Apart apart, Candidate? donor, Func<Candidate, bool> accepts)
+        IReadOnlyList<Candidate> chosen, Separation separation, Candidate? donor, Func<Candidate, bool> accepts)
     {
         Candidate? best = null;
         foreach (var zone in zones)
@@ -157,9 +157,9 @@ internal sealed class CandidatePool
                 break;
             }
 
-            if (apart != Apart.Zone || IsFree(zone, chosen))
+            if (separation != Separation.Zone || IsFree(zone, chosen))
             {
-                best = FindBestInZone(zone, chosen, apart, donor, accepts) is { } found
+                best = FindBestInZone(zone, chosen, separation, donor, accepts) is { } found
                     && (best is null || LoadOrder.Instance.Compare(found, best) < 0) ? found : best;
             }
         }
@@ -168,7 +168,7 @@ internal sealed class CandidatePool
     }
 
     private static Candidate? FindBestInZone(
-        Zone zone, IReadOnlyList<Candidate> chosen, Apart apart, Candidate? donor, Func<Candidate, bool> accepts)
+        Zone zone, IReadOnlyList<Candidate> chosen, Separation separation, Candidate? donor, Func<Candidate, bool> accepts)
     {
         Candidate? best = null;
         foreach (var rack in zone.Racks)
@@ -178,7 +178,7 @@ internal sealed class CandidatePool
                 break;
             }
 
-            if (apart == Apart.Rack && !IsFree(rack, chosen))
+            if (separation == Separation.Rack && !IsFree(rack, chosen))
             {
                 continue;
             }
@@ -202,28 +202,28 @@ internal sealed class CandidatePool
         return best;
     }
 
-    private IEnumerable<Candidate> FindTies(Candidate best, IReadOnlyList<Candidate> chosen, Apart apart)
+    private IEnumerable<Candidate> FindTies(Candidate best, IReadOnlyList<Candidate> chosen, Separation separation)
     {
         foreach (var zone in zones)
         {
-            if (apart == Apart.Zone && zone.First.CompareLoad(best) > 0)
+            if (separation == Separation.Zone && zone.First.CompareLoad(best) > 0)
             {
                 yield break;
             }
 
-            if (apart == Apart.Zone && !IsFree(zone, chosen))
+            if (separation == Separation.Zone && !IsFree(zone, chosen))
             {
                 continue;
             }
 
             foreach (var rack in zone.Racks)
             {
-                if (apart != Apart.Worker && rack.First.CompareLoad(best) > 0)
+                if (separation != Separation.Worker && rack.First.CompareLoad(best) > 0)
                 {
                     break;
                 }
 
-                if (apart == Apart.Rack && !IsFree(rack, chosen))
+                if (separation == Separation.Rack && !IsFree(rack, chosen))
                 {
                     continue;
                 }

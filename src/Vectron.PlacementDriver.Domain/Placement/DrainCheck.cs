@@ -58,7 +58,7 @@ internal static class DrainCheck
                 return true;
             }
 
-            needed -= DeciderChain.JudgeShard(CreateQuestion(context, shard, other, drained)) == Verdict.No ? 0 : 1;
+            needed -= DeciderChain.EvaluateShard(CreateQuestion(context, shard, other, drained)) == Verdict.No ? 0 : 1;
         }
 
         return needed <= 0;
@@ -86,7 +86,7 @@ internal static class DrainCheck
         foreach (var other in others.Workers)
         {
             var question = CreateQuestion(context, shard, other, drained);
-            if (DeciderChain.FindRefusal(question) is { } refusal && refusal.Judge(question) == Verdict.No)
+            if (DeciderChain.FindRefusal(question) is { } refusal && refusal.Evaluate(question) == Verdict.No)
             {
                 var code = refusal.Short.Code!.Value;
                 refusals[code] = refusals.GetValueOrDefault(code) + 1;

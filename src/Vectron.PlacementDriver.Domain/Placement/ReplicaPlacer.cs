@@ -75,7 +75,7 @@ public sealed class ReplicaPlacer
         foreach (var candidate in chosen)
         {
             candidate.RememberSet(replicas);
-            pool.TakeReplica(candidate);
+            pool.AddReplica(candidate);
         }
 
         var reason = Explain(chosen, replicationFactor);

@@ -36,7 +36,7 @@ public sealed record RegisterReranker(
                 MessageCode.TooManyRerankers.With(draft.RerankerCount, draft.Settings.MaxWorkers));
         }
 
-        var reranker = (known ?? new Reranker { Id = draft.TakeRerankerId(), GrpcAddress = GrpcAddress }) with
+        var reranker = (known ?? new Reranker { Id = draft.AllocateRerankerId(), GrpcAddress = GrpcAddress }) with
         {
             Capabilities = [.. Capabilities.Distinct().Order(StringComparer.Ordinal)],
             Resources = Resources,

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Domain.Restoring;
 
 /// <summary>
 /// Completes a restore once all parts have arrived. The backup's state replaces this cluster's, with every counter and
-/// epoch raised (see <see cref="RaisedState"/>). The cluster keeps its identity, its nodes and the outcomes of its
+/// epoch raised (see <see cref="EpochBump"/>). The cluster keeps its identity, its nodes and the outcomes of its
 /// recent writes, and stays frozen until an operator ends the freeze. The outcome is the cluster number in the backup.
 /// </summary>
 /// <remarks>
@@ -40,13 +40,13 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
             return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, MessageCode.BackupCannotBeRestored.With(damage!));
         }
 
-        var (raised, overflow) = RaisedState.Of(backup, draft.CurrentRevision);
+        var (raised, overflow) = EpochBump.Of(backup, draft.CurrentRevision);
         if (raised is null)
         {
             return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, MessageCode.BackupCannotBeRestored.With(overflow!));
         }
 
-        TakeOver(draft, raised, backup);
+        Install(draft, raised, backup);
         return CommandOutcome.Accepted(backup.Identity?.Number ?? 0);
     }
 
@@ -54,10 +54,10 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
         ? MessageCode.RestorePartsMissing.With(draft.Incoming.Parts.Length, Parts)
         : RestoreRule.FindObstacle(draft);
 
-    private static void TakeOver(PlacementDraft draft, PlacementSnapshot raised, PlacementSnapshot backup)
+    private static void Install(PlacementDraft draft, PlacementSnapshot raised, PlacementSnapshot backup)
     {
         var (reason, previousFreeze) = (draft.Incoming!.Reason, draft.Freeze);
-        draft.TakeOver(raised);
+        draft.ReplaceWith(raised);
         var freeze = new ClusterFreeze
         {
             SinceUnixMs = draft.ClockUnixMs,
@@ -82,6 +82,6 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
                 raised.Workers.Count,
                 raised.Collections.Count,
                 raised.Shards.Count,
-                RaisedState.Step));
+                EpochBump.Step));
     }
 }

@@ -176,7 +176,7 @@ internal sealed partial class LoadPlanner
     }
 
     private bool IsAllowed(Shard shard, int donor, int target) =>
-        planning.Judge(planning.Pool.All[target].Worker, shard, MoveKind.Rebalance, IdOf(donor)) == Verdict.Yes;
+        planning.Evaluate(planning.Pool.All[target].Worker, shard, MoveKind.Rebalance, IdOf(donor)) == Verdict.Yes;
 
     private void Move(Shard heavy, Shard? light, int donor, int target, CodedMessage why)
     {

@@ -113,7 +113,7 @@ internal sealed class MovePlanning
         }
 
         var isThrottled = false;
-        var closest = neighbourLimit == (1, 0) ? Apart.Zone : Apart.Worker;
+        var closest = neighbourLimit == (1, 0) ? Separation.Zone : Separation.Worker;
         if (Targets.Find(shard, kind, sourceId, neighbourLimit, MayTake, accepts => Pool.FindBest(OtherReplicasOf(shard, sourceId), closest, donor: null, accepts))
             is not { } target)
         {
@@ -126,7 +126,7 @@ internal sealed class MovePlanning
         bool MayTake(Candidate candidate)
         {
             var verdict = Topology.IsBelow(Snapshot, shard, candidate.Worker.Location, sourceId, neighbourLimit)
-                ? Judge(candidate.Worker, shard, kind, sourceId)
+                ? Evaluate(candidate.Worker, shard, kind, sourceId)
                 : Verdict.No;
             isThrottled |= verdict == Verdict.Throttle;
             return verdict == Verdict.Yes;
@@ -140,7 +140,7 @@ internal sealed class MovePlanning
         var wait = FindWaitForSource(shard, kind, sourceId);
         if (wait is null)
         {
-            Take(shard, kind, sourceId, 0, why);
+            Record(shard, kind, sourceId, 0, why);
         }
 
         return wait;
@@ -153,17 +153,17 @@ internal sealed class MovePlanning
     /// <summary>Plans a move to a target that was already chosen, with a complete reason.</summary>
     public void AddChosen(Shard shard, MoveKind kind, ulong sourceId, Candidate target, CodedMessage reason)
     {
-        Take(shard, kind, sourceId, target.Id, reason);
-        Pool.TakeReplica(target);
+        Record(shard, kind, sourceId, target.Id, reason);
+        Pool.AddReplica(target);
         if (sourceId != 0 && Pool.Find(sourceId) is { } source)
         {
-            Pool.LoseReplica(source);
+            Pool.RemoveReplica(source);
         }
     }
 
     /// <summary>Returns the verdict of the shard deciders on an eligible worker.</summary>
-    public Verdict Judge(Worker worker, Shard shard, MoveKind kind, ulong sourceId) =>
-        DeciderChain.JudgeShard(new PlacementQuestion(Context, worker, shard, kind, sourceId));
+    public Verdict Evaluate(Worker worker, Shard shard, MoveKind kind, ulong sourceId) =>
+        DeciderChain.EvaluateShard(new PlacementQuestion(Context, worker, shard, kind, sourceId));
 
     /// <summary>Whether a limit forbids a move, regardless of its target.</summary>
     public bool FindLimit(Shard shard, ulong sourceId) => Context.IsLimited
@@ -211,7 +211,7 @@ internal sealed class MovePlanning
         return new Wait(WaitReason.Limit, shard);
     }
 
-    private void Take(Shard shard, MoveKind kind, ulong sourceId, ulong targetId, CodedMessage reason)
+    private void Record(Shard shard, MoveKind kind, ulong sourceId, ulong targetId, CodedMessage reason)
     {
         Moves.Add(new MoveStart(shard.Id, kind, sourceId, targetId, shard.Epoch, reason.At(Snapshot.FeatureLevel)));
         planned.Add(shard.Id);

@@ -144,7 +144,7 @@ internal static class RebalancePlanner
 
         bool CanReceive(Candidate candidate)
         {
-            var verdict = donor.IsRelievedBy(candidate) ? planning.Judge(candidate.Worker, shard, MoveKind.Rebalance, donor.Id) : Verdict.No;
+            var verdict = donor.IsRelievedBy(candidate) ? planning.Evaluate(candidate.Worker, shard, MoveKind.Rebalance, donor.Id) : Verdict.No;
             throttled ??= verdict == Verdict.Throttle ? candidate : null;
             return verdict == Verdict.Yes;
         }
@@ -152,9 +152,9 @@ internal static class RebalancePlanner
         Candidate? Search(Func<Candidate, bool> accepts)
         {
             var others = planning.OtherReplicasOf(shard, donor.Id);
-            var closest = others.Exists(other => other.Rack == donor.Rack) ? Apart.Worker
-                : others.Exists(other => other.Rack.Zone == donor.Rack.Zone) ? Apart.Rack
-                : Apart.Zone;
+            var closest = others.Exists(other => other.Rack == donor.Rack) ? Separation.Worker
+                : others.Exists(other => other.Rack.Zone == donor.Rack.Zone) ? Separation.Rack
+                : Separation.Zone;
             return planning.Pool.FindBest(others, closest, donor, accepts);
         }
     }

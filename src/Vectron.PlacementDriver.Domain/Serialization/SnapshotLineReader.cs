@@ -28,7 +28,7 @@ internal sealed class SnapshotLineReader(Stream input, long maxBytes)
             var lineFeed = unread[searched..].IndexOf((byte)'\n');
             if (lineFeed >= 0)
             {
-                return Take(searched + lineFeed + 1);
+                return ConsumeLine(searched + lineFeed + 1);
             }
 
             searched = unread.Length;
@@ -43,7 +43,7 @@ internal sealed class SnapshotLineReader(Stream input, long maxBytes)
         }
     }
 
-    private ReadOnlySpan<byte> Take(int length)
+    private ReadOnlySpan<byte> ConsumeLine(int length)
     {
         var line = buffer.AsSpan(start, length);
         Line++;

@@ -39,7 +39,7 @@ public sealed record ReplaceUnledShards(ImmutableArray<ulong> ShardIds) : Comman
         foreach (var id in ShardIds)
         {
             if (draft.FindShard(id) is { } shard
-                && ShardFounding.FindObstacle(draft, shard) is null
+                && ShardBootstrap.FindObstacle(draft, shard) is null
                 && draft.FindCollection(shard.Collection) is { } collection
                 && draft.NextShardId <= uint.MaxValue)
             {
@@ -58,14 +58,14 @@ public sealed record ReplaceUnledShards(ImmutableArray<ulong> ShardIds) : Comman
 
         // Avoid workers that failed to start the old shard. They hold few shards and would be chosen first, but might
         // fail again.
-        var workersWithoutFailure = suitable.RemoveAll(worker => ShardFounding.IsIdle(draft, lost.Id, worker));
+        var workersWithoutFailure = suitable.RemoveAll(worker => ShardBootstrap.IsIdle(draft, lost.Id, worker));
         var workers = workersWithoutFailure.Length >= lost.ReplicationFactor ? workersWithoutFailure : suitable;
         workers = SteadyDecider.Prefer(draft, workers, lost.ReplicationFactor);
         var set = ReplicaPlacer.Place(
             workers, 1, lost.ReplicationFactor, draft.FindShard, MovesInFlight.Of(draft).ReplicasOf, draft.FeatureLevel)[0];
         var shard = new Shard
         {
-            Id = draft.TakeShardId(),
+            Id = draft.AllocateShardId(),
             Collection = lost.Collection,
             Dimension = lost.Dimension,
             Distance = lost.Distance,

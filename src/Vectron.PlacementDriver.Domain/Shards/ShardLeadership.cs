@@ -26,7 +26,7 @@ internal static class ShardLeadership
     /// <param name="shard">The shard as it is in the draft.</param>
     /// <param name="reporter">The worker that reports; ignored when it is not a member.</param>
     /// <param name="reportedLeaderId">The reported leader; 0 for none.</param>
-    public static void TakeView(PlacementDraft draft, Shard shard, ulong reporter, ulong reportedLeaderId)
+    public static void RecordView(PlacementDraft draft, Shard shard, ulong reporter, ulong reportedLeaderId)
     {
         var position = shard.IndexOfMember(reporter);
         if (position < 0)

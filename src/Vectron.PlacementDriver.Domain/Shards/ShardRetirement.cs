@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 
 namespace Vectron.PlacementDriver.Domain.Shards;
 
@@ -32,7 +33,7 @@ internal static class ShardRetirement
     }
 
     /// <summary>Evaluates what a worker's heartbeat says about the retiring shards in its list.</summary>
-    public static void TakeHeartbeat(PlacementDraft draft, Worker worker, RecordHeartbeat heartbeat)
+    public static void ApplyHeartbeat(PlacementDraft draft, Worker worker, RecordHeartbeat heartbeat)
     {
         if (worker.RetiringShards.IsEmpty)
         {
@@ -60,7 +61,7 @@ internal static class ShardRetirement
     }
 
     /// <summary>Stops waiting for a worker that is no longer healthy.</summary>
-    public static void TakeSilence(PlacementDraft draft, Worker worker)
+    public static void HandleSilentWorker(PlacementDraft draft, Worker worker)
     {
         foreach (var id in worker.RetiringShards)
         {

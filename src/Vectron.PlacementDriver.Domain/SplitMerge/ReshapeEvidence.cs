@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 
 namespace Vectron.PlacementDriver.Domain.SplitMerge;
 
@@ -13,7 +14,7 @@ namespace Vectron.PlacementDriver.Domain.SplitMerge;
 internal static class ReshapeEvidence
 {
     /// <summary>Evaluates a heartbeat. Costs nothing unless splits or merges are in progress.</summary>
-    public static void TakeHeartbeat(PlacementDraft draft, Worker worker, RecordHeartbeat heartbeat)
+    public static void ApplyHeartbeat(PlacementDraft draft, Worker worker, RecordHeartbeat heartbeat)
     {
         if (draft.Reshapes.IsEmpty)
         {
@@ -23,7 +24,7 @@ internal static class ReshapeEvidence
         foreach (var reshape in draft.Reshapes.Values)
         {
             Publish(draft, reshape, worker, heartbeat);
-            TakeReports(draft, reshape, worker, heartbeat.Origins);
+            ApplyReports(draft, reshape, worker, heartbeat.Origins);
         }
     }
 
@@ -41,7 +42,7 @@ internal static class ReshapeEvidence
         }
     }
 
-    private static void TakeReports(
+    private static void ApplyReports(
         PlacementDraft draft, ShardReshape reshape, Worker worker, ImmutableArray<OriginReport> reports)
     {
         var ready = reshape.Ready;

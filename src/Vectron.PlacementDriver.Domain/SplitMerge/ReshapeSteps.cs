@@ -54,7 +54,7 @@ internal static class ReshapeSteps
         {
             var origin = draft.FindShard(id)!;
             var published = new Membership(origin.RouteEpoch, origin.RouteReplicas);
-            Tell(draft, origin with { Epoch = origin.Epoch + 1, Sealed = true, Published = published });
+            PutAndNotify(draft, origin with { Epoch = origin.Epoch + 1, Sealed = true, Published = published });
         }
     }
 
@@ -68,7 +68,7 @@ internal static class ReshapeSteps
         foreach (var id in reshape.Successors)
         {
             var successor = draft.FindShard(id)!;
-            Tell(draft, successor with
+            PutAndNotify(draft, successor with
             {
                 Origins = [],
                 ReshapeId = 0,
@@ -94,7 +94,7 @@ internal static class ReshapeSteps
         foreach (var id in reshape.Origins)
         {
             var origin = draft.FindShard(id)!;
-            Tell(draft, origin with
+            PutAndNotify(draft, origin with
             {
                 Epoch = origin.Epoch + (origin.Sealed ? 1UL : 0),
                 Sealed = false,
@@ -121,7 +121,7 @@ internal static class ReshapeSteps
         }
     }
 
-    private static void Tell(PlacementDraft draft, Shard shard)
+    private static void PutAndNotify(PlacementDraft draft, Shard shard)
     {
         draft.Put(shard);
         draft.ListsChanged(shard, instructions: true);
@@ -141,7 +141,7 @@ internal static class ReshapeSteps
     {
         var shard = new Shard
         {
-            Id = draft.TakeShardId(),
+            Id = draft.AllocateShardId(),
             Collection = template.Collection,
             Dimension = template.Dimension,
             Distance = template.Distance,
@@ -154,7 +154,7 @@ internal static class ReshapeSteps
             Origins = origins,
             ReshapeId = origins[0],
         };
-        Tell(draft, shard);
+        PutAndNotify(draft, shard);
         return shard.Id;
     }
 

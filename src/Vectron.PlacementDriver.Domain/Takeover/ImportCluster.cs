@@ -46,7 +46,7 @@ public sealed record ImportCluster(
     /// The amount by which ids and shard epochs are raised. It exceeds anything that the other driver can use during
     /// the switch.
     /// </summary>
-    public const ulong Margin = RaisedState.Step;
+    public const ulong Margin = EpochBump.Step;
 
     // A generous estimate for an address, a name or a list of replicas of the usual length.
     private const int BytesPerItem = 512;

@@ -76,7 +76,7 @@ public static class FeatureLevels
     /// <summary>
     /// Ending a freeze also completes the splits and merges that workers completed after the backup was taken.
     /// </summary>
-    public const int LostEnds = 2;
+    public const int CompletedReshapes = 2;
 
     /// <summary>
     /// The driver can have five nodes. Below this level, a node can be added only to replace another.

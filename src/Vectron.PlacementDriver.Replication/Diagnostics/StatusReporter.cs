@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Replication.Diagnostics;
 internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, ulong nodeId)
 {
     /// <summary>This node's current status.</summary>
-    public ReplicaStatus Describe() => new(
+    public RaftNodeStatus Describe() => new(
         nodeId, Role, node.Term, node.Leader?.Identity.NodeId ?? 0, node.LastIndex, node.CommitIndex, node.AppliedIndex,
         WaitingFor);
 
@@ -45,9 +45,9 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, ulong
         : "the leader cannot be reached, or it cannot reach a majority of the nodes; try again, or try another node";
 
     /// <summary>This node's role in the cluster.</summary>
-    public ReplicaRole Role =>
-        node.Broken.IsCompleted || BlockedReason.Length > 0 || !node.Local.IsAdmitted ? ReplicaRole.Stopped
-        : node.IsLeader ? ReplicaRole.Leader
-        : node.Leader is null ? ReplicaRole.Candidate
-        : ReplicaRole.Follower;
+    public RaftRole Role =>
+        node.Broken.IsCompleted || BlockedReason.Length > 0 || !node.Local.IsAdmitted ? RaftRole.Stopped
+        : node.IsLeader ? RaftRole.Leader
+        : node.Leader is null ? RaftRole.Candidate
+        : RaftRole.Follower;
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 using Vectron.PlacementDriver.Replication.Proposals;
 using Vectron.PlacementDriver.Replication.Raft;
 using Vectron.PlacementDriver.Replication.Reads;
@@ -31,16 +32,16 @@ internal sealed class SteadyHeartbeats
     private readonly IConsensus node;
     private readonly Func<PlacementSnapshot> state;
     private readonly ClusterClock clock;
-    private readonly BeatLedger ledger;
+    private readonly HeartbeatBuffer buffer;
     private readonly RequestCoalescer<PlacementSnapshot?> proofs;
 
     /// <summary>Creates the handler of one node.</summary>
-    public SteadyHeartbeats(IConsensus node, Func<PlacementSnapshot> state, ClusterClock clock, BeatLedger ledger, TimeProvider time)
+    public SteadyHeartbeats(IConsensus node, Func<PlacementSnapshot> state, ClusterClock clock, HeartbeatBuffer buffer, TimeProvider time)
     {
         this.node = node;
         this.state = state;
         this.clock = clock;
-        this.ledger = ledger;
+        this.buffer = buffer;
         proofs = new RequestCoalescer<PlacementSnapshot?>(
             ProveStateAsync, callers => callers < BusyThreshold ? BatchingPause : TimeSpan.Zero, time, crowd: BusyThreshold);
     }
@@ -63,7 +64,7 @@ internal sealed class SteadyHeartbeats
 
         // Use the local state first, so that a heartbeat that needs a log entry does not wait for the proof of leadership.
         var (current, term) = (state(), node.LeadershipTerm);
-        if (ledger.Evaluate(current, command, key, clock.NowUnixMs) is not { } worker)
+        if (buffer.Evaluate(current, command, key, clock.NowUnixMs) is not { } worker)
         {
             return null;
         }
@@ -73,8 +74,8 @@ internal sealed class SteadyHeartbeats
             return null;
         }
 
-        var evaluated = ReferenceEquals(confirmedState, current) ? worker : ledger.Evaluate(confirmedState, command, key, clock.NowUnixMs);
-        if (evaluated is null || !node.IsLeader || node.LeadershipTerm != term || !TryTake(evaluated, confirmedState))
+        var evaluated = ReferenceEquals(confirmedState, current) ? worker : buffer.Evaluate(confirmedState, command, key, clock.NowUnixMs);
+        if (evaluated is null || !node.IsLeader || node.LeadershipTerm != term || !TryRecord(evaluated, confirmedState))
         {
             return null;
         }
@@ -85,7 +86,7 @@ internal sealed class SteadyHeartbeats
     }
 
     /// <summary>Answers the steady heartbeats in a follower's batch and appends the other proposals.</summary>
-    public async Task<(SendResult Result, PendingBatch.Stamp? Applied)> TakeAsync(
+    public async Task<(SendResult Result, PendingBatch.Stamp? Applied)> HandleBatchAsync(
         ImmutableArray<Proposal> proposals, AppendProposals append, CancellationToken cancellationToken)
     {
         var current = state();
@@ -124,7 +125,7 @@ internal sealed class SteadyHeartbeats
             }
         }
 
-        if (ledger.FindRequiredBefore(state(), proposals, clock.NowUnixMs) is not { } pendingHeartbeats)
+        if (buffer.FindRequiredBefore(state(), proposals, clock.NowUnixMs) is not { } pendingHeartbeats)
         {
             return await append(proposals, cancellationToken);
         }
@@ -137,9 +138,9 @@ internal sealed class SteadyHeartbeats
     // Records a steady heartbeat. Returns false if the worker was silent for too long before this heartbeat, because a
     // pending entry may already mark the worker as unhealthy. The heartbeat must then go through the log, which puts
     // the heartbeat and that entry in a definite order.
-    private bool TryTake(Worker worker, PlacementSnapshot confirmedState)
+    private bool TryRecord(Worker worker, PlacementSnapshot confirmedState)
     {
-        var previousUnixMs = Math.Max(ledger.Take(worker) ?? 0, confirmedState.FindWorker(worker.Id)!.LastHeartbeatUnixMs);
+        var previousUnixMs = Math.Max(buffer.Record(worker) ?? 0, confirmedState.FindWorker(worker.Id)!.LastHeartbeatUnixMs);
         return clock.NowUnixMs - previousUnixMs < confirmedState.Settings.UnhealthyAfterMs;
     }
 
@@ -162,7 +163,7 @@ internal sealed class SteadyHeartbeats
         Worker?[]? steady = null;
         for (var i = 0; i < proposals.Length; i++)
         {
-            if (ledger.Evaluate(current, proposals[i].Command, proposals[i].Key, clock.NowUnixMs) is { } worker)
+            if (buffer.Evaluate(current, proposals[i].Command, proposals[i].Key, clock.NowUnixMs) is { } worker)
             {
                 (steady ??= new Worker?[proposals.Length])[i] = worker;
             }
@@ -180,7 +181,7 @@ internal sealed class SteadyHeartbeats
         var remaining = ImmutableArray.CreateBuilder<Proposal>();
         for (var i = 0; i < steady.Length; i++)
         {
-            if (steady[i] is { } worker && TryTake(worker, confirmedState))
+            if (steady[i] is { } worker && TryRecord(worker, confirmedState))
             {
                 Observer?.Invoke(proposals[i].Command);
                 outcomes[i] = CommandOutcome.Accepted(worker.Id);

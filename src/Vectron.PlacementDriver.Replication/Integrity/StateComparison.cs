@@ -110,11 +110,11 @@ internal sealed class StateComparison(
         {
             IntegrityLog.Differs(logger, differingNodeId, index, hash.Hash, expected.Hash);
             ReplicationMetrics.StatesDiffering.Add(1, new KeyValuePair<string, object?>("node", differingNodeId));
-            await TellAsync(differingNodeId, index, expected, peers, cancellationToken);
+            await NotifyAsync(differingNodeId, index, expected, peers, cancellationToken);
         }
     }
 
-    private async Task TellAsync(
+    private async Task NotifyAsync(
         ulong differingNodeId, long index, StateHash expected, ImmutableArray<PeerMember> peers, CancellationToken cancellationToken)
     {
         if (differingNodeId == nodeId)

@@ -89,9 +89,9 @@ internal sealed class MemberSurvey(RaftNode node, StatusReporter status, Replica
         report with
         {
             Version = answer.Version,
-            Status = new ReplicaStatus(
+            Status = new RaftNodeStatus(
                 report.NodeId,
-                Enum.TryParse<ReplicaRole>(answer.Role, out var role) ? role : ReplicaRole.Stopped,
+                Enum.TryParse<RaftRole>(answer.Role, out var role) ? role : RaftRole.Stopped,
                 answer.Term,
                 answer.LeaderNodeId,
                 answer.LastIndex,

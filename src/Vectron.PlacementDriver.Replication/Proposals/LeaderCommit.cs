@@ -24,7 +24,7 @@ internal sealed class LeaderCommit(IConsensus node, ClusterClock clock, Func<int
     public Task<(SendResult Result, PendingBatch.Stamp? Applied)> CommitForPeerAsync(
         ImmutableArray<Proposal> proposals, CancellationToken cancellationToken) => heartbeats is null
         ? AppendAsync(proposals, cancellationToken)
-        : heartbeats.TakeAsync(proposals, AppendAsync, cancellationToken);
+        : heartbeats.HandleBatchAsync(proposals, AppendAsync, cancellationToken);
 
     private async Task<(SendResult Result, PendingBatch.Stamp? Applied)> AppendAsync(
         ImmutableArray<Proposal> proposals, CancellationToken cancellationToken)

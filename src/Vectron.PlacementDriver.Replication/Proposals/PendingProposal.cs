@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 
 namespace Vectron.PlacementDriver.Replication.Proposals;
 
@@ -48,7 +48,7 @@ internal sealed class PendingProposal : IDisposable
 
     public void Complete(AppliedProposal applied) => completion.TrySetResult(applied);
 
-    public void Fail(ReplicaException failure) => completion.TrySetException(failure);
+    public void Fail(ReplicationException failure) => completion.TrySetException(failure);
 
     public void Dispose() => registration.Dispose();
 }

@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Replication.Proposals;
 /// Any other proposal is sent at once, together with the waiting heartbeats.
 /// </remarks>
 internal sealed partial class ProposalBatcher(
-    ProposalQueue queue, ProposalRoute route, LeaderWatch leaders, TimeProvider time, ILogger logger) : IAsyncDisposable
+    ProposalQueue queue, ProposalRoute route, LeaderMonitor leaders, TimeProvider time, ILogger logger) : IAsyncDisposable
 {
     /// <summary>Batches in flight at once. More would gain nothing: the log writes them one after the other.</summary>
     private const int MaxInFlight = 4;
@@ -83,7 +83,7 @@ internal sealed partial class ProposalBatcher(
                 }
 
                 await WaitForAsync(slots.WaitAsync(cancellationToken), cancellationToken);
-                var batch = queue.Take(MaxPerBatch, MaxBytesPerBatch);
+                var batch = queue.Dequeue(MaxPerBatch, MaxBytesPerBatch);
                 if (batch.Count == 0)
                 {
                     slots.Release();
@@ -100,7 +100,7 @@ internal sealed partial class ProposalBatcher(
             LogStoppedWithWaiting(logger, queue.Count);
         }
 
-        Refuse(queue.Take(int.MaxValue), "this node is stopping; try another node");
+        Refuse(queue.Dequeue(int.MaxValue), "this node is stopping; try another node");
         for (var i = 0; i < MaxInFlight; i++)
         {
             await slots.WaitAsync(CancellationToken.None);
@@ -115,7 +115,7 @@ internal sealed partial class ProposalBatcher(
         {
             await Task.WhenAny(task, Task.Delay(RetryDelay, time, cancellationToken));
             var hasNoLeader = !route.IsLeaderKnown;
-            Refuse(queue.TakeHeads(pending => hasNoLeader && IsOverdue(pending.EnqueuedAt, pending.Deadline, time)), route.UnavailableReason);
+            Refuse(queue.DequeueOverdue(pending => hasNoLeader && IsOverdue(pending.EnqueuedAt, pending.Deadline, time)), route.UnavailableReason);
         }
 
         await task;
@@ -172,8 +172,8 @@ internal sealed partial class ProposalBatcher(
     private static void FailUnknown(List<PendingProposal> batch)
     {
         ReplicationMetrics.Proposals.Add(batch.Count, ReplicationMetrics.Tag("result", "unknown"));
-        batch.ForEach(static pending => pending.Fail(new ReplicaException(
-            ReplicaFailure.OutcomeUnknown,
+        batch.ForEach(static pending => pending.Fail(new ReplicationException(
+            ReplicationFailure.OutcomeUnknown,
             "leadership changed during the write, so it may or may not have been applied: read before " +
             "you retry, or retry with an idempotency key")));
     }
@@ -188,7 +188,7 @@ internal sealed partial class ProposalBatcher(
     private static void Refuse(List<PendingProposal> batch, string reason)
     {
         ReplicationMetrics.Proposals.Add(batch.Count, ReplicationMetrics.Tag("result", "refused"));
-        batch.ForEach(pending => pending.Fail(new ReplicaException(ReplicaFailure.Unavailable, reason)));
+        batch.ForEach(pending => pending.Fail(new ReplicationException(ReplicationFailure.Unavailable, reason)));
     }
 
     [LoggerMessage(2301, LogLevel.Warning,

@@ -11,7 +11,7 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Proposals;
 
 /// <summary>Passes a follower's batch to the leader and waits until its outcome is visible here.</summary>
-internal sealed class ProposalForwarder(IConsensus node, LeaderWatch leaders, Func<int> featureLevel)
+internal sealed class ProposalForwarder(IConsensus node, LeaderMonitor leaders, Func<int> featureLevel)
 {
     /// <summary>How long the leader may take; a leader that lost its quorum fails the call much sooner.</summary>
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);

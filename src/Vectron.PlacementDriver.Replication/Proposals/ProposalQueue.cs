@@ -28,7 +28,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
     public int Capacity => capacity;
 
     /// <summary>Adds a proposal without a trace or a deadline.</summary>
-    /// <exception cref="ReplicaException">The queue is full, or closed because the node stops.</exception>
+    /// <exception cref="ReplicationException">The queue is full, or closed because the node stops.</exception>
     public PendingProposal Enqueue(Proposal proposal, CancellationToken cancellationToken) =>
         Enqueue(proposal, trace: null, DateTime.MaxValue, cancellationToken);
 
@@ -37,14 +37,14 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
     /// <param name="trace">The span of the write.</param>
     /// <param name="deadline">When the caller stops waiting, UTC.</param>
     /// <param name="cancellationToken">Stops waiting for the outcome.</param>
-    /// <exception cref="ReplicaException">The queue is full, or closed because the node stops.</exception>
+    /// <exception cref="ReplicationException">The queue is full, or closed because the node stops.</exception>
     public PendingProposal Enqueue(Proposal proposal, Activity? trace, DateTime deadline, CancellationToken cancellationToken)
     {
         if (Count >= bulkCapacity && proposal.Command.IsBulk() && !closed)
         {
             ReplicationMetrics.QueueFull.Add(1);
-            throw new ReplicaException(
-                ReplicaFailure.Overloaded,
+            throw new ReplicationException(
+                ReplicationFailure.Overloaded,
                 $"{bulkCapacity} writes are already waiting, and the rest of the queue is reserved for heartbeats and registrations; try again later or raise -max-queue");
         }
 
@@ -66,12 +66,12 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
         pending.Dispose();
         if (waiting.Reader.Completion.IsCompleted || closed)
         {
-            throw new ReplicaException(ReplicaFailure.Unavailable, "this node is stopping; try another node");
+            throw new ReplicationException(ReplicationFailure.Unavailable, "this node is stopping; try another node");
         }
 
         ReplicationMetrics.QueueFull.Add(1);
-        throw new ReplicaException(
-            ReplicaFailure.Overloaded,
+        throw new ReplicationException(
+            ReplicationFailure.Overloaded,
             fits
                 ? $"{capacity} writes are already waiting; try again later or raise -max-queue"
                 : $"{ByteCapacity >> 20} MiB of writes are already waiting; try again later");
@@ -106,7 +106,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
     /// <summary>Takes proposals whose callers still wait, in order.</summary>
     /// <param name="most">The most proposals to take.</param>
     /// <param name="maxBytes">The most bytes to take; the first proposal alone may exceed this.</param>
-    public List<PendingProposal> Take(int most, long maxBytes = long.MaxValue)
+    public List<PendingProposal> Dequeue(int most, long maxBytes = long.MaxValue)
     {
         var batch = new List<PendingProposal>(Math.Min(most, Count));
         var bytes = 0L;
@@ -133,7 +133,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
     /// Removes cancelled and overdue proposals from the head of the queue, to free their capacity. Returns the overdue
     /// proposals.
     /// </summary>
-    public List<PendingProposal> TakeHeads(Predicate<PendingProposal> isOverdue)
+    public List<PendingProposal> DequeueOverdue(Predicate<PendingProposal> isOverdue)
     {
         var overdue = new List<PendingProposal>();
         while (waiting.Reader.TryPeek(out var head) && (head.IsCompleted || isOverdue(head)))

@@ -45,7 +45,7 @@ internal sealed class ReplicatedPlacement : IReplicatedState
     /// <inheritdoc/>
     public int FeatureLevel => machine.Current.FeatureLevel;
 
-    /// <summary>See <see cref="IReplica.Observe"/>.</summary>
+    /// <summary>See <see cref="IReplicationHost.Observe"/>.</summary>
     public void Observe(Action<PlacementSnapshot, StateChanges?> observer)
     {
         lock (sync)

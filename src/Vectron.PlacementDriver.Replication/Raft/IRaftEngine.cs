@@ -55,8 +55,8 @@ internal interface IRaftEngine
     ValueTask CommitAsync(long index, CancellationToken cancellationToken);
 
     /// <summary>Appends the request's entries that are not in the log yet. Acknowledged entries are on disk.</summary>
-    ValueTask<Result<ReplicationStatus>> TakeEntriesAsync(PeerCaller caller, AppendEntriesRequest request, AppendOverlap overlap);
+    ValueTask<Result<ReplicationStatus>> ReceiveEntriesAsync(PeerCaller caller, AppendEntriesRequest request, AppendOverlap overlap);
 
     /// <summary>Installs a snapshot: first the member list, then the state.</summary>
-    ValueTask<Result<HeartbeatResult>> TakeSnapshotAsync(PeerCaller caller, SnapshotHeader header, ReceivedSnapshot snapshot);
+    ValueTask<Result<HeartbeatResult>> ReceiveSnapshotAsync(PeerCaller caller, SnapshotHeader header, ReceivedSnapshot snapshot);
 }

@@ -24,7 +24,7 @@ internal sealed class LeadershipProof(IRaftEngine engine, ulong self, TimeProvid
     /// A member that has reported its term since the reads arrived, and so need not be asked; default for none.
     /// </param>
     /// <param name="cancellationToken">Cancels the operation.</param>
-    public async ValueTask<long?> TakeCommitIndexAsync(TermWitness witness, CancellationToken cancellationToken)
+    public async ValueTask<long?> GetReadIndexAsync(TermWitness witness, CancellationToken cancellationToken)
     {
         // The token stays cancelled until an entry of this node's term is committed, which also commits all earlier
         // entries.

@@ -148,7 +148,7 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
         AuditTrail.ReadAsync(TermsReader.Instance, first, last, cancellationToken);
 
     /// <summary>Appends the request's entries that are not in the log yet. The caller cannot cancel it.</summary>
-    public ValueTask<Result<ReplicationStatus>> TakeEntriesAsync(PeerCaller caller, AppendEntriesRequest request, AppendOverlap overlap)
+    public ValueTask<Result<ReplicationStatus>> ReceiveEntriesAsync(PeerCaller caller, AppendEntriesRequest request, AppendOverlap overlap)
     {
         var appendTask = AppendEntriesAsync(
             IdOf(caller), request.Term, new WireEntryProducer(request.Entries, overlap.Skipped),
@@ -157,7 +157,7 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
     }
 
     /// <summary>Installs a snapshot: first the member list, then the state.</summary>
-    public async ValueTask<Result<HeartbeatResult>> TakeSnapshotAsync(
+    public async ValueTask<Result<HeartbeatResult>> ReceiveSnapshotAsync(
         PeerCaller caller, SnapshotHeader header, ReceivedSnapshot snapshot)
     {
         var configuration = MemberConfiguration.Decode(header.Configuration.Span, "the received member list");

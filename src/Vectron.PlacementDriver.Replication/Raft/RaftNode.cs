@@ -101,7 +101,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     public ReplicatedStateMachine StateMachine { get; }
 
     /// <summary>Measures the writes to the log.</summary>
-    public DiskWatch Disk => log.Disk;
+    public DiskMonitor Disk => log.Disk;
 
     /// <summary>Protects this node's committed entries from a leader whose log conflicts with them.</summary>
     public HistoryKeeper History { get; }
@@ -201,7 +201,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     /// <param name="witness">A member whose term is part of the proof; default for none.</param>
     /// <param name="cancellationToken">Cancels the operation.</param>
     public ValueTask<long?> ProveLeadershipAsync(TermWitness witness, CancellationToken cancellationToken) =>
-        proof.TakeCommitIndexAsync(witness, cancellationToken);
+        proof.GetReadIndexAsync(witness, cancellationToken);
 
     /// <summary>Completes when the state contains the entry at an index.</summary>
     /// <exception cref="NodeBrokenException">

@@ -22,12 +22,12 @@ internal sealed class ReadBarrier
     private readonly IConsensus node;
     private readonly ReplicatedPlacement placement;
     private readonly RequestCoalescer<Task<PlacementSnapshot>?> rounds;
-    private readonly LeaderWatch leaders;
+    private readonly LeaderMonitor leaders;
     private readonly Func<string> whyUnavailable;
     private readonly TimeProvider time;
 
     public ReadBarrier(
-        IConsensus node, ReplicatedPlacement placement, LeaderWatch leaders, Func<string> whyUnavailable, TimeProvider time)
+        IConsensus node, ReplicatedPlacement placement, LeaderMonitor leaders, Func<string> whyUnavailable, TimeProvider time)
     {
         this.node = node;
         this.placement = placement;
@@ -43,7 +43,7 @@ internal sealed class ReadBarrier
     /// </summary>
     /// <param name="deadline">When the caller stops waiting, UTC.</param>
     /// <param name="cancellationToken">Checked between rounds; a round ends by itself within seconds.</param>
-    /// <exception cref="ReplicaException">No leader, or it cannot reach a majority, or this node lags far behind.</exception>
+    /// <exception cref="ReplicationException">No leader, or it cannot reach a majority, or this node lags far behind.</exception>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<PlacementSnapshot> ReadAsync(DateTime deadline, CancellationToken cancellationToken)
     {
@@ -61,7 +61,7 @@ internal sealed class ReadBarrier
 
             if (ProposalBatcher.IsOverdue(began, deadline, time))
             {
-                throw new ReplicaException(ReplicaFailure.Unavailable, whyUnavailable());
+                throw new ReplicationException(ReplicationFailure.Unavailable, whyUnavailable());
             }
 
             await leaders.WaitAsync(RetryDelay, time, cancellationToken);
@@ -88,7 +88,7 @@ internal sealed class ReadBarrier
             }
             catch (TimeoutException)
             {
-                throw new ReplicaException(ReplicaFailure.Unavailable, "this node lags too far behind the leader; try another node");
+                throw new ReplicationException(ReplicationFailure.Unavailable, "this node lags too far behind the leader; try another node");
             }
         }
 

@@ -69,7 +69,7 @@ internal sealed class RequestCoalescer<T>(
     {
         // Leave the caller's stack, so that callers that arrive meanwhile share the first round.
         await Task.Yield();
-        while (TakeNext() is { } batches)
+        while (DequeueCallers() is { } batches)
         {
             try
             {
@@ -127,7 +127,7 @@ internal sealed class RequestCoalescer<T>(
         }
     }
 
-    private List<TaskCompletionSource<T>>? TakeNext()
+    private List<TaskCompletionSource<T>>? DequeueCallers()
     {
         lock (gate)
         {

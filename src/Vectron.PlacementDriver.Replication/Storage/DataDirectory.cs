@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Replication.FirstLog;
+using Vectron.PlacementDriver.Replication.LegacyLog;
 using Vectron.PlacementDriver.Replication.Wal;
 
 namespace Vectron.PlacementDriver.Replication.Storage;
@@ -49,7 +49,7 @@ internal sealed class DataDirectory : IDisposable
     public string UnfinishedLogPath => LogPath + DurableFile.UnfinishedSuffix;
 
     /// <summary>The folder of a log that is still in the format of the first release.</summary>
-    public string FirstLogPath => System.IO.Path.Combine(Path, "wal");
+    public string LegacyLogPath => System.IO.Path.Combine(Path, "wal");
 
     /// <summary>The snapshots' folder.</summary>
     public string SnapshotPath => System.IO.Path.Combine(Path, "snapshots");
@@ -121,7 +121,7 @@ internal sealed class DataDirectory : IDisposable
             return;
         }
 
-        DurableFile.SynchronizeDirectory(Directory.Exists(LogPath) ? LogPath : FirstLogPath);
+        DurableFile.SynchronizeDirectory(Directory.Exists(LogPath) ? LogPath : LegacyLogPath);
         DurableFile.SynchronizeDirectory(Path);
         CheckedFile.Write(
             MarkerPath, MarkerKind, marker.HasSegments ? MarkerVersion : Version, marker, StorageJson.Default.DirectoryMarker);
@@ -229,7 +229,7 @@ internal sealed class DataDirectory : IDisposable
     // marker, the marker was lost.
     private void ThrowIfMarkerLost()
     {
-        if (File.Exists(MembersPath) || LogSegments.HasContent(LogPath) || LogFiles.HasEntries(FirstLogPath) || SnapshotStore.HasSnapshots(SnapshotPath))
+        if (File.Exists(MembersPath) || LogSegments.HasContent(LogPath) || LogFiles.HasEntries(LegacyLogPath) || SnapshotStore.HasSnapshots(SnapshotPath))
         {
             throw MissingFileError(MarkerPath);
         }
@@ -251,13 +251,13 @@ internal sealed class DataDirectory : IDisposable
             return;
         }
 
-        if (!Directory.Exists(FirstLogPath) && !File.Exists(SealPath))
+        if (!Directory.Exists(LegacyLogPath) && !File.Exists(SealPath))
         {
             throw MissingFileError(LogPath);
         }
 
         Require(SealPath);
-        LogFiles.Require(FirstLogPath);
+        LogFiles.Require(LegacyLogPath);
     }
 
     private void Require(string path)

@@ -25,7 +25,7 @@ internal interface INodeLog : IPersistentState, IAsyncDisposable
     Task<Exception> Failed { get; }
 
     /// <summary>Measures the writes.</summary>
-    DiskWatch Disk { get; }
+    DiskMonitor Disk { get; }
 
     /// <summary>The traced entries that this node appended as leader.</summary>
     TracedEntries Traced { get; }

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Vectron.PlacementDriver.Domain.Upgrades;
-using Vectron.PlacementDriver.Replication.FirstLog;
+using Vectron.PlacementDriver.Replication.LegacyLog;
 using Vectron.PlacementDriver.Replication.Wal;
 
 namespace Vectron.PlacementDriver.Replication.Storage;
@@ -23,10 +23,10 @@ internal static class NodeLogs
         DataDirectory directory, ReplicatedStateMachine machine, ReplicationOptions options, ILogger logger,
         Func<CancellationToken, Task>? beforeFlush = null, TimeProvider? time = null)
     {
-        var disk = new DiskWatch(options, time ?? TimeProvider.System, logger);
+        var disk = new DiskMonitor(options, time ?? TimeProvider.System, logger);
         if (!LogSegments.Exist(directory.LogPath))
         {
-            var hasLegacyLog = Directory.Exists(directory.FirstLogPath);
+            var hasLegacyLog = Directory.Exists(directory.LegacyLogPath);
             if (hasLegacyLog
                 ? machine.FeatureLevel < FeatureLevels.SegmentLog || !LogConversion.HasRoom(directory, logger)
                 : options.MaxFeatureLevel < FeatureLevels.SegmentLog)
@@ -48,11 +48,11 @@ internal static class NodeLogs
     // Deletes the old log, including any leftovers from a crash. The new log's directory entry must be on disk first.
     private static void DeleteLegacyLog(DataDirectory directory)
     {
-        if (File.Exists(directory.SealPath) || Directory.Exists(directory.FirstLogPath))
+        if (File.Exists(directory.SealPath) || Directory.Exists(directory.LegacyLogPath))
         {
             DurableFile.SynchronizeDirectory(directory.Path);
             File.Delete(directory.SealPath);
-            DurableFile.DeleteDirectory(directory.FirstLogPath);
+            DurableFile.DeleteDirectory(directory.LegacyLogPath);
         }
     }
 }

@@ -58,9 +58,9 @@ internal static class ReplacedCopies
 
         // Link the newest segment first, because old ones may be deleted meanwhile and the copy must have no gap.
         _ = LogSegments.FilesIn(directory.LogPath).Reverse().All(segment => TryLink(segment, DestinationOf(segment), space));
-        if (Directory.Exists(directory.FirstLogPath))
+        if (Directory.Exists(directory.LegacyLogPath))
         {
-            foreach (var file in Directory.GetFiles(directory.FirstLogPath, "*", SearchOption.AllDirectories).OrderBy(file => file.Length))
+            foreach (var file in Directory.GetFiles(directory.LegacyLogPath, "*", SearchOption.AllDirectories).OrderBy(file => file.Length))
             {
                 Copy(file, DestinationOf(file), space);
             }

@@ -74,7 +74,7 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
                 ReplicationMetrics.OverlapSkipped.Add(overlap.Skipped);
             }
 
-            var result = await engine.TakeEntriesAsync(caller, request, overlap);
+            var result = await engine.ReceiveEntriesAsync(caller, request, overlap);
 
             // After a mismatch, the leader continues from the index in the answer, so return the commit index.
             // Otherwise the leader would go back one entry per round, and a round takes a second while another member
@@ -113,7 +113,7 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
                 Replacing?.Invoke(header);
             }
 
-            var result = await engine.TakeSnapshotAsync(caller, header, snapshot);
+            var result = await engine.ReceiveSnapshotAsync(caller, header, snapshot);
             if (result.Value is not HeartbeatResult.Rejected)
             {
                 ReplicationMetrics.SnapshotsInstalled.Add(1);

@@ -223,7 +223,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
             progress.Sent(end);
             var response = await responseTask;
             ReplicationMetrics.PeerAppendTime.Record(Stopwatch.GetElapsedTime(start).TotalSeconds, tag);
-            return Take(response, end, start);
+            return HandleResponse(response, end, start);
         }
         catch
         {
@@ -239,7 +239,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         }
     }
 
-    private Result<ReplicationStatus> Take(AppendEntriesResponse response, FollowerProgress.Place end, long start)
+    private Result<ReplicationStatus> HandleResponse(AppendEntriesResponse response, FollowerProgress.Place end, long start)
     {
         if (response.Term <= end.Leadership)
         {

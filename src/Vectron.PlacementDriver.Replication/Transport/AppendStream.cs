@@ -90,7 +90,7 @@ internal sealed class AppendStream : IDisposable
     {
         try
         {
-            while (TakeUnsent() is { } request)
+            while (DequeueUnsent() is { } request)
             {
                 await call.RequestStream.WriteAsync(request);
             }
@@ -101,7 +101,7 @@ internal sealed class AppendStream : IDisposable
         }
     }
 
-    private AppendEntriesRequest? TakeUnsent()
+    private AppendEntriesRequest? DequeueUnsent()
     {
         lock (sync)
         {
@@ -116,7 +116,7 @@ internal sealed class AppendStream : IDisposable
         {
             while (await call.ResponseStream.MoveNext(CancellationToken.None))
             {
-                TakeUnanswered().Answer.SetResult(call.ResponseStream.Current);
+                DequeueUnanswered().Answer.SetResult(call.ResponseStream.Current);
             }
 
             Fail(StatusCode.Unavailable, "the peer closed the append stream");
@@ -131,7 +131,7 @@ internal sealed class AppendStream : IDisposable
         }
     }
 
-    private Unanswered TakeUnanswered()
+    private Unanswered DequeueUnanswered()
     {
         lock (sync)
         {

@@ -42,7 +42,7 @@ internal sealed class SnapshotSender(
                 return new Result<HeartbeatResult> { Term = probe.Term, Value = probe.Value.Result };
             }
 
-            if (TakeArrival(index) is { } arrived)
+            if (CollectFinishedTransfer(index) is { } arrived)
             {
                 return arrived;
             }
@@ -58,7 +58,7 @@ internal sealed class SnapshotSender(
                 _ = await Task.WhenAny(running, Task.Delay(timings.SnapshotWait, cancellationToken));
             }
 
-            return TakeArrival(index) ?? new Result<HeartbeatResult> { Term = probe.Term, Value = HeartbeatResult.Rejected };
+            return CollectFinishedTransfer(index) ?? new Result<HeartbeatResult> { Term = probe.Term, Value = HeartbeatResult.Rejected };
         }
         finally
         {
@@ -124,7 +124,7 @@ internal sealed class SnapshotSender(
         }
     }
 
-    private Result<HeartbeatResult>? TakeArrival(long index)
+    private Result<HeartbeatResult>? CollectFinishedTransfer(long index)
     {
         if (transfer is not { IsCompletedSuccessfully: true } done)
         {

@@ -14,7 +14,7 @@ internal sealed partial class SegmentLog
     /// <param name="beforeFlush">Awaited before a follower's entries are written; null for nothing.</param>
     /// <exception cref="DataDirectoryException">The log is damaged; the message names the file.</exception>
     public static SegmentLog Open(
-        DataDirectory directory, ReplicatedStateMachine machine, DiskWatch disk, ILogger logger, Func<CancellationToken, Task>? beforeFlush = null)
+        DataDirectory directory, ReplicatedStateMachine machine, DiskMonitor disk, ILogger logger, Func<CancellationToken, Task>? beforeFlush = null)
     {
         var folder = Directory.CreateDirectory(directory.LogPath).FullName;
         var content = new LogContent();

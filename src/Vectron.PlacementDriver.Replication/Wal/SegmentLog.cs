@@ -49,7 +49,7 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
     private bool isLeader;
 
     private SegmentLog(
-        string folder, LogContent content, LogSegments segments, LogEnd endMarker, ReplicatedStateMachine machine, DiskWatch disk,
+        string folder, LogContent content, LogSegments segments, LogEnd endMarker, ReplicatedStateMachine machine, DiskMonitor disk,
         LogCleaner cleaner, Func<CancellationToken, Task>? beforeFlush)
         : base(new Options { Location = MakeUnusedFolder(folder) }, new UnusedStateMachine())
     {
@@ -67,7 +67,7 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
     public Task<Exception> Failed => applier.Failed;
 
     /// <inheritdoc/>
-    public DiskWatch Disk { get; }
+    public DiskMonitor Disk { get; }
 
     /// <inheritdoc/>
     public TracedEntries Traced { get; } = new();

@@ -17,7 +17,7 @@ internal sealed partial class BackupSchedule : BackgroundService
     private static readonly TimeSpan RetryAfter = TimeSpan.FromMinutes(1);
 
     private readonly PlacementDriverOptions options;
-    private readonly IReplica replica;
+    private readonly IReplicationHost replication;
     private readonly TimeProvider time;
     private readonly OperatorNotices notices;
     private readonly ILogger<BackupSchedule> logger;
@@ -29,9 +29,9 @@ internal sealed partial class BackupSchedule : BackgroundService
     private long ageOriginUnixMs;
 
     public BackupSchedule(
-        PlacementDriverOptions options, IReplica replica, TimeProvider time, OperatorNotices notices, IMeterFactory meters, ILogger<BackupSchedule> logger)
+        PlacementDriverOptions options, IReplicationHost replication, TimeProvider time, OperatorNotices notices, IMeterFactory meters, ILogger<BackupSchedule> logger)
     {
-        (this.options, this.replica, this.time, this.notices, this.logger) = (options, replica, time, notices, logger);
+        (this.options, this.replication, this.time, this.notices, this.logger) = (options, replication, time, notices, logger);
         folder = options.BackupDirectory is { } path ? new BackupFolder(path, options.NodeId) : null;
         SetAgeOrigin(time.GetUtcNow());
         var meter = meters.Create(ServerMetrics.MeterName + ".Backups");
@@ -51,14 +51,14 @@ internal sealed partial class BackupSchedule : BackgroundService
     /// <summary>Saves a backup if one is due, and then deletes old ones.</summary>
     public async Task RunOnceAsync(CancellationToken cancellationToken)
     {
-        if (folder is null || (failedAt is { } failed && time.GetElapsedTime(failed) < RetryAfter) || replica.Current.Identity is not { } cluster)
+        if (folder is null || (failedAt is { } failed && time.GetElapsedTime(failed) < RetryAfter) || replication.Current.Identity is not { } cluster)
         {
             return;
         }
 
         // Skip an empty cluster. It may be waiting for a restore, and its empty backup would become the newest file in
         // the folder.
-        if (RestoreRule.FindObstacle(replica.Current) is null)
+        if (RestoreRule.FindObstacle(replication.Current) is null)
         {
             SetAgeOrigin(time.GetUtcNow());
             return;
@@ -68,11 +68,11 @@ internal sealed partial class BackupSchedule : BackgroundService
         {
             if (IsDue(folder, cluster))
             {
-                var state = await replica.ReadAsync(DateTime.MaxValue, cancellationToken);
+                var state = await replication.ReadAsync(DateTime.MaxValue, cancellationToken);
                 await Task.Run(() => Save(folder, state), cancellationToken).WaitAsync(cancellationToken);
             }
         }
-        catch (ReplicaException)
+        catch (ReplicationException)
         {
             // There is no leader, which is reported elsewhere. Skip the backup, because this node's own state might be
             // stale.

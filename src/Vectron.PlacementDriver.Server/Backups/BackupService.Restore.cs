@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
-using Vectron.PlacementDriver.Server.Rpc;
+using Vectron.PlacementDriver.Server.Rpc.Calls;
 
 namespace Vectron.PlacementDriver.Server.Backups;
 
@@ -77,7 +77,7 @@ internal sealed partial class BackupService
         }
 
         var members = await calls.WithDeadlineAsync(
-            context, cancellationToken => new ValueTask<ImmutableArray<MemberReport>>(replica.DescribeMembersAsync(cancellationToken)));
+            context, cancellationToken => new ValueTask<ImmutableArray<MemberReport>>(replication.DescribeMembersAsync(cancellationToken)));
         var outdatedNodeIds = members.Where(member => member.MaxFeatureLevel < request.Version).Select(member => member.NodeId).ToArray();
         if (outdatedNodeIds.Length > 0)
         {
@@ -90,7 +90,7 @@ internal sealed partial class BackupService
         if (!request.DryRun)
         {
             // Do not pass the call's idempotency key: it belongs to the restore command.
-            await replica.ProposeAsync(new RaiseFeatureLevel((int)request.Version), key: null, context.Deadline, calls.DeadlineOf(context));
+            await replication.ProposeAsync(new RaiseFeatureLevel((int)request.Version), key: null, context.Deadline, calls.DeadlineOf(context));
         }
     }
 

@@ -5,12 +5,12 @@ using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
-using Vectron.PlacementDriver.Server.Rpc;
+using Vectron.PlacementDriver.Server.Rpc.Calls;
 
 namespace Vectron.PlacementDriver.Server.Backups;
 
 /// <summary>Streams a backup: a snapshot of the state in its on-disk format.</summary>
-internal sealed partial class BackupService(ReplicaCalls calls, IReplica replica) : Protocol.Admin.V1.BackupService.BackupServiceBase
+internal sealed partial class BackupService(ReplicationCalls calls, IReplicationHost replication) : Protocol.Admin.V1.BackupService.BackupServiceBase
 {
     private const int PartBytes = 256 * 1024;
 

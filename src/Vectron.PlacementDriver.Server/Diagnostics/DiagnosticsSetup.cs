@@ -35,7 +35,7 @@ internal static class DiagnosticsSetup
     {
         var report = endpoints.ServiceProvider.GetRequiredService<StateReport>();
         endpoints.MapGet("/debug/state", context => context.Response.WriteAsJsonAsync(
-            report.Take(), DiagnosticsJson.Default.StateDescription, cancellationToken: context.RequestAborted));
+            report.Describe(), DiagnosticsJson.Default.StateDescription, cancellationToken: context.RequestAborted));
         return endpoints;
     }
 }

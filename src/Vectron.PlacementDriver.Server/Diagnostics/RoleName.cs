@@ -6,11 +6,11 @@ namespace Vectron.PlacementDriver.Server.Diagnostics;
 internal static class RoleName
 {
     /// <summary>The role in lower case.</summary>
-    public static string Of(ReplicaRole role) => role switch
+    public static string Of(RaftRole role) => role switch
     {
-        ReplicaRole.Leader => "leader",
-        ReplicaRole.Follower => "follower",
-        ReplicaRole.Candidate => "candidate",
+        RaftRole.Leader => "leader",
+        RaftRole.Follower => "follower",
+        RaftRole.Candidate => "candidate",
         _ => "stopped",
     };
 }

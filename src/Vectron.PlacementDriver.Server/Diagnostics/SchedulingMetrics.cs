@@ -10,24 +10,24 @@ namespace Vectron.PlacementDriver.Server.Diagnostics;
 /// <summary>Metrics about moves, splits and merges, and about scheduling that is paused. Equal on all nodes.</summary>
 internal sealed class SchedulingMetrics
 {
-    private readonly IReplica replica;
+    private readonly IReplicationHost replication;
 
-    public SchedulingMetrics(IMeterFactory meters, IReplica replica)
+    public SchedulingMetrics(IMeterFactory meters, IReplicationHost replication)
     {
-        this.replica = replica;
+        this.replication = replication;
         var meter = meters.Create(ServerMetrics.MeterName);
         meter.CreateObservableGauge("vectron.pd.moves", Moves, "{move}", "Moves of replicas in progress, by kind.");
         meter.CreateObservableGauge("vectron.pd.reshapes", Reshapes, "{reshape}", "Splits and merges of shards in progress, by kind.");
         meter.CreateObservableGauge("vectron.pd.scheduling.paused", Pauses, description: "1 while an operator has paused a kind of scheduling, by kind.");
         meter.CreateObservableGauge(
-            "vectron.pd.frozen", () => replica.Current.Freeze is null ? 0 : 1, description: "1 while the cluster is frozen because its state may be out of date.");
+            "vectron.pd.frozen", () => replication.Current.Freeze is null ? 0 : 1, description: "1 while the cluster is frozen because its state may be out of date.");
         meter.CreateObservableGauge(
-            "vectron.pd.shards.hot", () => LoadMap.Of(replica.Current).CountHot(), "{shard}", "Shards with many times the mean query rate.");
+            "vectron.pd.shards.hot", () => LoadMap.Of(replication.Current).CountHot(), "{shard}", "Shards with many times the mean query rate.");
     }
 
     private IEnumerable<Measurement<int>> Moves()
     {
-        var state = replica.Current;
+        var state = replication.Current;
         var counts = new int[Enum.GetValues<MoveKind>().Length];
         foreach (var id in state.MovingShards)
         {
@@ -39,14 +39,14 @@ internal sealed class SchedulingMetrics
 
     private IEnumerable<Measurement<int>> Reshapes()
     {
-        var reshapes = replica.Current.Reshapes;
+        var reshapes = replication.Current.Reshapes;
         return Enum.GetValues<ReshapeKind>().Select(
             kind => MeasurementOfKind(reshapes.Values.Count(reshape => reshape.Kind == kind), ReshapeName.Of(kind)));
     }
 
     private IEnumerable<Measurement<int>> Pauses()
     {
-        var pauses = replica.Current.Pauses;
+        var pauses = replication.Current.Pauses;
         return Enum.GetValues<SchedulingKind>().Select(
             kind => MeasurementOfKind(pauses.Any(pause => pause.Kind == kind) ? 1 : 0, SchedulingName.Of(kind)));
     }

@@ -13,12 +13,12 @@ internal sealed class ServerMetrics
     /// <summary>The meter's name.</summary>
     public const string MeterName = "Vectron.PlacementDriver";
 
-    private readonly IReplica replica;
+    private readonly IReplicationHost replication;
     private readonly Histogram<double> callSeconds;
 
-    public ServerMetrics(IMeterFactory meters, IReplica replica, CallGate gate)
+    public ServerMetrics(IMeterFactory meters, IReplicationHost replication, CallGate gate)
     {
-        this.replica = replica;
+        this.replication = replication;
         var meter = meters.Create(MeterName);
         callSeconds = meter.CreateHistogram(
             "vectron.pd.rpc.duration",
@@ -45,18 +45,18 @@ internal sealed class ServerMetrics
     public void CallEnded(string method, StatusCode status, TimeSpan elapsed) => callSeconds.Record(
         elapsed.TotalSeconds, new TagList { { "method", method }, { "status", status.ToString() } });
 
-    private void Gauge(Meter meter, string name, string description, Func<ReplicaStatus, long> value) =>
-        meter.CreateObservableGauge(name, () => value(replica.Status), description: description);
+    private void Gauge(Meter meter, string name, string description, Func<RaftNodeStatus, long> value) =>
+        meter.CreateObservableGauge(name, () => value(replication.Status), description: description);
 
     private Measurement<int> BuildInfo() => new(
         1,
         new KeyValuePair<string, object?>("version", ProgramVersion.Text),
-        new KeyValuePair<string, object?>("node", replica.Status.NodeId.ToString(CultureInfo.InvariantCulture)));
+        new KeyValuePair<string, object?>("node", replication.Status.NodeId.ToString(CultureInfo.InvariantCulture)));
 
     private IEnumerable<Measurement<int>> Roles()
     {
-        var current = replica.Status.Role;
-        foreach (var role in Enum.GetValues<ReplicaRole>())
+        var current = replication.Status.Role;
+        foreach (var role in Enum.GetValues<RaftRole>())
         {
             yield return new Measurement<int>(
                 role == current ? 1 : 0, new KeyValuePair<string, object?>("role", RoleName.Of(role)));

@@ -9,29 +9,29 @@ namespace Vectron.PlacementDriver.Server.Diagnostics;
 /// <summary>Metrics about the node's copy of the state: workers, collections, shards and their health. Equal on all nodes.</summary>
 internal sealed class StateMetrics
 {
-    private readonly IReplica replica;
+    private readonly IReplicationHost replication;
     private readonly HealthReports reports;
 
-    public StateMetrics(IMeterFactory meters, IReplica replica, HealthReports reports)
+    public StateMetrics(IMeterFactory meters, IReplicationHost replication, HealthReports reports)
     {
-        (this.replica, this.reports) = (replica, reports);
+        (this.replication, this.reports) = (replication, reports);
         var meter = meters.Create(ServerMetrics.MeterName);
         CreateSizeGauges(meter);
         CreateHealthGauges(meter);
     }
 
-    private StateSummary Summary => reports.Recent(replica.Current).Summary;
+    private StateSummary Summary => reports.Recent(replication.Current).Summary;
 
-    private HealthReport Report => reports.Recent(replica.Current).Report;
+    private HealthReport Report => reports.Recent(replication.Current).Report;
 
     private void CreateSizeGauges(Meter meter)
     {
-        meter.CreateObservableGauge("vectron.pd.state.revision", () => replica.Current.Revision, "{change}", "Changes applied to the state.");
+        meter.CreateObservableGauge("vectron.pd.state.revision", () => replication.Current.Revision, "{change}", "Changes applied to the state.");
         meter.CreateObservableGauge(
-            "vectron.pd.assignments_epoch", () => (long)replica.Current.AssignmentsEpoch, "{change}", "Changes to the workers' assignments.");
-        meter.CreateObservableGauge("vectron.pd.feature_level", () => replica.Current.FeatureLevel, description: "The feature level that all nodes support.");
+            "vectron.pd.assignments_epoch", () => (long)replication.Current.AssignmentsEpoch, "{change}", "Changes to the workers' assignments.");
+        meter.CreateObservableGauge("vectron.pd.feature_level", () => replication.Current.FeatureLevel, description: "The feature level that all nodes support.");
         meter.CreateObservableGauge("vectron.pd.workers", WorkersByState, "{worker}", "Workers, by state and by whether their heartbeats arrive in time.");
-        meter.CreateObservableGauge("vectron.pd.collections", () => replica.Current.Collections.Count, "{collection}", "Collections.");
+        meter.CreateObservableGauge("vectron.pd.collections", () => replication.Current.Collections.Count, "{collection}", "Collections.");
         meter.CreateObservableGauge("vectron.pd.shards", () => Report.Shards, "{shard}", "Shards of existing collections.");
         meter.CreateObservableGauge(
             "vectron.pd.shards.retiring", () => Summary.RetiringShards, "{shard}", "Shards of deleted collections that workers have not dropped yet.");

@@ -5,17 +5,17 @@ using Vectron.PlacementDriver.Replication;
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 
 /// <summary>Describes this node's state on demand; the hash is computed once per state, by one caller at a time.</summary>
-internal sealed class StateReport(IReplica replica)
+internal sealed class StateReport(IReplicationHost replication)
 {
     private readonly Lock sync = new();
     private PlacementSnapshot? hashedSnapshot;
     private string hash = "";
 
     /// <summary>Describes this node and its current state.</summary>
-    public StateDescription Take()
+    public StateDescription Describe()
     {
-        var snapshot = replica.Current;
-        var status = replica.Status;
+        var snapshot = replication.Current;
+        var status = replication.Status;
         return new StateDescription(
             status.NodeId,
             RoleName.Of(status.Role),

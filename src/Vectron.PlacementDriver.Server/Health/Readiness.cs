@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Server.Hosting;
 namespace Vectron.PlacementDriver.Server.Health;
 
 /// <summary>Checks whether this node can serve calls now.</summary>
-internal sealed class Readiness(IReplica replica, CallGate gate, TimeProvider time)
+internal sealed class Readiness(IReplicationHost replication, CallGate gate, TimeProvider time)
 {
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(2);
 
@@ -18,7 +18,7 @@ internal sealed class Readiness(IReplica replica, CallGate gate, TimeProvider ti
             return new Obstacle("stopping");
         }
 
-        var status = replica.Status;
+        var status = replication.Status;
         if (status.WaitingFor.Length > 0)
         {
             return new Obstacle(status.WaitingFor, "this node is not serving");
@@ -33,10 +33,10 @@ internal sealed class Readiness(IReplica replica, CallGate gate, TimeProvider ti
         using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            var snapshot = await replica.ReadAsync(time.GetUtcNow().UtcDateTime + ReadTimeout, linkedSource.Token);
+            var snapshot = await replication.ReadAsync(time.GetUtcNow().UtcDateTime + ReadTimeout, linkedSource.Token);
             return snapshot.Identity is null ? new Obstacle("the cluster is not initialized yet") : null;
         }
-        catch (ReplicaException exception)
+        catch (ReplicationException exception)
         {
             return new Obstacle(exception.Message, "a linearizable read failed");
         }

@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Replication;
 namespace Vectron.PlacementDriver.Server.Health;
 
 /// <summary>Passes the state to a <see cref="WorkerHealthLog"/> once a second, on every node.</summary>
-internal sealed class WorkerHealthMonitor(IReplica replica, TimeProvider time, ILogger<WorkerHealthLog> logger) : BackgroundService
+internal sealed class WorkerHealthMonitor(IReplicationHost replication, TimeProvider time, ILogger<WorkerHealthLog> logger) : BackgroundService
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
@@ -17,7 +17,7 @@ internal sealed class WorkerHealthMonitor(IReplica replica, TimeProvider time, I
             var log = new WorkerHealthLog(await CatchUpAsync(timer, stoppingToken), time, logger);
             while (await timer.WaitForNextTickAsync(stoppingToken))
             {
-                log.Update(replica.Current);
+                log.Update(replication.Current);
             }
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
@@ -34,12 +34,12 @@ internal sealed class WorkerHealthMonitor(IReplica replica, TimeProvider time, I
             try
             {
                 // Without a leader the read would block, which would delay a shutdown.
-                if (replica.Status.WaitingFor.Length == 0)
+                if (replication.Status.WaitingFor.Length == 0)
                 {
-                    return await replica.ReadAsync(DateTime.MaxValue, stoppingToken);
+                    return await replication.ReadAsync(DateTime.MaxValue, stoppingToken);
                 }
             }
-            catch (ReplicaException)
+            catch (ReplicationException)
             {
                 // The leader was lost again.
             }

@@ -1,5 +1,5 @@
 using Grpc.Core;
-using Vectron.PlacementDriver.Server.Rpc;
+using Vectron.PlacementDriver.Server.Rpc.Calls;
 
 namespace Vectron.PlacementDriver.Server.Hosting;
 

@@ -112,10 +112,10 @@ internal static partial class EntryPoint
                 options,
                 builder =>
                 {
-                    ReplicaWiring.AddReplica(builder, options);
+                    ReplicationWiring.AddReplica(builder, options);
                     builder.Services.AddSingleton<IHostLifetime, SignalLifetime>();
                 },
-                ReplicaWiring.MapPeers))
+                ReplicationWiring.MapPeers))
             {
                 var logger = app.Services.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(EntryPoint));
                 Array.ForEach(warnings, warning => Log.SettingIgnored(logger, warning));

@@ -26,7 +26,7 @@ internal static class ProgramVersion
         var revision = parts.Length == 1 ? "" : parts[1][..Math.Min(RevisionDigits, parts[1].Length)] + ".";
 
         // The compiler derives a module's id from everything that it compiles.
-        var modules = new[] { typeof(ProgramVersion), typeof(IReplica), typeof(PlacementSnapshot), typeof(WorkerInfo) }
+        var modules = new[] { typeof(ProgramVersion), typeof(IReplicationHost), typeof(PlacementSnapshot), typeof(WorkerInfo) }
             .SelectMany(type => type.Module.ModuleVersionId.ToByteArray()).ToArray();
         return $"{parts[0]}+{revision}{Convert.ToHexStringLower(SHA256.HashData(modules).AsSpan(0, BuildHashBytes))}";
     }

@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Replication;
 namespace Vectron.PlacementDriver.Server.Page;
 
 /// <summary>Samples the state once a second and keeps the last three minutes, so that the charts are filled when the page opens.</summary>
-internal sealed class ChartHistory(IReplica replica, TimeProvider time) : IHostedService, IDisposable
+internal sealed class ChartHistory(IReplicationHost replication, TimeProvider time) : IHostedService, IDisposable
 {
     private const int MaxSamples = 180;
     private const double Thousandths = 1000;
@@ -53,7 +53,7 @@ internal sealed class ChartHistory(IReplica replica, TimeProvider time) : IHoste
                 return;
             }
 
-            var state = replica.Current;
+            var state = replication.Current;
             if (!ReferenceEquals(state.Workers, lastSampledState.Workers))
             {
                 queries = state.Workers.Values.Sum(worker => worker.Load.MilliQueriesPerSecond / Thousandths);

@@ -48,7 +48,7 @@ internal sealed class Journal
     }
 
     /// <summary>Records a change of this node's role, leader or term.</summary>
-    public void Note(ReplicaStatus before, ReplicaStatus after, long clock)
+    public void Note(RaftNodeStatus before, RaftNodeStatus after, long clock)
     {
         if ((before.Role, before.LeaderNodeId, before.Term) == (after.Role, after.LeaderNodeId, after.Term))
         {

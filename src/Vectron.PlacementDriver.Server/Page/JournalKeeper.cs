@@ -3,21 +3,21 @@ using Vectron.PlacementDriver.Replication;
 namespace Vectron.PlacementDriver.Server.Page;
 
 /// <summary>Updates the journal once a second. An unchanged state costs one comparison of references.</summary>
-internal sealed class JournalKeeper(Journal journal, IReplica replica, TimeProvider time) : BackgroundService
+internal sealed class JournalKeeper(Journal journal, IReplicationHost replication, TimeProvider time) : BackgroundService
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        var (state, status) = (replica.Current, replica.Status);
+        var (state, status) = (replication.Current, replication.Status);
         journal.Begin(state);
         using var timer = new PeriodicTimer(Period, time);
         try
         {
             while (await timer.WaitForNextTickAsync(stoppingToken))
             {
-                var (newState, newStatus) = (replica.Current, replica.Status);
+                var (newState, newStatus) = (replication.Current, replication.Status);
 
                 // The cluster has no clock before the first entry of its log.
                 journal.Note(status, newStatus, newState.ClockUnixMs > 0 ? newState.ClockUnixMs : time.GetUtcNow().ToUnixTimeMilliseconds());

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <summary>
 /// Answers the page's API requests, except for the feed. Uses this node's own state, without asking the leader.
 /// </summary>
-internal sealed class PageAnswers(IReplica replica, TimeProvider time)
+internal sealed class PageAnswers(IReplicationHost replication, TimeProvider time)
 {
     // Browsers share an answer for this long: finding all moves that a large state needs takes a while.
     private static readonly TimeSpan MaxProgressAge = TimeSpan.FromSeconds(3);
@@ -22,7 +22,7 @@ internal sealed class PageAnswers(IReplica replica, TimeProvider time)
     /// </summary>
     public Task ExplainAsync(HttpContext context)
     {
-        var state = replica.Current;
+        var state = replication.Current;
         if (!TryParseId(context.GetRouteValue("id") as string, out var id))
         {
             return RefuseAsync(context, StatusCodes.Status400BadRequest, $"shard id '{context.GetRouteValue("id")}' must be a whole number");
@@ -48,7 +48,7 @@ internal sealed class PageAnswers(IReplica replica, TimeProvider time)
 
     /// <summary>Reports the progress of the moves; the answer is at most a few seconds old.</summary>
     public Task ProgressAsync(HttpContext context) =>
-        AnswerAsync(context, ProgressOf(replica.Current), PageJson.Default.PageProgress);
+        AnswerAsync(context, ProgressOf(replication.Current), PageJson.Default.PageProgress);
 
     private PageProgress ProgressOf(PlacementSnapshot state)
     {

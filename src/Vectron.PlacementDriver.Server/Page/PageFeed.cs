@@ -15,10 +15,10 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// with everything that changed since its last event, so nothing has to be buffered.
 /// </summary>
 internal sealed class PageFeed(
-    IReplica replica,
+    IReplicationHost replication,
     Journal journal,
     ChartHistory charts,
-    MemberWatch members,
+    MemberMonitor members,
     HealthReports health,
     TimeProvider time,
     IHostApplicationLifetime lifetime)
@@ -74,7 +74,7 @@ internal sealed class PageFeed(
         while (true)
         {
             // Exclude this from the measured time, because waiting for other nodes uses no processor time here.
-            var nodes = await MembersAsync(replica.Current, cancellationToken);
+            var nodes = await MembersAsync(replication.Current, cancellationToken);
             var startedAt = time.GetTimestamp();
             var state = CurrentState();
             var newEntries = journal.After(journalSequence);
@@ -93,7 +93,7 @@ internal sealed class PageFeed(
     {
         lock (sync)
         {
-            var evaluated = health.Recent(replica.Current);
+            var evaluated = health.Recent(replication.Current);
             return sharedState = sharedState is not null && sharedState.Source == evaluated ? sharedState : new PageState(evaluated);
         }
     }
@@ -119,7 +119,7 @@ internal sealed class PageFeed(
 
     private PageNode Node()
     {
-        var status = replica.Status;
+        var status = replication.Status;
         return new PageNode(
             status.NodeId, RoleName.Of(status.Role), status.Term, status.LeaderNodeId, status.LastIndex, status.CommitIndex,
             status.AppliedIndex, status.WaitingFor, ProgramVersion.Text);

@@ -12,7 +12,7 @@ internal static class PageSetup
         .AddSingleton<PageAssets>()
         .AddSingleton<Journal>()
         .AddSingleton<ChartHistory>()
-        .AddSingleton<MemberWatch>()
+        .AddSingleton<MemberMonitor>()
         .AddSingleton<PageFeed>()
         .AddSingleton<PageAnswers>()
         .AddHostedService(provider => provider.GetRequiredService<ChartHistory>())

@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Server.Rpc.Calls;
 
 namespace Vectron.PlacementDriver.Server.Rpc;
 
@@ -15,7 +16,7 @@ internal sealed partial class PlacementService
     {
         // A successful read proves that there is a leader now, and this node then knows which node is the leader.
         var snapshot = await calls.ReadAsync(context);
-        var leader = replica.Status.LeaderNodeId;
+        var leader = replication.Status.LeaderNodeId;
         return snapshot.Peers.TryGetValue(leader, out var peer)
             ? new GetLeaderResponse { LeaderAddress = peer.GrpcAddress }
             : throw RpcStatus.Unavailable(leader == 0

@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Server.Rpc.Collections;
 
 namespace Vectron.PlacementDriver.Server.Rpc;
 

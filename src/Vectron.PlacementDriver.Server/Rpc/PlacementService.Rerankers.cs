@@ -1,6 +1,8 @@
 using System.Globalization;
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.Server.Rpc.Rerankers;
 
 namespace Vectron.PlacementDriver.Server.Rpc;
 

@@ -2,6 +2,8 @@ using Grpc.Core;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.Server.Rpc.Collections;
 
 namespace Vectron.PlacementDriver.Server.Rpc;
 

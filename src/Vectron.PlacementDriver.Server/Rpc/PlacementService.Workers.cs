@@ -2,7 +2,10 @@ using System.Globalization;
 using Grpc.Core;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.Server.Rpc.Workers;
 
 namespace Vectron.PlacementDriver.Server.Rpc;
 
@@ -12,7 +15,7 @@ internal sealed partial class PlacementService
     public override async Task<RegisterWorkerResponse> RegisterWorker(
         RegisterWorkerRequest request, ServerCallContext context)
     {
-        var command = addresses.Take(replica.Current, WorkerRequests.ToCommand(request));
+        var command = addresses.Check(replication.Current, WorkerRequests.ToCommand(request));
         var committed = await calls.ExecuteCommandAsync(command, request, context);
         return new RegisterWorkerResponse
         {

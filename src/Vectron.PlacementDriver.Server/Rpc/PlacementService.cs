@@ -1,4 +1,7 @@
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.Server.Rpc.Rerankers;
+using Vectron.PlacementDriver.Server.Rpc.Workers;
 using Contract = Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Server.Rpc;
@@ -8,5 +11,5 @@ namespace Vectron.PlacementDriver.Server.Rpc;
 /// through the replication layer, and maps the result. The class is split into one file per subject.
 /// </summary>
 internal sealed partial class PlacementService(
-    ReplicaCalls calls, IReplica replica, AssignmentCache assignments, RerankerRoundRobin rerankers, WorkerAddresses addresses, TimeProvider time, ILogger<PlacementService> logger)
+    ReplicationCalls calls, IReplicationHost replication, AssignmentCache assignments, RerankerRoundRobin rerankers, WorkerAddresses addresses, TimeProvider time, ILogger<PlacementService> logger)
     : Contract.PlacementService.PlacementServiceBase;

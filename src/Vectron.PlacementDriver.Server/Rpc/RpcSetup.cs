@@ -2,6 +2,11 @@ using Grpc.Reflection;
 using Vectron.PlacementDriver.Server.Backups;
 using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Hosting;
+using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.Server.Rpc.Cluster;
+using Vectron.PlacementDriver.Server.Rpc.Collections;
+using Vectron.PlacementDriver.Server.Rpc.Rerankers;
+using Vectron.PlacementDriver.Server.Rpc.Workers;
 using Vectron.PlacementDriver.Server.Shedding;
 using Vectron.PlacementDriver.Server.Watching;
 using Admin = Vectron.PlacementDriver.Protocol.Admin.V1;
@@ -57,7 +62,7 @@ internal static class RpcSetup
             .AddSingleton<WorkerService>()
             .AddSingleton<CollectionService>()
             .AddSingleton<OperationsService>()
-            .AddSingleton<ReplicaCalls>()
+            .AddSingleton<ReplicationCalls>()
             .AddSingleton<AssignmentCache>()
             .AddSingleton<RerankerRoundRobin>()
             .AddSingleton<OperatorNotices>()

@@ -6,10 +6,10 @@ using Vectron.PlacementDriver.Server.Settings;
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
 /// <summary>Gives a new cluster its identity and its settings.</summary>
-internal sealed class ClusterInitialization(IReplica replica, PlacementDriverOptions options) : IScheduledDuty
+internal sealed class ClusterInitialization(IReplicationHost replication, PlacementDriverOptions options) : IScheduledTask
 {
     /// <inheritdoc/>
-    public Command? Next() => replica.Status.Role == ReplicaRole.Leader && replica.Current.Identity is null
+    public Command? Next() => replication.Status.Role == RaftRole.Leader && replication.Current.Identity is null
         ? new InitializeCluster(new ClusterIdentity(options.ClusterId, Guid.NewGuid().ToString("N")), options.Seed)
         : null;
 }

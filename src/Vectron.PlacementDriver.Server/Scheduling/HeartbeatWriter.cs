@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 /// On the leader: writes the times of heartbeats that needed no log entry of their own. One entry covers many workers,
 /// and is written well before any of those workers could count as silent.
 /// </summary>
-internal sealed class HeartbeatWriter(IReplica replica, TimeProvider time) : IScheduledDuty
+internal sealed class HeartbeatWriter(IReplicationHost replication, TimeProvider time) : IScheduledTask
 {
     private const int ChecksPerInterval = 10;
 
@@ -17,16 +17,16 @@ internal sealed class HeartbeatWriter(IReplica replica, TimeProvider time) : ISc
     /// <inheritdoc/>
     public Command? Next()
     {
-        var state = replica.Current;
-        if (replica.Role != ReplicaRole.Leader
-            || time.GetElapsedTime(lastCheck).TotalMilliseconds < (double)BeatLedger.IntervalMs(state) / ChecksPerInterval)
+        var state = replication.Current;
+        if (replication.Role != RaftRole.Leader
+            || time.GetElapsedTime(lastCheck).TotalMilliseconds < (double)HeartbeatBuffer.IntervalMs(state) / ChecksPerInterval)
         {
             return null;
         }
 
         // With more workers than fit into one entry, look again at once.
-        var due = replica.Beats.FindDue(state, replica.NowUnixMs);
-        lastCheck = due is not null && BeatLedger.IsFull(due) ? 0 : time.GetTimestamp();
+        var due = replication.Beats.FindDue(state, replication.NowUnixMs);
+        lastCheck = due is not null && HeartbeatBuffer.IsFull(due) ? 0 : time.GetTimestamp();
         return due;
     }
 }

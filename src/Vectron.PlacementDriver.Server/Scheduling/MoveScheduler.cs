@@ -16,7 +16,7 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 /// Planning reads one snapshot and runs concurrently with the state machine. Each proposal includes the epochs that it
 /// is based on, and is checked again when it is applied.
 /// </remarks>
-internal sealed class MoveScheduler(IReplica replica, TimeProvider time) : IScheduledDuty
+internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider time) : IScheduledTask
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
@@ -32,8 +32,8 @@ internal sealed class MoveScheduler(IReplica replica, TimeProvider time) : ISche
     /// <inheritdoc/>
     public Command? Next()
     {
-        var status = replica.Status;
-        if (status.Role != ReplicaRole.Leader)
+        var status = replication.Status;
+        if (status.Role != RaftRole.Leader)
         {
             term = 0;
             return null;
@@ -45,7 +45,7 @@ internal sealed class MoveScheduler(IReplica replica, TimeProvider time) : ISche
             return null;
         }
 
-        var snapshot = replica.Current;
+        var snapshot = replication.Current;
         if (snapshot.Freeze is not null
             || time.GetElapsedTime(leaderSince) < TimeSpan.FromMilliseconds(snapshot.Settings.UnhealthyAfterMs)
             || time.GetElapsedTime(lastCheck) < Period)
@@ -54,7 +54,7 @@ internal sealed class MoveScheduler(IReplica replica, TimeProvider time) : ISche
         }
 
         lastCheck = time.GetTimestamp();
-        var now = replica.NowUnixMs;
+        var now = replication.NowUnixMs;
         var due = MoveTimeouts.FindDue(snapshot, now);
         if (!due.IsEmpty)
         {
@@ -67,7 +67,7 @@ internal sealed class MoveScheduler(IReplica replica, TimeProvider time) : ISche
             return new ReviewReshapes(stuck);
         }
 
-        var lost = ShardFounding.FindLost(snapshot);
+        var lost = ShardBootstrap.FindLost(snapshot);
         return lost.IsEmpty || !snapshot.MaySchedule(SchedulingKind.Repair) ? Plan(snapshot) : new ReplaceUnledShards(lost);
     }
 

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 /// period counts against a worker. The period starts when the node becomes the leader, and restarts after a process
 /// pause or a jump of the cluster clock.
 /// </summary>
-internal sealed class ObservationPeriod(IReplica replica, TimeProvider time)
+internal sealed class ObservationPeriod(IReplicationHost replication, TimeProvider time)
 {
     private static readonly TimeSpan MaxGap = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan MaxDrift = TimeSpan.FromSeconds(1);
@@ -25,8 +25,8 @@ internal sealed class ObservationPeriod(IReplica replica, TimeProvider time)
     /// <returns>False when this node does not lead, or has checked within the period.</returns>
     public bool TryCheck(TimeSpan period)
     {
-        var status = replica.Status;
-        if (status.Role != ReplicaRole.Leader)
+        var status = replication.Status;
+        if (status.Role != RaftRole.Leader)
         {
             term = 0;
             return false;
@@ -38,7 +38,7 @@ internal sealed class ObservationPeriod(IReplica replica, TimeProvider time)
             return false;
         }
 
-        var now = replica.NowUnixMs;
+        var now = replication.NowUnixMs;
         if (term != status.Term || elapsed > MaxGap || (TimeSpan.FromMilliseconds(now - NowUnixMs) - elapsed).Duration() > MaxDrift)
         {
             SinceUnixMs = now;

@@ -10,8 +10,8 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 /// Registers this node's addresses in the log whenever they differ from the registered addresses. Runs on leaders and
 /// followers.
 /// </summary>
-internal sealed class PeerAnnouncement(IReplica replica, PlacementDriverOptions options, NodeIncarnation incarnation)
-    : IScheduledDuty
+internal sealed class PeerAnnouncement(IReplicationHost replication, PlacementDriverOptions options, NodeIncarnation incarnation)
+    : IScheduledTask
 {
     private readonly Peer self = new(
         options.NodeId,
@@ -23,8 +23,8 @@ internal sealed class PeerAnnouncement(IReplica replica, PlacementDriverOptions 
     /// <inheritdoc/>
     public Command? Next()
     {
-        var state = replica.Current;
-        return state.Identity is null || replica.Status.LeaderNodeId == 0 || state.Peers.GetValueOrDefault(self.NodeId) == self
+        var state = replication.Current;
+        return state.Identity is null || replication.Status.LeaderNodeId == 0 || state.Peers.GetValueOrDefault(self.NodeId) == self
             ? null
             : new RegisterPeer(self.NodeId, self.GrpcAddress, self.RaftAddress, self.Incarnation, self.Version);
     }

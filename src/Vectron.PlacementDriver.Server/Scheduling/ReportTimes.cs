@@ -25,7 +25,7 @@ internal sealed class ReportTimes
     }
 
     /// <summary>Records a report.</summary>
-    public void Take(ulong workerId, ulong shardId, long nowUnixMs)
+    public void Record(ulong workerId, ulong shardId, long nowUnixMs)
     {
         lock (sync)
         {

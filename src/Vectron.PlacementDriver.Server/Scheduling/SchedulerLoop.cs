@@ -1,5 +1,5 @@
 using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 using Vectron.PlacementDriver.Replication;
 
 namespace Vectron.PlacementDriver.Server.Scheduling;
@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 /// off, and the others continue.
 /// </summary>
 internal sealed partial class SchedulerLoop(
-    IEnumerable<IScheduledDuty> duties, IReplica replica, TimeProvider time, ILogger<SchedulerLoop> logger)
+    IEnumerable<IScheduledTask> tasks, IReplicationHost replication, TimeProvider time, ILogger<SchedulerLoop> logger)
     : BackgroundService
 {
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(250);
@@ -18,10 +18,10 @@ internal sealed partial class SchedulerLoop(
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan ProposalTimeout = TimeSpan.FromSeconds(5);
 
-    private readonly TaskState[] tasks = [.. duties.Select(duty => new TaskState(duty))];
+    private readonly TaskState[] tasks = [.. tasks.Select(task => new TaskState(task))];
 
     /// <summary>Runs each task once.</summary>
-    public async Task RunDutiesAsync(CancellationToken stoppingToken)
+    public async Task RunTasksAsync(CancellationToken stoppingToken)
     {
         foreach (var task in tasks)
         {
@@ -36,7 +36,7 @@ internal sealed partial class SchedulerLoop(
         {
             while (true)
             {
-                await RunDutiesAsync(stoppingToken);
+                await RunTasksAsync(stoppingToken);
                 await Task.Delay(Period, time, stoppingToken);
             }
         }
@@ -55,7 +55,7 @@ internal sealed partial class SchedulerLoop(
 
         try
         {
-            if (task.Duty.Next() is { } command)
+            if (task.ScheduledTask.Next() is { } command)
             {
                 await ProposeAsync(command, stoppingToken);
             }
@@ -63,15 +63,15 @@ internal sealed partial class SchedulerLoop(
             task.Backoff = TimeSpan.Zero;
             return;
         }
-        catch (ReplicaException exception)
+        catch (ReplicationException exception)
         {
-            Log.NotPossibleNow(logger, task.Duty.GetType().Name, exception.Message);
+            Log.NotPossibleNow(logger, task.ScheduledTask.GetType().Name, exception.Message);
         }
 #pragma warning disable CA1031 // A task that fails may succeed later, and must not stop the node's other work.
         catch (Exception exception) when (!stoppingToken.IsCancellationRequested)
 #pragma warning restore CA1031
         {
-            Log.Failed(logger, exception, task.Duty.GetType().Name);
+            Log.Failed(logger, exception, task.ScheduledTask.GetType().Name);
         }
 
         task.FailedAt = time.GetTimestamp();
@@ -82,7 +82,7 @@ internal sealed partial class SchedulerLoop(
     {
         using var timeout = new CancellationTokenSource(ProposalTimeout, time);
         using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stoppingToken);
-        var (outcome, _) = await replica.ProposeAsync(command, key: null, DateTime.MaxValue, linkedSource.Token);
+        var (outcome, _) = await replication.ProposeAsync(command, key: null, DateTime.MaxValue, linkedSource.Token);
         if (!outcome.IsAccepted)
         {
             Log.Refused(logger, command.GetType().Name, outcome.Message);
@@ -95,9 +95,9 @@ internal sealed partial class SchedulerLoop(
     }
 
     /// <summary>A task and its backoff after a failure.</summary>
-    private sealed class TaskState(IScheduledDuty duty)
+    private sealed class TaskState(IScheduledTask task)
     {
-        public IScheduledDuty Duty => duty;
+        public IScheduledTask ScheduledTask => task;
 
         public TimeSpan Backoff { get; set; }
 

@@ -7,17 +7,17 @@ internal static class SchedulingSetup
 {
     /// <summary>Registers the tasks in the order in which they run, and the loop that runs them.</summary>
     public static IServiceCollection AddScheduling(this IServiceCollection services) => services
-        .AddSingleton<IScheduledDuty, ClusterInitialization>()
-        .AddSingleton<IScheduledDuty, FeatureLevelDuty>()
-        .AddSingleton<IScheduledDuty, PeerAnnouncement>()
-        .AddSingleton<IScheduledDuty, HeartbeatWriter>()
-        .AddSingleton<IScheduledDuty, LivenessWatch>()
-        .AddSingleton<IScheduledDuty, HungReplicaWatch>()
-        .AddSingleton<IScheduledDuty, MoveScheduler>()
-        .AddSingleton<IScheduledDuty, FreezeWatch>()
-        .AddSingleton<IScheduledDuty, ServingWatch>()
-        .AddSingleton<IScheduledDuty, RestoreWatch>()
+        .AddSingleton<IScheduledTask, ClusterInitialization>()
+        .AddSingleton<IScheduledTask, FeatureLevelTask>()
+        .AddSingleton<IScheduledTask, PeerAnnouncement>()
+        .AddSingleton<IScheduledTask, HeartbeatWriter>()
+        .AddSingleton<IScheduledTask, LivenessMonitor>()
+        .AddSingleton<IScheduledTask, HungReplicaMonitor>()
+        .AddSingleton<IScheduledTask, MoveScheduler>()
+        .AddSingleton<IScheduledTask, FreezeMonitor>()
+        .AddSingleton<IScheduledTask, ServingMonitor>()
+        .AddSingleton<IScheduledTask, RestoreMonitor>()
         .AddSingleton<StateArchive>()
-        .AddSingleton<IScheduledDuty>(services => services.GetRequiredService<StateArchive>())
+        .AddSingleton<IScheduledTask>(services => services.GetRequiredService<StateArchive>())
         .AddHostedService<SchedulerLoop>();
 }

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 /// Keeps recent states in memory, so that an operator can ask about an earlier placement. The states are immutable and
 /// share their unchanged parts. The archive is lost when this node restarts.
 /// </summary>
-internal sealed class StateArchive(IReplica replica, TimeProvider time) : IScheduledDuty
+internal sealed class StateArchive(IReplicationHost replication, TimeProvider time) : IScheduledTask
 {
     private const int MaxStates = 200;
 
@@ -29,7 +29,7 @@ internal sealed class StateArchive(IReplica replica, TimeProvider time) : ISched
         }
 
         lastCheck = time.GetTimestamp();
-        ArchiveIfChanged(replica.Current);
+        ArchiveIfChanged(replication.Current);
         return null;
     }
 

@@ -27,7 +27,7 @@ internal sealed class AccessControl(
         }
 
         var rule = AccessPolicy.Of(endpoint);
-        if (!rates.TryTake(result.Identity, context.Connection.RemoteIpAddress, rule is { IsOpen: true }))
+        if (!rates.TryAcquire(result.Identity, context.Connection.RemoteIpAddress, rule is { IsOpen: true }))
         {
             var status = new Status(
                 StatusCode.ResourceExhausted,
@@ -39,7 +39,7 @@ internal sealed class AccessControl(
         if (FindRefusal(context, endpoint, rule, result) is { } refusal)
         {
             metrics.Refused(refusal.StatusCode);
-            Tell(context, NameOf(context, endpoint), rule, result.Identity, refusal);
+            LogRefusal(context, NameOf(context, endpoint), rule, result.Identity, refusal);
             return RefusalResponse.WriteAsync(context, refusal);
         }
 
@@ -47,7 +47,7 @@ internal sealed class AccessControl(
     }
 
     // Only authenticated callers go to the audit log, so that anonymous callers cannot flood that log.
-    private void Tell(HttpContext context, string methodName, AccessRule? rule, Identity? caller, Status refusal)
+    private void LogRefusal(HttpContext context, string methodName, AccessRule? rule, Identity? caller, Status refusal)
     {
         var address = context.Connection.RemoteIpAddress ?? IPAddress.None;
         if (rule is { Audited: true } && caller is not null)

@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// is permanently bound to its id. So a certificate or token can be issued before the worker has an id, and the driver
 /// needs no extra state to check the credential.
 /// </summary>
-internal sealed class OwnWorkerOnly(IReplica replica) : Interceptor
+internal sealed class OwnWorkerOnly(IReplicationHost replication) : Interceptor
 {
     /// <inheritdoc/>
     public override async Task<TResponse> UnaryServerHandler<TRequest, TResponse>(
@@ -79,16 +79,16 @@ internal sealed class OwnWorkerOnly(IReplica replica) : Interceptor
     {
         // An id's address never changes, so the local state is good enough. A linearizable read is needed only for a
         // new id.
-        return find(replica.Current, id) ?? find(await ReadAsync(context), id) ?? "";
+        return find(replication.Current, id) ?? find(await ReadAsync(context), id) ?? "";
     }
 
     private async ValueTask<PlacementSnapshot> ReadAsync(ServerCallContext context)
     {
         try
         {
-            return await replica.ReadAsync(context.Deadline, context.CancellationToken);
+            return await replication.ReadAsync(context.Deadline, context.CancellationToken);
         }
-        catch (ReplicaException failure)
+        catch (ReplicationException failure)
         {
             throw new RpcException(new Status(StatusCode.Unavailable, failure.Message));
         }

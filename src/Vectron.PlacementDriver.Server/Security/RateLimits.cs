@@ -24,7 +24,7 @@ internal sealed class RateLimits : IDisposable
     /// </param>
     /// <param name="address">The caller's address.</param>
     /// <param name="isOpen">Whether the call allows anonymous access.</param>
-    public bool TryTake(Identity? identity, IPAddress? address, bool isOpen)
+    public bool TryAcquire(Identity? identity, IPAddress? address, bool isOpen)
     {
         var from = address ?? IPAddress.None;
         using var lease = limiter.AttemptAcquire((object?)identity ?? (isOpen ? new OpenCalls(from) : from));

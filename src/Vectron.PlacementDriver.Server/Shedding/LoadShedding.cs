@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Server.Shedding;
 
 /// <summary>
 /// Refuses calls that would wait too long. It runs as early as possible, before routing and before the request is read.
-/// <see cref="Rpc.RpcInterceptor"/> counts the admitted calls.
+/// <see cref="Rpc.Calls.RpcInterceptor"/> counts the admitted calls.
 /// </summary>
 internal sealed class LoadShedding
 {

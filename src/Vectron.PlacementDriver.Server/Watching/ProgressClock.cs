@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Replication;
 namespace Vectron.PlacementDriver.Server.Watching;
 
 /// <summary>Confirms periodically that this node's state contains every write that any node has acknowledged.</summary>
-internal sealed class ProgressClock(IReplica replica, TimeProvider time, TimeSpan interval)
+internal sealed class ProgressClock(IReplicationHost replication, TimeProvider time, TimeSpan interval)
 {
     /// <summary>Waits for the interval and then for a linearizable read, which concurrent callers share.</summary>
     /// <returns>How long the read took; null when it failed because there is no leader or no majority.</returns>
@@ -13,10 +13,10 @@ internal sealed class ProgressClock(IReplica replica, TimeProvider time, TimeSpa
         var began = time.GetTimestamp();
         try
         {
-            _ = await replica.ReadAsync(DateTime.MaxValue, cancellationToken);
+            _ = await replication.ReadAsync(DateTime.MaxValue, cancellationToken);
             return time.GetElapsedTime(began);
         }
-        catch (ReplicaException)
+        catch (ReplicationException)
         {
             return null;
         }

@@ -26,18 +26,18 @@ internal sealed class WatchFeed
     private int changeCount;
 
     /// <summary>Follows a replica, keeping <see cref="MaxChanges"/>.</summary>
-    public WatchFeed(IReplica replica)
-        : this(replica, MaxChanges)
+    public WatchFeed(IReplicationHost replication)
+        : this(replication, MaxChanges)
     {
     }
 
     /// <summary>Follows a replica.</summary>
-    /// <param name="replica">The replica to follow.</param>
+    /// <param name="replication">The replica to follow.</param>
     /// <param name="maxChanges">Maximum number of changes kept; the newest step is always kept.</param>
-    public WatchFeed(IReplica replica, int maxChanges)
+    public WatchFeed(IReplicationHost replication, int maxChanges)
     {
         this.maxChanges = maxChanges;
-        replica.Observe(Record);
+        replication.Observe(Record);
     }
 
     /// <summary>The newest state, never older than what the replica returns for reads.</summary>

@@ -6,13 +6,14 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Hosting;
-using Vectron.PlacementDriver.Server.Rpc;
+using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.Server.Rpc.Workers;
 
 namespace Vectron.PlacementDriver.Server.Watching;
 
 /// <summary>Streams the state to operators, gateways and workers.</summary>
 internal sealed class WatchService(
-    WatchFeed feed, IReplica replica, ReplicaCalls calls, AssignmentCache assignments, HealthReports health, CallGate gate, TimeProvider time)
+    WatchFeed feed, IReplicationHost replication, ReplicationCalls calls, AssignmentCache assignments, HealthReports health, CallGate gate, TimeProvider time)
     : Protocol.Admin.V1.WatchService.WatchServiceBase
 {
     private const int DefaultIntervalMs = 1_000;
@@ -41,8 +42,8 @@ internal sealed class WatchService(
         WatchRequest request, long? resumeRevision, IServerStreamWriter<WatchResponse> output, CancellationToken cancellationToken)
     {
         var interval = request.ProgressIntervalMs == 0 ? DefaultIntervalMs : request.ProgressIntervalMs;
-        var clock = new ProgressClock(replica, time, TimeSpan.FromMilliseconds(interval));
-        var nodeId = replica.Status.NodeId;
+        var clock = new ProgressClock(replication, time, TimeSpan.FromMilliseconds(interval));
+        var nodeId = replication.Status.NodeId;
         var view = new WatchView(request.Kind, request.Collection, request.WorkerId) { Health = request.ShardHealth ? health : null };
         return request.Kind == WatchKind.Assignments
             ? new AssignmentSession(feed, assignments, request.WorkerId, clock, nodeId, output).RunAsync(resumeRevision, cancellationToken)

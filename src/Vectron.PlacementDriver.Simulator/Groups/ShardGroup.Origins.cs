@@ -45,7 +45,7 @@ internal sealed partial class ShardGroup
     }
 
     /// <summary>Sets the groups whose keys a new group takes over.</summary>
-    public void TakeOver(ImmutableArray<ShardGroup> from, KeyRange keyRange)
+    public void SetOrigins(ImmutableArray<ShardGroup> from, KeyRange keyRange)
     {
         if (!origins.IsEmpty || from.IsEmpty)
         {

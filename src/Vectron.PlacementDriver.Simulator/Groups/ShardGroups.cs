@@ -198,13 +198,13 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     public bool IsHanging(ulong shardId, ulong id) => With(shardId, (group, _) => group.IsHanging(id));
 
     /// <summary>Sets the groups whose keys a new group takes over.</summary>
-    public void TakeOver(ulong shardId, ImmutableArray<ulong> origins, KeyRange range)
+    public void SetOrigins(ulong shardId, ImmutableArray<ulong> origins, KeyRange range)
     {
         lock (gate)
         {
             if (groups.TryGetValue(shardId, out var group) && origins.All(groups.ContainsKey))
             {
-                group.TakeOver([.. origins.Select(id => groups[id])], range);
+                group.SetOrigins([.. origins.Select(id => groups[id])], range);
             }
         }
     }

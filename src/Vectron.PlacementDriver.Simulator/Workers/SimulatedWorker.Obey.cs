@@ -46,7 +46,7 @@ internal sealed partial class SimulatedWorker
             {
                 Connect(item);
                 groups.RecordEpochSeen(item.ShardId, item.Epoch);
-                groups.TakeOver(item.ShardId, item.Origins, item.Range);
+                groups.SetOrigins(item.ShardId, item.Origins, item.Range);
                 groups.Seal(item.ShardId, Id, item.Epoch, item.Sealed);
                 toReconcile.Enqueue(item);
             }

@@ -33,7 +33,7 @@ internal sealed class Steady() : Scenario("steady", "memory, handles and threads
             var seconds = TimeProvider.System.GetElapsedTime(start).TotalSeconds;
             foreach (var (node, of) in lab.Cluster.Nodes.Zip(samples))
             {
-                of.Add(Sample.Take(seconds, node.ProcessId));
+                of.Add(Sample.Measure(seconds, node.ProcessId));
             }
 
             if (sampleCount % SamplesPerMinute == 0)
@@ -93,7 +93,7 @@ internal sealed class Steady() : Scenario("steady", "memory, handles and threads
 
     private readonly record struct Sample(double Seconds, double Megabytes, double OwnMegabytes, int Handles, int Threads)
     {
-        public static Sample Take(double seconds, int processId) => new(
+        public static Sample Measure(double seconds, int processId) => new(
             seconds, ProcessUsage.ResidentMegabytes(processId), ProcessUsage.OwnMegabytes(processId), ProcessUsage.Handles(processId), ProcessUsage.Threads(processId));
 
         public override string ToString() => FormattableString.Invariant($"{Megabytes:F0} MB, {OwnMegabytes:F0} MB without mapped files, {Handles} handles, {Threads} threads");

@@ -12,29 +12,29 @@ public sealed class RoutingTableBuilderTests
     [Fact]
     public void Find_PrefersTheLeaderThenAServingReplica()
     {
-        var table = Take(WatchStep.Picture, 1, Cluster());
+        var table = Apply(WatchStep.Picture, 1, Cluster());
         Address(table).Should().Be("w2:1", "worker 2 is the leader");
 
-        table = Take(WatchStep.Changes, 2, new StateView { Workers = { Worker(2, serving: false) } });
+        table = Apply(WatchStep.Changes, 2, new StateView { Workers = { Worker(2, serving: false) } });
         Address(table).Should().Be("w1:1", "the leader is down");
 
-        table = Take(WatchStep.Changes, 3, new StateView { Workers = { Worker(1, serving: false), Worker(3, serving: false) } });
+        table = Apply(WatchStep.Changes, 3, new StateView { Workers = { Worker(1, serving: false), Worker(3, serving: false) } });
         Address(table).Should().BeEmpty("no replica is serving");
         table.Revision.Should().Be(3);
     }
 
     [Fact]
     public void Find_UnknownCollection_ReturnsFalse() =>
-        Take(WatchStep.Picture, 1, Cluster()).TryFind("nothing", "v", out _).Should().BeFalse();
+        Apply(WatchStep.Picture, 1, Cluster()).TryFind("nothing", "v", out _).Should().BeFalse();
 
     [Fact]
     public void Update_CollectionDeletedAndRecreated_HasTheNewShards()
     {
-        Take(WatchStep.Picture, 1, Cluster());
+        Apply(WatchStep.Picture, 1, Cluster());
 
         // A routes watch drops the shards of a deleted collection immediately.
-        var afterDelete = Take(WatchStep.Changes, 2, new StateView { RemovedCollections = { "docs" }, RemovedShardIds = { 1 } });
-        var afterRecreate = Take(WatchStep.Changes, 3, new StateView { Collections = { new CollectionView { Name = "docs" } }, Shards = { Shard(9, 3) } });
+        var afterDelete = Apply(WatchStep.Changes, 2, new StateView { RemovedCollections = { "docs" }, RemovedShardIds = { 1 } });
+        var afterRecreate = Apply(WatchStep.Changes, 3, new StateView { Collections = { new CollectionView { Name = "docs" } }, Shards = { Shard(9, 3) } });
 
         afterDelete.TryFind("docs", "v", out _).Should().BeFalse();
         afterRecreate.TryFind("docs", "v", out var shard).Should().BeTrue();
@@ -44,9 +44,9 @@ public sealed class RoutingTableBuilderTests
     [Fact]
     public void Update_ProgressMessage_KeepsRoutesAndAdvancesRevision()
     {
-        var before = Take(WatchStep.Picture, 1, Cluster());
+        var before = Apply(WatchStep.Picture, 1, Cluster());
 
-        var after = Take(WatchStep.Progress, 8, new StateView());
+        var after = Apply(WatchStep.Progress, 8, new StateView());
 
         after.Collections.Should().BeSameAs(before.Collections);
         after.Revision.Should().Be(8);
@@ -74,10 +74,10 @@ public sealed class RoutingTableBuilderTests
     private static string Address(RoutingTable table) =>
         table.TryFind("docs", "v", out var shard) ? shard.ServingAddress : "no collection";
 
-    private RoutingTable Take(WatchStep step, long revision, StateView changes)
+    private RoutingTable Apply(WatchStep step, long revision, StateView changes)
     {
         picture = (step == WatchStep.Picture ? ClusterPicture.Empty : picture).With(changes)
             .At(new WatchResponse { Step = step, Revision = revision });
-        return builder.Take(new PictureUpdate(step, picture, changes));
+        return builder.Apply(new PictureUpdate(step, picture, changes));
     }
 }

@@ -10,11 +10,11 @@ public sealed class WatchPlaceTests
     {
         var place = new WatchPlace(new WatchRequest { Collection = "docs" });
 
-        place.Take(Picture(5, first: true, last: false)).Should().BeTrue();
-        place.Take(Picture(5, first: false, last: true)).Should().BeTrue();
-        place.Take(Changes(5, 7)).Should().BeTrue();
-        place.Take(Progress(9)).Should().BeTrue();
-        place.Take(Changes(9, 10)).Should().BeTrue();
+        place.TryAdvance(Picture(5, first: true, last: false)).Should().BeTrue();
+        place.TryAdvance(Picture(5, first: false, last: true)).Should().BeTrue();
+        place.TryAdvance(Changes(5, 7)).Should().BeTrue();
+        place.TryAdvance(Progress(9)).Should().BeTrue();
+        place.TryAdvance(Changes(9, 10)).Should().BeTrue();
 
         place.Request.Should().Be(new WatchRequest { Collection = "docs", AfterRevision = 10, ClusterUid = "u" });
     }
@@ -26,7 +26,7 @@ public sealed class WatchPlaceTests
     {
         var place = AtRevisionFive();
 
-        place.Take(Changes(from, to)).Should().BeFalse();
+        place.TryAdvance(Changes(from, to)).Should().BeFalse();
 
         place.Request.AfterRevision.Should().Be(0);
     }
@@ -36,7 +36,7 @@ public sealed class WatchPlaceTests
     {
         var place = AtRevisionFive();
 
-        place.Take(Progress(4)).Should().BeFalse();
+        place.TryAdvance(Progress(4)).Should().BeFalse();
 
         place.Request.AfterRevision.Should().Be(0);
     }
@@ -47,14 +47,14 @@ public sealed class WatchPlaceTests
         var other = Changes(5, 6);
         other.ClusterUid = "another";
 
-        AtRevisionFive().Take(other).Should().BeFalse();
+        AtRevisionFive().TryAdvance(other).Should().BeFalse();
     }
 
     [Fact]
     public void DiscardPartialSnapshot_DuringASnapshot_RequestsANewSnapshot()
     {
         var place = AtRevisionFive();
-        place.Take(Picture(8, first: true, last: false)).Should().BeTrue();
+        place.TryAdvance(Picture(8, first: true, last: false)).Should().BeTrue();
 
         place.DiscardPartialSnapshot();
 
@@ -74,7 +74,7 @@ public sealed class WatchPlaceTests
     private static WatchPlace AtRevisionFive()
     {
         var place = new WatchPlace(new WatchRequest());
-        place.Take(Picture(5, first: true, last: true)).Should().BeTrue();
+        place.TryAdvance(Picture(5, first: true, last: true)).Should().BeTrue();
         return place;
     }
 

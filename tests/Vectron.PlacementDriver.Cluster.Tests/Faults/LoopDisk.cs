@@ -116,7 +116,7 @@ internal sealed class LoopDisk : IAsyncDisposable
         File.Delete(BackingFiller);
         await UnmountAsync(Folder);
         await CopyAsync();
-        await TakeCopyAsync();
+        await RestoreCopyAsync();
         _ = await Shell.TryAsync($"fsck.ext4 -y {Image}");
         await MountImageAsync();
     }
@@ -130,7 +130,7 @@ internal sealed class LoopDisk : IAsyncDisposable
     public async Task RevertAsync()
     {
         await UnmountAsync(Folder);
-        await TakeCopyAsync();
+        await RestoreCopyAsync();
         await MountImageAsync();
     }
 
@@ -151,7 +151,7 @@ internal sealed class LoopDisk : IAsyncDisposable
     // Restore into a new file. Another process's mount namespace may keep the old file system alive even though umount
     // succeeded. Mounting the old image again would reuse that file system and its loop device, which may still be
     // read-only.
-    private async Task TakeCopyAsync()
+    private async Task RestoreCopyAsync()
     {
         File.Delete(Image);
         await Shell.RunAsync($"cp --sparse=always {Copy} {Image}");

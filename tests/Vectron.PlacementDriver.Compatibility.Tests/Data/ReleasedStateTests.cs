@@ -101,10 +101,10 @@ public sealed class ReleasedStateTests
     private static Task<RunningServer> ServeAsync(PlacementSnapshot state)
     {
         var time = new FrozenTime(state.ClockUnixMs);
-        var replica = new InMemoryReplica(time);
-        replica.Restore(state);
-        replica.Become(status => status with { Role = ReplicaRole.Follower, LastIndex = state.AppliedIndex });
-        return RunningServer.StartAsync(replica, time);
+        var replication = new InMemoryReplicationHost(time);
+        replication.Restore(state);
+        replication.Become(status => status with { Role = RaftRole.Follower, LastIndex = state.AppliedIndex });
+        return RunningServer.StartAsync(replication, time);
     }
 
     private static Dictionary<string, string[]> Subjects(PlacementSnapshot state) => new(StringComparer.Ordinal)

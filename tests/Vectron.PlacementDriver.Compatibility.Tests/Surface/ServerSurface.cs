@@ -31,7 +31,7 @@ internal static class ServerSurface
 
     /// <summary>The events of the log, by their ids.</summary>
     public static IEnumerable<(string Name, string Is)> DescribeEvents() =>
-        new[] { typeof(AuditLog).Assembly, typeof(IReplica).Assembly }
+        new[] { typeof(AuditLog).Assembly, typeof(IReplicationHost).Assembly }
             .SelectMany(assembly => assembly.GetTypes())
             .SelectMany(type => type.GetMethods(BindingFlags.Static | BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly))
             .Select(method => (method.Name, method.GetCustomAttribute<LoggerMessageAttribute>()?.EventId))

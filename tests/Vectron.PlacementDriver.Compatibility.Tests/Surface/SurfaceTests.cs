@@ -54,10 +54,10 @@ public sealed class SurfaceTests
     {
         var state = await ReleasedData.ReadAsync(Release.Newest, backup: true);
         var time = new FrozenTime(state.ClockUnixMs);
-        var replica = new InMemoryReplica(time);
-        replica.Restore(state);
-        replica.Become(status => status with { Role = ReplicaRole.Follower });
-        await using var server = await RunningServer.StartAsync(replica, time);
+        var replication = new InMemoryReplicationHost(time);
+        replication.Restore(state);
+        replication.Become(status => status with { Role = RaftRole.Follower });
+        await using var server = await RunningServer.StartAsync(replication, time);
 
         SurfaceFile.ShouldStillOffer("http", [.. ServerSurface.DescribePaths(server), .. await ServerSurface.DescribeStateAsync(server)]);
     }

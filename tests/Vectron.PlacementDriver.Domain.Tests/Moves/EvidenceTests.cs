@@ -1,6 +1,6 @@
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
-using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 using static Vectron.PlacementDriver.Domain.Tests.Moves.OneMove;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;

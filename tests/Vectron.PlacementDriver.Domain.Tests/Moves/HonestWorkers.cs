@@ -3,6 +3,9 @@ using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+using Vectron.PlacementDriver.Domain.Workers.Liveness;
+using Vectron.PlacementDriver.Domain.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 
@@ -113,7 +116,7 @@ internal sealed class HonestWorkers(TestCluster cluster)
         var state = cluster.Current;
         cluster.Do(new MarkWorkersUnhealthy(LivenessCheck.FindSilent(state, cluster.UnixMs, 0)));
         cluster.Do(new MarkWorkersDown(LivenessCheck.FindDown(state, cluster.UnixMs, 0)));
-        if (ShardFounding.FindLost(cluster.Current) is { IsEmpty: false } lost)
+        if (ShardBootstrap.FindLost(cluster.Current) is { IsEmpty: false } lost)
         {
             cluster.Do(new ReplaceUnledShards(lost));
         }

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Settings;
-using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Replicas;
 using static Vectron.PlacementDriver.Domain.Tests.Moves.OneMove;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
@@ -170,7 +170,7 @@ public sealed class MoveTimeoutsTests
         }
 
         cluster.UnixMs = since + waitMs;
-        MoveTimeouts.Judge(cluster.Current, cluster.Shard(1), cluster.UnixMs).Action.Should().Be(action);
+        MoveTimeouts.Evaluate(cluster.Current, cluster.Shard(1), cluster.UnixMs).Action.Should().Be(action);
         cluster.Do(new ReviewMoves(MoveTimeouts.FindDue(cluster.Current, cluster.UnixMs))).IsAccepted.Should().BeTrue();
     }
 }

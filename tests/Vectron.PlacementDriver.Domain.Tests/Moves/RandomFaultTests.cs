@@ -2,7 +2,7 @@ using System.Globalization;
 using CsCheck;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
-using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 
@@ -61,7 +61,7 @@ public sealed class RandomFaultTests
     private static bool HasNoCandidate(TestCluster cluster, ulong shardId)
     {
         var context = new PlacementContext(cluster.Current);
-        return cluster.Current.Workers.Values.All(worker => DeciderChain.Judge(
+        return cluster.Current.Workers.Values.All(worker => DeciderChain.Evaluate(
             new PlacementQuestion(context, worker, cluster.Shard(shardId), MoveKind.FillUp)) != Verdict.Yes);
     }
 

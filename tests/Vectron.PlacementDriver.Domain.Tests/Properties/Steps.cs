@@ -10,6 +10,9 @@ using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+using Vectron.PlacementDriver.Domain.Workers.Liveness;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Properties;
 
@@ -102,7 +105,7 @@ internal static class Steps
             0 or 1 or 2 => new StartMoves(MovePlanner.Plan(state)),
             3 => new StartMoves([new MoveStart(shard, (MoveKind)(source % 6), source, target, state.FindShard(shard)?.Epoch ?? 1, CodedMessage.Empty)]),
             4 => new ReviewMoves([.. state.MovingShards, shard]),
-            _ => new ReplaceUnledShards([.. ShardFounding.FindLost(state), shard]),
+            _ => new ReplaceUnledShards([.. ShardBootstrap.FindLost(state), shard]),
         }));
 
     public static Gen<Step> Any { get; } = Gen.Frequency(

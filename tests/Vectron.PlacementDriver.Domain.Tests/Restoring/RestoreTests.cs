@@ -7,6 +7,7 @@ using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Tests.Serialization;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Restoring;
 
@@ -15,7 +16,7 @@ public sealed class RestoreTests
 {
     private const ulong CounterJump = 1 << 20;
 
-    private readonly TestCluster cluster = Restoration.NewCluster();
+    private readonly TestCluster cluster = RestoreSteps.NewCluster();
 
     [Fact]
     public void Restore_OfAnyState_HasTheSameContentWithEveryCounterRaised() => Properties.History.Any.Sample(history =>
@@ -24,12 +25,12 @@ public sealed class RestoreTests
         machine.Restore(PlacementSnapshot.Empty with { Identity = new ClusterIdentity(7, new string('7', 32)) });
         Properties.History.Run(history, machine);
         var backup = machine.Current;
-        var target = Restoration.NewCluster();
+        var target = RestoreSteps.NewCluster();
 
         target.Restore(backup).Should().BeEquivalentTo(CommandOutcome.Accepted(7));
 
         var restored = target.Current;
-        restored.Identity.Should().Be(Restoration.NewIdentity);
+        restored.Identity.Should().Be(RestoreSteps.NewIdentity);
         restored.NextWorkerId.Should().Be(backup.NextWorkerId + CounterJump);
         restored.NextShardId.Should().Be(backup.NextShardId + CounterJump);
         restored.NextRerankerId.Should().Be(backup.NextRerankerId + CounterJump);
@@ -46,11 +47,11 @@ public sealed class RestoreTests
     [Fact]
     public void Restore_OnANodeThatLoadedASnapshotHalfway_GivesTheSameHash()
     {
-        var parts = Restoration.PartsOf(Backup(), partBytes: 200);
+        var parts = RestoreSteps.PartsOf(Backup(), partBytes: 200);
         var id = cluster.Send(parts);
         var other = new PlacementStateMachine();
         other.Restore(SnapshotCodec.Read(new MemoryStream(SampleSnapshot.Write(cluster.Current))));
-        var finish = new CommandBatch(2_000_000, [new Proposal(Guid.Empty, new FinishRestore(id, parts.Length, Restoration.Sha256(parts)))]);
+        var finish = new CommandBatch(2_000_000, [new Proposal(Guid.Empty, new FinishRestore(id, parts.Length, RestoreSteps.Sha256(parts)))]);
 
         cluster.Machine.Apply(finish, 1_000).Single().IsAccepted.Should().BeTrue();
         other.Apply(finish, 1_000).Single().IsAccepted.Should().BeTrue();
@@ -73,7 +74,7 @@ public sealed class RestoreTests
         };
         foreach (var (what, commands) in usedClusters)
         {
-            var target = Restoration.NewCluster();
+            var target = RestoreSteps.NewCluster();
             foreach (var command in commands)
             {
                 target.Do(command).IsAccepted.Should().BeTrue();
@@ -145,7 +146,7 @@ public sealed class RestoreTests
     [Fact]
     public void Abandon_LeavesTheClusterEmpty()
     {
-        var id = cluster.Send(Restoration.PartsOf(Backup()));
+        var id = cluster.Send(RestoreSteps.PartsOf(Backup()));
         cluster.Do(new AbandonRestore(id, 0, "")).Reason.Should().Be(RejectionReason.Outdated);
 
         cluster.Do(new AbandonRestore(id, cluster.Current.Incoming!.Parts.Length, "its sender gave up")).IsAccepted.Should().BeTrue();
@@ -170,21 +171,21 @@ public sealed class RestoreTests
     [Fact]
     public void Finish_OfDamagedBytes_ChangesNothing()
     {
-        var validFile = Restoration.SampleBytes(Backup());
+        var validFile = RestoreSteps.SampleBytes(Backup());
         var truncatedFile = validFile[..(validFile.Length / 2)];
         var cases = new (byte[] File, string Expected)[]
         {
             (truncatedFile, "snapshot: cut short"),
             ("hello\n"u8.ToArray(), "snapshot is damaged at line 0"),
-            (Restoration.SampleBytes(PlacementSnapshot.Empty), "it comes from a cluster that was never initialized"),
+            (RestoreSteps.SampleBytes(PlacementSnapshot.Empty), "it comes from a cluster that was never initialized"),
         };
         foreach (var (file, expected) in cases)
         {
-            var parts = Restoration.PartsOf(file);
+            var parts = RestoreSteps.PartsOf(file);
             var id = cluster.Send(parts);
             var before = cluster.Current;
 
-            var outcome = cluster.Do(new FinishRestore(id, parts.Length, Restoration.Sha256(parts)));
+            var outcome = cluster.Do(new FinishRestore(id, parts.Length, RestoreSteps.Sha256(parts)));
 
             outcome.Reason.Should().Be(RejectionReason.FailedPrecondition);
             outcome.Message.Should().StartWith("the backup cannot be restored: ").And.Contain(expected);
@@ -194,7 +195,7 @@ public sealed class RestoreTests
 
         var uncompressedRestoreId = cluster.Do(new BeginRestore("")).Id;
         cluster.Do(new AddRestorePart(uncompressedRestoreId, 0, [1, 2, 3]));
-        cluster.Do(new FinishRestore(uncompressedRestoreId, 1, Restoration.Sha256([[1, 2, 3]]))).Message.Should().Contain("it is not valid gzip data");
+        cluster.Do(new FinishRestore(uncompressedRestoreId, 1, RestoreSteps.Sha256([[1, 2, 3]]))).Message.Should().Contain("it is not valid gzip data");
     }
 
     [Fact]
@@ -236,8 +237,8 @@ public sealed class RestoreTests
     [Fact]
     public void Finish_UnderAnIdempotencyKey_IsRememberedByTheNewState()
     {
-        var parts = Restoration.PartsOf(Backup());
-        var finish = new FinishRestore(cluster.Send(parts), parts.Length, Restoration.Sha256(parts));
+        var parts = RestoreSteps.PartsOf(Backup());
+        var finish = new FinishRestore(cluster.Send(parts), parts.Length, RestoreSteps.Sha256(parts));
         var key = new IdempotencyKey("once", new string('a', 64));
 
         cluster.Do(finish, key).Should().Be(CommandOutcome.Accepted(7));

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Freezing;
-using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 
 namespace Vectron.PlacementDriver.Domain.Tests.SplitMerge;
 

@@ -1,7 +1,8 @@
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Settings;
-using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+using Vectron.PlacementDriver.Domain.Workers.Liveness;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Workers;
 
@@ -127,7 +128,7 @@ public sealed class WorkerIdentityTests
         {
             var question = new PlacementQuestion(context, cluster.Worker(2), shard, MoveKind.Repair, 1);
 
-            DeciderChain.JudgeShard(question).Should().Be(Verdict.Yes);
+            DeciderChain.EvaluateShard(question).Should().Be(Verdict.Yes);
             DeciderChain.FindRefusal(question with { Kind = MoveKind.FillUp, SourceId = 0 })!.Name.Should().Be("former-member");
         }
     }

@@ -2,6 +2,8 @@ using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Replication.Heartbeats;
 using Vectron.PlacementDriver.Replication.Proposals;
 
@@ -30,12 +32,12 @@ public sealed class SteadyHeartbeatsTests
     {
         var time = new SettableTimeProvider(DateTimeOffset.FromUnixTimeMilliseconds(LastHeartbeatUnixMs + silentMs));
         var clock = new ClusterClock(time, () => machine.Current.ClockUnixMs);
-        var heartbeats = new SteadyHeartbeats(new LoneLeader(), () => machine.Current, clock, new BeatLedger(), TimeProvider.System);
+        var heartbeats = new SteadyHeartbeats(new LoneLeader(), () => machine.Current, clock, new HeartbeatBuffer(), TimeProvider.System);
         var appended = ImmutableArray<Domain.Proposal>.Empty;
 
         var answered = await heartbeats.TryAnswerAsync(heartbeat, key: null);
-        _ = await new SteadyHeartbeats(new LoneLeader(), () => machine.Current, clock, new BeatLedger(), TimeProvider.System)
-            .TakeAsync([new Domain.Proposal(Guid.Empty, heartbeat)], Append, CancellationToken.None);
+        _ = await new SteadyHeartbeats(new LoneLeader(), () => machine.Current, clock, new HeartbeatBuffer(), TimeProvider.System)
+            .HandleBatchAsync([new Domain.Proposal(Guid.Empty, heartbeat)], Append, CancellationToken.None);
 
         (answered is not null).Should().Be(isSteady);
         appended.IsEmpty.Should().Be(isSteady, "forwarded heartbeats are treated the same");

@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Integrity;
@@ -17,12 +18,12 @@ public sealed class StateComparisonTests : IAsyncLifetime
     private readonly string folder = Directory.CreateTempSubdirectory("vectron-replication-").FullName;
     private ImmutableArray<HostNode> nodes;
 
-    private HostNode Leader => nodes.Single(node => node.Host.Status.Role == ReplicaRole.Leader);
+    private HostNode Leader => nodes.Single(node => node.Host.Status.Role == RaftRole.Leader);
 
     public async Task InitializeAsync()
     {
         nodes = await HostNode.StartThreeAsync(folder);
-        await Until.True(() => nodes.Count(node => node.Host.Status.Role == ReplicaRole.Leader) == 1);
+        await Until.True(() => nodes.Count(node => node.Host.Status.Role == RaftRole.Leader) == 1);
         var identity = new ClusterIdentity(7, new string('a', 32));
         _ = await ProposeAsync(new InitializeCluster(identity, ClusterSettings.Default));
         await WaitUntilInSyncAsync();
@@ -78,11 +79,11 @@ public sealed class StateComparisonTests : IAsyncLifetime
         _ = await ProposeAsync(Registration(1));
 
         await Until.True(() => Leader.Log.Says("Critical 2401 ", $"node {differing.NodeId} "));
-        await Until.True(() => differing.Host.Status is { Role: ReplicaRole.Stopped });
+        await Until.True(() => differing.Host.Status is { Role: RaftRole.Stopped });
 
         differing.Host.Status.WaitingFor.Should().ContainAll("hash", "readmit");
         var read = async () => await differing.Host.ReadAsync(DateTime.MaxValue, CancellationToken.None);
-        await read.Should().ThrowAsync<ReplicaException>().WithMessage("*readmit*");
+        await read.Should().ThrowAsync<ReplicationException>().WithMessage("*readmit*");
         _ = await ProposeAsync(Registration(2));
         await differing.DisposeAsync();
         var start = differing.StartAsync;
@@ -96,8 +97,8 @@ public sealed class StateComparisonTests : IAsyncLifetime
         Corrupt(differing);
         _ = await ProposeAsync(Registration(1));
 
-        await Until.True(() => differing.Host.Status is { Role: ReplicaRole.Stopped });
-        await Until.True(() => nodes.Any(node => node != differing && node.Host.Status.Role == ReplicaRole.Leader));
+        await Until.True(() => differing.Host.Status is { Role: RaftRole.Stopped });
+        await Until.True(() => nodes.Any(node => node != differing && node.Host.Status.Role == RaftRole.Leader));
 
         var committed = await ProposeAsync(Registration(2));
         committed.Outcome.IsAccepted.Should().BeTrue();
@@ -142,7 +143,7 @@ public sealed class StateComparisonTests : IAsyncLifetime
 
     private async Task<CommittedCommand> ProposeAsync(Command command)
     {
-        await Until.True(() => nodes.Any(node => node.Host.Status.Role == ReplicaRole.Leader));
+        await Until.True(() => nodes.Any(node => node.Host.Status.Role == RaftRole.Leader));
         using var limit = new CancellationTokenSource(Until.Limit);
         return await Leader.Host.ProposeAsync(command, key: null, DateTime.MaxValue, limit.Token);
     }

@@ -6,6 +6,8 @@ using Google.Protobuf;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Proposals;
 using Vectron.PlacementDriver.Replication.Raft;
@@ -18,13 +20,13 @@ public sealed class FollowersHeartbeatsTests : IAsyncDisposable
 {
     private readonly Channel<Batch> batches = Channel.CreateUnbounded<Batch>();
     private readonly ConcurrentQueue<Batch> allBatches = [];
-    private readonly LeaderWatch leaders = new();
+    private readonly LeaderMonitor leaders = new();
     private readonly ProposalQueue queue = new(100, TimeProvider.System);
     private readonly ProposalBatcher batcher;
 
     public FollowersHeartbeatsTests()
     {
-        batcher = new ForwardingFollower(Take).CreateBatcher(queue, leaders, TimeProvider.System);
+        batcher = new ForwardingFollower(Receive).CreateBatcher(queue, leaders, TimeProvider.System);
         batcher.Start();
     }
 
@@ -78,12 +80,12 @@ public sealed class FollowersHeartbeatsTests : IAsyncDisposable
         var stopping = batcher.StopAsync(new CancellationToken(canceled: true));
 
         await FluentActions.Awaiting(() => waiting.Completion.WaitAsync(Until.Limit))
-            .Should().ThrowAsync<ReplicaException>().WithMessage("this node is stopping*");
+            .Should().ThrowAsync<ReplicationException>().WithMessage("this node is stopping*");
         AnswerAll();
         await stopping.WaitAsync(Until.Limit);
     }
 
-    private Task<ProposeResponse> Take(ProposeRequest request)
+    private Task<ProposeResponse> Receive(ProposeRequest request)
     {
         var batch = new Batch(CommandBatchCodec.ReadProposals(new ReadOnlySequence<byte>(request.Proposals.Memory)));
         allBatches.Enqueue(batch);

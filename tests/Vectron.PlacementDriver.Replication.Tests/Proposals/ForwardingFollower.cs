@@ -21,7 +21,7 @@ internal sealed class ForwardingFollower(Func<ProposeRequest, Task<ProposeRespon
     public CancellationToken Lifetime => CancellationToken.None;
 
     /// <summary>Creates a batcher that sends through this node, without starting it.</summary>
-    public ProposalBatcher CreateBatcher(ProposalQueue queue, LeaderWatch leaders, TimeProvider time)
+    public ProposalBatcher CreateBatcher(ProposalQueue queue, LeaderMonitor leaders, TimeProvider time)
     {
         var commit = new LeaderCommit(this, new ClusterClock(time, () => 0), () => 1);
         var route = new ProposalRoute(this, commit, new ProposalForwarder(this, leaders, () => 1), () => "no leader");

@@ -1,4 +1,6 @@
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Replication.Integrity;
 using Vectron.PlacementDriver.Replication.Proposals;
 using Vectron.PlacementDriver.Replication.Raft;
@@ -12,7 +14,7 @@ public sealed class LeaderWaitTests : IDisposable
 {
     private static readonly TimeSpan WaitTime = TimeSpan.FromSeconds(1);
 
-    private readonly LeaderWatch leaders = new();
+    private readonly LeaderMonitor leaders = new();
     private readonly ForwardingFollower node = new();
     private readonly TimeProvider time = new SlowStopwatch();
 
@@ -39,19 +41,19 @@ public sealed class LeaderWaitTests : IDisposable
     public void IsLeaderlessFor_CountsFromTheLossOfTheLeader()
     {
         var clock = new SettableTimeProvider(DateTimeOffset.UnixEpoch);
-        using var watch = new LeaderWatch(clock);
+        using var monitor = new LeaderMonitor(clock);
         clock.Advance(WaitTime * 2);
-        watch.IsLeaderlessFor(WaitTime).Should().BeTrue("a node begins without a leader");
+        monitor.IsLeaderlessFor(WaitTime).Should().BeTrue("a node begins without a leader");
 
-        watch.Signal(hasLeader: true);
+        monitor.Signal(hasLeader: true);
         clock.Advance(WaitTime * 2);
-        watch.IsLeaderlessFor(WaitTime).Should().BeFalse();
+        monitor.IsLeaderlessFor(WaitTime).Should().BeFalse();
 
-        watch.Signal(hasLeader: false);
-        watch.IsLeaderlessFor(WaitTime).Should().BeFalse("an election may be under way");
+        monitor.Signal(hasLeader: false);
+        monitor.IsLeaderlessFor(WaitTime).Should().BeFalse("an election may be under way");
         clock.Advance(WaitTime * 2);
-        watch.Signal(hasLeader: false);
-        watch.IsLeaderlessFor(WaitTime).Should().BeTrue("a lost election changes nothing");
+        monitor.Signal(hasLeader: false);
+        monitor.IsLeaderlessFor(WaitTime).Should().BeTrue("a lost election changes nothing");
     }
 
     [Fact]
@@ -62,7 +64,7 @@ public sealed class LeaderWaitTests : IDisposable
 
         var read = () => barrier.ReadAsync(deadline, CancellationToken.None).AsTask().WaitAsync(Until.Limit);
 
-        (await read.Should().ThrowAsync<ReplicaException>().WithMessage("no leader")).Which.Kind.Should().Be(ReplicaFailure.Unavailable);
+        (await read.Should().ThrowAsync<ReplicationException>().WithMessage("no leader")).Which.Kind.Should().Be(ReplicationFailure.Unavailable);
     }
 
     [Fact]
@@ -75,7 +77,7 @@ public sealed class LeaderWaitTests : IDisposable
 
         var write = () => withDeadline.Completion.WaitAsync(Until.Limit);
 
-        (await write.Should().ThrowAsync<ReplicaException>().WithMessage("no leader")).Which.Kind.Should().Be(ReplicaFailure.Unavailable);
+        (await write.Should().ThrowAsync<ReplicationException>().WithMessage("no leader")).Which.Kind.Should().Be(ReplicationFailure.Unavailable);
         withoutDeadline.IsCompleted.Should().BeFalse("a caller without a deadline keeps waiting");
     }
 
@@ -95,7 +97,7 @@ public sealed class LeaderWaitTests : IDisposable
         using var withDeadline = queue.Enqueue(NewProposal(areHeartbeats), trace: null, DateTime.UtcNow + WaitTime, CancellationToken.None);
 
         var write = () => withDeadline.Completion.WaitAsync(Until.Limit);
-        await write.Should().ThrowAsync<ReplicaException>().WithMessage("no leader");
+        await write.Should().ThrowAsync<ReplicationException>().WithMessage("no leader");
     }
 
     private static Domain.Proposal NewProposal(bool isHeartbeat = false) =>

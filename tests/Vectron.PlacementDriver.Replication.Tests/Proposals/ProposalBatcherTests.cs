@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 using Vectron.PlacementDriver.Replication.Proposals;
 using Vectron.PlacementDriver.Replication.Raft;
 
@@ -12,7 +13,7 @@ public sealed class ProposalBatcherTests
     {
         // The follower's connection to the leader has already been disposed.
         var node = new ForwardingFollower(_ => throw new ObjectDisposedException("the channel"));
-        using var leaders = new LeaderWatch();
+        using var leaders = new LeaderMonitor();
         var queue = new ProposalQueue(10, TimeProvider.System);
         await using var batcher = node.CreateBatcher(queue, leaders, TimeProvider.System);
         var command = new RecordHeartbeat(1, WorkerLoad.None, [], [], [], []);
@@ -24,7 +25,7 @@ public sealed class ProposalBatcherTests
         foreach (var pending in (PendingProposal[])[first, second])
         {
             var act = () => pending.Completion.WaitAsync(Nodes.Until.Limit);
-            (await act.Should().ThrowAsync<ReplicaException>()).Which.Kind.Should().Be(ReplicaFailure.OutcomeUnknown);
+            (await act.Should().ThrowAsync<ReplicationException>()).Which.Kind.Should().Be(ReplicationFailure.OutcomeUnknown);
         }
     }
 }

@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 using Vectron.PlacementDriver.Replication.Proposals;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Proposals;
@@ -23,7 +24,7 @@ public sealed class ProposalQueueTests
 
         var enqueue = () => queue.Enqueue(NewProposal(Creation), CancellationToken.None);
 
-        enqueue.Should().Throw<ReplicaException>().Which.Kind.Should().Be(ReplicaFailure.Overloaded);
+        enqueue.Should().Throw<ReplicationException>().Which.Kind.Should().Be(ReplicationFailure.Overloaded);
     }
 
     [Fact]
@@ -33,7 +34,7 @@ public sealed class ProposalQueueTests
 
         Fill(Capacity / 2, Heartbeat);
 
-        queue.Take(Capacity).Should().HaveCount(Capacity);
+        queue.Dequeue(Capacity).Should().HaveCount(Capacity);
     }
 
     [Fact]
@@ -43,26 +44,26 @@ public sealed class ProposalQueueTests
 
         var enqueue = () => queue.Enqueue(NewProposal(Heartbeat), CancellationToken.None);
 
-        enqueue.Should().Throw<ReplicaException>().Which.Kind.Should().Be(ReplicaFailure.Overloaded);
+        enqueue.Should().Throw<ReplicationException>().Which.Kind.Should().Be(ReplicationFailure.Overloaded);
     }
 
     [Fact]
-    public void Take_OfMoreBytesThanAnEntryMayHold_LeavesTheRestQueued()
+    public void Dequeue_OfMoreBytesThanAnEntryMayHold_LeavesTheRestQueued()
     {
         Fill(3, LongHeartbeat);
         var length = LongHeartbeat.EstimateBytes();
 
-        queue.Take(Capacity, 2 * length).Should().HaveCount(2);
-        queue.Take(Capacity, 2 * length).Should().HaveCount(1);
+        queue.Dequeue(Capacity, 2 * length).Should().HaveCount(2);
+        queue.Dequeue(Capacity, 2 * length).Should().HaveCount(1);
     }
 
     [Fact]
-    public void Take_OfAnOversizedProposal_TakesItAlone()
+    public void Dequeue_OfAnOversizedProposal_TakesItAlone()
     {
         Fill(2, LongHeartbeat);
 
-        queue.Take(Capacity, 1).Should().HaveCount(1);
-        queue.Take(Capacity, 1).Should().HaveCount(1);
+        queue.Dequeue(Capacity, 1).Should().HaveCount(1);
+        queue.Dequeue(Capacity, 1).Should().HaveCount(1);
     }
 
     [Fact]
@@ -77,8 +78,8 @@ public sealed class ProposalQueueTests
 
         var enqueue = () => many.Enqueue(NewProposal(LongHeartbeat), CancellationToken.None);
 
-        enqueue.Should().Throw<ReplicaException>().Which.Kind.Should().Be(ReplicaFailure.Overloaded);
-        _ = many.Take(1);
+        enqueue.Should().Throw<ReplicationException>().Which.Kind.Should().Be(ReplicationFailure.Overloaded);
+        _ = many.Dequeue(1);
         enqueue.Should().NotThrow();
     }
 
@@ -92,7 +93,7 @@ public sealed class ProposalQueueTests
         {
             var enqueue = () => queue.Enqueue(NewProposal(command), CancellationToken.None);
 
-            enqueue.Should().Throw<ReplicaException>().Which.Kind.Should().Be(ReplicaFailure.Unavailable);
+            enqueue.Should().Throw<ReplicationException>().Which.Kind.Should().Be(ReplicationFailure.Unavailable);
         }
     }
 

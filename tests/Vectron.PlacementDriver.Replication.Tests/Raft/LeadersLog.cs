@@ -64,9 +64,9 @@ internal sealed class LeadersLog : IRaftEngine
 
     public ValueTask<long[]> ReadTermsAsync(long first, long last, CancellationToken cancellationToken) => throw new NotSupportedException();
 
-    public ValueTask<Result<ReplicationStatus>> TakeEntriesAsync(PeerCaller caller, AppendEntriesRequest request, AppendOverlap overlap) =>
+    public ValueTask<Result<ReplicationStatus>> ReceiveEntriesAsync(PeerCaller caller, AppendEntriesRequest request, AppendOverlap overlap) =>
         throw new NotSupportedException();
 
-    public ValueTask<Result<HeartbeatResult>> TakeSnapshotAsync(PeerCaller caller, SnapshotHeader header, ReceivedSnapshot snapshot) =>
+    public ValueTask<Result<HeartbeatResult>> ReceiveSnapshotAsync(PeerCaller caller, SnapshotHeader header, ReceivedSnapshot snapshot) =>
         throw new NotSupportedException();
 }

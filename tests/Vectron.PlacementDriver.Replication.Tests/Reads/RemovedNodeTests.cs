@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Reads;
@@ -15,8 +15,8 @@ public sealed class RemovedNodeTests
         {
             // A member can be removed only while enough of the others are serving.
             await Until.True(() => nodes.All(node => node.Host.Status.WaitingFor.Length == 0)
-                && nodes.Count(node => node.Host.Status.Role == ReplicaRole.Leader) == 1);
-            var leader = nodes.Single(node => node.Host.Status.Role == ReplicaRole.Leader);
+                && nodes.Count(node => node.Host.Status.Role == RaftRole.Leader) == 1);
+            var leader = nodes.Single(node => node.Host.Status.Role == RaftRole.Leader);
             var removed = nodes.First(node => node != leader);
             using var limit = new CancellationTokenSource(Until.Limit);
 
@@ -25,9 +25,9 @@ public sealed class RemovedNodeTests
             await Until.True(() => removed.Host.Status.WaitingFor.Contains("removed", StringComparison.Ordinal));
 
             Action read = () => _ = removed.Host.ReadAsync(DateTime.MaxValue, limit.Token).AsTask();
-            read.Should().Throw<ReplicaException>("a read that waited would not throw here").WithMessage("*was removed*");
+            read.Should().Throw<ReplicationException>("a read that waited would not throw here").WithMessage("*was removed*");
             var write = () => removed.Host.ProposeAsync(new RemoveWorker(1), key: null, DateTime.MaxValue, limit.Token);
-            await write.Should().ThrowAsync<ReplicaException>().WithMessage("*was removed*");
+            await write.Should().ThrowAsync<ReplicationException>().WithMessage("*was removed*");
         }
         finally
         {

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Replication.Proposals;
 using Vectron.PlacementDriver.Replication.Raft;
 using Vectron.PlacementDriver.Replication.Reads;
@@ -27,7 +27,7 @@ public sealed class HandOffTests
                     _ = queue.Enqueue(NewProposal(), CancellationToken.None);
                     _ = Interlocked.Increment(ref accepted);
                 }
-                catch (ReplicaException)
+                catch (ReplicationException)
                 {
                     _ = Interlocked.Increment(ref refused);
                 }
@@ -35,10 +35,10 @@ public sealed class HandOffTests
         }
 
         var dequeued = 0;
-        return ([Enqueue, Enqueue, queue.Close, () => dequeued += queue.Take(2).Count], () =>
+        return ([Enqueue, Enqueue, queue.Close, () => dequeued += queue.Dequeue(2).Count], () =>
         {
             (accepted + refused).Should().Be(6);
-            (dequeued + queue.Take(int.MaxValue).Count).Should().Be(accepted);
+            (dequeued + queue.Dequeue(int.MaxValue).Count).Should().Be(accepted);
             queue.WaitAsync(CancellationToken.None).AsTask().IsCompleted.Should().BeTrue("the queue is closed and empty");
         }
         );
@@ -49,7 +49,7 @@ public sealed class HandOffTests
     {
         var cancellation = new CancellationTokenSource();
         var pending = new PendingProposal(NewProposal(), 0, cancellation.Token);
-        return ([cancellation.Cancel, () => pending.Complete(default), () => pending.Fail(new ReplicaException(ReplicaFailure.OutcomeUnknown, "lost"))], () =>
+        return ([cancellation.Cancel, () => pending.Complete(default), () => pending.Fail(new ReplicationException(ReplicationFailure.OutcomeUnknown, "lost"))], () =>
         {
             pending.IsCompleted.Should().BeTrue();
             pending.Dispose();
@@ -77,13 +77,13 @@ public sealed class HandOffTests
     [Fact]
     public void LeaderToken_TakenBeforeALeaderChange_IsCancelled() => Race.Run(Repetitions, () =>
     {
-        var watch = new LeaderWatch();
+        var monitor = new LeaderMonitor();
         var leader = 1;
         var (seen, token) = (0, CancellationToken.None);
-        return ([() => (token, seen) = (watch.UntilChange, Volatile.Read(ref leader)), () =>
+        return ([() => (token, seen) = (monitor.UntilChange, Volatile.Read(ref leader)), () =>
         {
             Volatile.Write(ref leader, 2);
-            watch.Signal();
+            monitor.Signal();
         }], () =>
         {
             if (seen == 1)
@@ -91,7 +91,7 @@ public sealed class HandOffTests
                 SpinWait.SpinUntil(() => token.IsCancellationRequested, Nodes.Until.Limit).Should().BeTrue("the token was taken while the old leader was current");
             }
 
-            watch.Dispose();
+            monitor.Dispose();
         }
         );
     });

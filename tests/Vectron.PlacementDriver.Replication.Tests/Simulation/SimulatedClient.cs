@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Replication.Proposals;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
@@ -96,11 +97,11 @@ internal sealed class SimulatedClient(EventLoop loop, SimulatedCluster cluster, 
             audit.Acknowledged(id, applied, floor, node);
             return applied;
         }
-        catch (ReplicaException failure) when (failure.Kind is ReplicaFailure.OutcomeUnknown)
+        catch (ReplicationException failure) when (failure.Kind is ReplicationFailure.OutcomeUnknown)
         {
             audit.Unknown();
         }
-        catch (ReplicaException)
+        catch (ReplicationException)
         {
             audit.Refused(id);
         }
@@ -133,7 +134,7 @@ internal sealed class SimulatedClient(EventLoop loop, SimulatedCluster cluster, 
                 audit.Read((await reading).AppliedIndex, floor, node);
             }
         }
-        catch (ReplicaException)
+        catch (ReplicationException)
         {
             audit.ReadRefused();
         }

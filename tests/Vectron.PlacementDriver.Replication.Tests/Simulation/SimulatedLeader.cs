@@ -81,7 +81,7 @@ internal sealed class SimulatedLeader(EventLoop loop, SimulatedProcess process, 
             follower.Answered = loop.Now;
             if (IsActive)
             {
-                Take(follower, prev + entries.Length, result);
+                HandleResult(follower, prev + entries.Length, result);
             }
         }
         catch (RpcException)
@@ -94,7 +94,7 @@ internal sealed class SimulatedLeader(EventLoop loop, SimulatedProcess process, 
         }
     }
 
-    private void Take(Follower follower, int lastSentIndex, Result<ReplicationStatus> result)
+    private void HandleResult(Follower follower, int lastSentIndex, Result<ReplicationStatus> result)
     {
         if (result.Term > term)
         {

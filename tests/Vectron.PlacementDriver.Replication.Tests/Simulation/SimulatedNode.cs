@@ -20,7 +20,7 @@ internal sealed class SimulatedNode : IConsensus
     private readonly EntryWriter writer;
     private readonly LeadershipProof proof;
     private readonly SimulatedPeers peers;
-    private readonly LeaderWatch leaders = new();
+    private readonly LeaderMonitor leaders = new();
     private readonly ProposalBatcher batcher;
     private readonly ReadBarrier barrier;
     private readonly CancellationTokenSource lifetime = new();
@@ -37,7 +37,7 @@ internal sealed class SimulatedNode : IConsensus
         Gate = new AppendGate(Raft, NullLogger.Instance);
         var clock = new ClusterClock(Time, () => Placement.Current.ClockUnixMs);
         var commit = new LeaderCommit(
-            this, clock, () => Placement.Current.FeatureLevel, new SteadyHeartbeats(this, () => Placement.Current, clock, new BeatLedger(), Time));
+            this, clock, () => Placement.Current.FeatureLevel, new SteadyHeartbeats(this, () => Placement.Current, clock, new HeartbeatBuffer(), Time));
         Proposals = new PeerProposals(commit);
         ReadIndex = new ReadIndex(this);
         Queue = new ProposalQueue(QueueCapacity, Time);
@@ -110,7 +110,7 @@ internal sealed class SimulatedNode : IConsensus
     public ValueTask<long?> ProveLeadershipAsync(TermWitness witness, CancellationToken cancellationToken)
     {
         _ = RaftAfterPreemption();
-        return proof.TakeCommitIndexAsync(witness, cancellationToken);
+        return proof.GetReadIndexAsync(witness, cancellationToken);
     }
 
     public ValueTask WaitForApplyAsync(long index, CancellationToken cancellationToken) =>

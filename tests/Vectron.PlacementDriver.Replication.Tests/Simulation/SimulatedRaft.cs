@@ -143,7 +143,7 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
     public ValueTask<long[]> ReadTermsAsync(long first, long last, CancellationToken cancellationToken) =>
         new([.. Enumerable.Range((int)first, (int)(last - first + 1)).Select(TermAt)]);
 
-    public async ValueTask<Result<ReplicationStatus>> TakeEntriesAsync(
+    public async ValueTask<Result<ReplicationStatus>> ReceiveEntriesAsync(
         PeerCaller caller, AppendEntriesRequest request, AppendOverlap overlap)
     {
         await HangIfDeadAsync();
@@ -170,7 +170,7 @@ internal sealed class SimulatedRaft(EventLoop loop, SimulatedProcess process, Si
         return Answer(HeartbeatResult.ReplicatedWithLeaderTerm);
     }
 
-    public ValueTask<Result<HeartbeatResult>> TakeSnapshotAsync(
+    public ValueTask<Result<HeartbeatResult>> ReceiveSnapshotAsync(
         PeerCaller caller, SnapshotHeader header, ReceivedSnapshot snapshot) => throw new NotSupportedException();
 
     /// <summary>Steps down, for example after seeing a later term. Leadership ends after a short delay.</summary>

@@ -45,7 +45,7 @@ public sealed class NodeLogTests
     {
         using var folder = new TestFolder();
         using var directory = DataDirectory.Open(folder.Path, 7, 1);
-        _ = Directory.CreateDirectory(directory.FirstLogPath);
+        _ = Directory.CreateDirectory(directory.LegacyLogPath);
         using var members = new MemberList(directory, NullLogger.Instance);
         var one = new PeerIdentity(1, Guid.NewGuid(), PeerAddress.Parse("localhost:7001"));
         var two = new PeerIdentity(2, Guid.NewGuid(), PeerAddress.Parse("localhost:7002"));

@@ -71,7 +71,7 @@ public sealed class RandomDamageTests(ITestOutputHelper output)
             ? Path.GetDirectoryName(Path.GetDirectoryName(damage.Path))!
             : Path.GetFileName(damage.Path) == LogFilesCheckpoint ? Path.GetDirectoryName(damage.Path)! : damage.Path;
 
-    private const string LogFilesCheckpoint = Replication.FirstLog.LogFiles.Checkpoint;
+    private const string LogFilesCheckpoint = Replication.LegacyLog.LogFiles.Checkpoint;
 
     private static Change DamageRandomFile(string folder, Random random)
     {

@@ -6,6 +6,7 @@ using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Backups;
 using Vectron.PlacementDriver.Server.Diagnostics;
@@ -24,13 +25,13 @@ public sealed class BackupScheduleTests : IDisposable
     private readonly FakeTimeProvider time = new(new DateTimeOffset(2026, 3, 1, 12, 0, 0, TimeSpan.Zero));
     private readonly RecordedLog<BackupSchedule> log = new();
     private readonly OperatorNotices notices;
-    private readonly InMemoryReplica replica;
+    private readonly InMemoryReplicationHost replication;
 
     public BackupScheduleTests()
     {
         notices = new OperatorNotices(time);
-        replica = NewCluster('a');
-        AddWorker(replica);
+        replication = NewCluster('a');
+        AddWorker(replication);
     }
 
     private string Folder => Path.Combine(root, "backups");
@@ -46,10 +47,10 @@ public sealed class BackupScheduleTests : IDisposable
     [Fact]
     public async Task Run_EachInterval_SavesTheStateAndKeepsTheNewest()
     {
-        using var schedule = Schedule(replica);
+        using var schedule = Schedule(replication);
         for (var halfHour = 0; halfHour < 9; halfHour++)
         {
-            AddWorker(replica);
+            AddWorker(replication);
             await schedule.RunOnceAsync(CancellationToken.None);
             time.Advance(Hour / 2);
         }
@@ -66,10 +67,10 @@ public sealed class BackupScheduleTests : IDisposable
     [Fact]
     public async Task Run_AfterARestart_KeepsScheduleAndAge()
     {
-        await RunAsync(replica, times: 1);
+        await RunAsync(replication, times: 1);
         time.Advance(Hour / 4);
 
-        using var restarted = Schedule(replica);
+        using var restarted = Schedule(replication);
         await restarted.RunOnceAsync(CancellationToken.None);
 
         Files.Should().ContainSingle();
@@ -84,13 +85,13 @@ public sealed class BackupScheduleTests : IDisposable
         AddWorker(other);
         await RunAsync(other, times: 1);
         var foreignBackup = Files.Single();
-        await RunAsync(replica, times: 1, flags: "-node-id 2 -initial-members 2:localhost:7001");
+        await RunAsync(replication, times: 1, flags: "-node-id 2 -initial-members 2:localhost:7001");
         File.Copy(Files.Single(file => file != foreignBackup), Path.Combine(Folder, "before-the-upgrade.jsonl"));
         File.Copy(foreignBackup, foreignBackup.Replace(new string('b', 32), new string('a', 32), StringComparison.Ordinal));
         var earlierFiles = Files;
         time.Advance(Hour);
 
-        await RunAsync(replica, times: 6);
+        await RunAsync(replication, times: 6);
 
         Files.Should().Contain(earlierFiles).And.HaveCount(earlierFiles.Length + 3);
     }
@@ -98,10 +99,10 @@ public sealed class BackupScheduleTests : IDisposable
     [Fact]
     public async Task Run_AfterTheClockWasSetBack_KeepsTheNewestStates()
     {
-        await RunAsync(replica, times: 3);
+        await RunAsync(replication, times: 3);
         time.AdjustTime(time.GetUtcNow() - (24 * Hour));
 
-        await RunAsync(replica, times: 2);
+        await RunAsync(replication, times: 2);
 
         Files.Select(file => Read(file).Workers.Count).Should().BeEquivalentTo([4, 5, 6]);
     }
@@ -109,7 +110,7 @@ public sealed class BackupScheduleTests : IDisposable
     [Fact]
     public async Task Run_AfterTheClusterWasResetToOlderData_KeepsBackupsOfBothHistories()
     {
-        await RunAsync(replica, times: 8);
+        await RunAsync(replication, times: 8);
         var lostHistoryFiles = Files;
         var resetCluster = NewCluster('a');
 
@@ -121,11 +122,11 @@ public sealed class BackupScheduleTests : IDisposable
     [Fact]
     public async Task Run_ThatCannotWrite_DeletesNothingAndTriesAgain()
     {
-        await RunAsync(replica, times: 3);
+        await RunAsync(replication, times: 3);
         var before = Files;
         var obstacle = Directory.CreateDirectory(Path.Combine(Folder, $".cluster-1-{new string('a', 32)}-node-1.unfinished"));
         time.Advance(Hour);
-        using var schedule = Schedule(replica);
+        using var schedule = Schedule(replication);
 
         await schedule.RunOnceAsync(CancellationToken.None);
         await schedule.RunOnceAsync(CancellationToken.None);
@@ -145,8 +146,8 @@ public sealed class BackupScheduleTests : IDisposable
     [Fact]
     public async Task Run_WithoutALeader_SavesNothingAndTheAgeGrows()
     {
-        using var schedule = Schedule(replica);
-        replica.FailWith(new ReplicaException(ReplicaFailure.Unavailable, "no leader"));
+        using var schedule = Schedule(replication);
+        replication.FailWith(new ReplicationException(ReplicationFailure.Unavailable, "no leader"));
         time.Advance(Hour);
 
         await schedule.RunOnceAsync(CancellationToken.None);
@@ -167,10 +168,10 @@ public sealed class BackupScheduleTests : IDisposable
         schedule.Age.Should().Be(TimeSpan.Zero);
     }
 
-    private static void AddWorker(InMemoryReplica cluster)
+    private static void AddWorker(InMemoryReplicationHost cluster)
     {
         var name = $"worker-{cluster.Current.NextWorkerId}";
-        cluster.Carry(new RegisterWorker($"{name}:1", $"{name}:2", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), ""))
+        cluster.Apply(new RegisterWorker($"{name}:1", $"{name}:2", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), ""))
             .IsAccepted.Should().BeTrue();
     }
 
@@ -180,14 +181,14 @@ public sealed class BackupScheduleTests : IDisposable
         return SnapshotCodec.Read(input);
     }
 
-    private InMemoryReplica NewCluster(char uid)
+    private InMemoryReplicationHost NewCluster(char uid)
     {
-        var cluster = new InMemoryReplica(time);
-        _ = cluster.Carry(new InitializeCluster(new ClusterIdentity(1, new string(uid, 32)), ClusterSettings.Default));
+        var cluster = new InMemoryReplicationHost(time);
+        _ = cluster.Apply(new InitializeCluster(new ClusterIdentity(1, new string(uid, 32)), ClusterSettings.Default));
         return cluster;
     }
 
-    private BackupSchedule Schedule(InMemoryReplica cluster, string flags = "")
+    private BackupSchedule Schedule(InMemoryReplicationHost cluster, string flags = "")
     {
         var (options, errors) = SettingsReading.Read($"-backup-keep 3 {flags}".Trim());
         errors.Should().BeEmpty();
@@ -195,7 +196,7 @@ public sealed class BackupScheduleTests : IDisposable
     }
 
     // Takes backups an hour apart, each with one more worker.
-    private async Task RunAsync(InMemoryReplica cluster, int times, string flags = "")
+    private async Task RunAsync(InMemoryReplicationHost cluster, int times, string flags = "")
     {
         using var schedule = Schedule(cluster, flags);
         for (var i = 0; i < times; i++)

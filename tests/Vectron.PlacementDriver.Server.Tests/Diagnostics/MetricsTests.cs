@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Server.Tests.Rpc;
 
 namespace Vectron.PlacementDriver.Server.Tests.Diagnostics;
 
-[Collection(AloneInTheProcess.Name)]
+[Collection(NonParallelCollection.Name)]
 public sealed class MetricsTests : ServiceFixture
 {
     [Fact]

@@ -42,7 +42,7 @@ public sealed class HealthTests : ServiceFixture, IDisposable
     [Fact]
     public async Task WaitingNode_IsNotReadyAndGivesTheReason()
     {
-        Replica.Become(status => status with { WaitingFor = "waits for nodes 2 and 3" });
+        Replication.Become(status => status with { WaitingFor = "waits for nodes 2 and 3" });
 
         (await ReadyAsync()).Should().Be((HttpStatusCode.ServiceUnavailable, "waits for nodes 2 and 3\n"));
         (await GrpcHealthAsync("")).Should().Be(ServingStatus.NotServing);
@@ -51,7 +51,7 @@ public sealed class HealthTests : ServiceFixture, IDisposable
     [Fact]
     public async Task NodeWithoutALeader_IsAliveButNotReady()
     {
-        Replica.Become(status => status with { Role = ReplicaRole.Candidate, LeaderNodeId = 0 });
+        Replication.Become(status => status with { Role = RaftRole.Candidate, LeaderNodeId = 0 });
 
         (await ReadyAsync()).Should().Be((HttpStatusCode.ServiceUnavailable, "no leader is known\n"));
         (await http.GetAsync(new Uri(Server.Http, "/healthz"))).StatusCode.Should().Be(HttpStatusCode.OK);
@@ -60,7 +60,7 @@ public sealed class HealthTests : ServiceFixture, IDisposable
     [Fact]
     public async Task NodeWhoseReadsFail_IsNotReady()
     {
-        Replica.FailWith(new ReplicaException(ReplicaFailure.Unavailable, "a majority cannot be reached"));
+        Replication.FailWith(new ReplicationException(ReplicationFailure.Unavailable, "a majority cannot be reached"));
 
         (await ReadyAsync()).Should().Be((HttpStatusCode.ServiceUnavailable, "a majority cannot be reached\n"));
         (await GrpcHealthAsync("vectron.placementdriver.v1.PlacementService")).Should().Be(ServingStatus.NotServing);
@@ -75,10 +75,10 @@ public sealed class HealthTests : ServiceFixture, IDisposable
         state.GetProperty("role").GetString().Should().Be("leader");
         state.GetProperty("term").GetInt64().Should().Be(1);
         state.GetProperty("leaderNodeId").GetUInt64().Should().Be(1);
-        state.GetProperty("stateIndex").GetInt64().Should().Be(Replica.Current.AppliedIndex);
-        state.GetProperty("revision").GetInt64().Should().Be(Replica.Current.Revision);
+        state.GetProperty("stateIndex").GetInt64().Should().Be(Replication.Current.AppliedIndex);
+        state.GetProperty("revision").GetInt64().Should().Be(Replication.Current.Revision);
         state.GetProperty("clockUnixMs").GetInt64().Should().Be(Start.ToUnixTimeMilliseconds());
-        state.GetProperty("stateHash").GetString().Should().Be(StateHash.Of(Replica.Current).Hash);
+        state.GetProperty("stateHash").GetString().Should().Be(StateHash.Of(Replication.Current).Hash);
     }
 
     [Fact]
@@ -89,7 +89,7 @@ public sealed class HealthTests : ServiceFixture, IDisposable
         string[] args = ["healthcheck", "-http-addr", Server.Http.Authority];
 
         (await EntryPoint.RunAsync(args, output, Stream.Null, error)).Should().Be(ServerExitCode.Ok);
-        Replica.Become(status => status with { LeaderNodeId = 0 });
+        Replication.Become(status => status with { LeaderNodeId = 0 });
         (await EntryPoint.RunAsync(args, output, Stream.Null, error)).Should().Be(ServerExitCode.Unexpected);
 
         (output.ToString(), error.ToString()).Should().Be(("ready\n", "no leader is known\n"));

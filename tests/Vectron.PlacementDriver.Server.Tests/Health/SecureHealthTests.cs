@@ -19,7 +19,7 @@ public sealed class SecureHealthTests : IAsyncLifetime
     [Fact]
     public async Task Readyz_AnonymousCaller_LearnsNothingAboutOtherNodes()
     {
-        server.Replica.Become(status => status with { WaitingFor = WaitReason });
+        server.Replication.Become(status => status with { WaitingFor = WaitReason });
 
         (await ReadyAsync(token: null)).Should().Be((HttpStatusCode.ServiceUnavailable, "this node is not serving\n"));
         (await ReadyAsync(SecureServer.TokenOf("operator"))).Should().Be((HttpStatusCode.ServiceUnavailable, WaitReason + "\n"));
@@ -34,7 +34,7 @@ public sealed class SecureHealthTests : IAsyncLifetime
     [Fact]
     public async Task HealthCheckCommand_WithTheNodesCertificate_PrintsTheReason()
     {
-        server.Replica.Become(status => status with { WaitingFor = WaitReason });
+        server.Replication.Become(status => status with { WaitingFor = WaitReason });
         var folder = server.Authority.Directory;
         string[] tlsFlags =
         [

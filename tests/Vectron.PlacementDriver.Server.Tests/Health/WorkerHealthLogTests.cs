@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Liveness;
 using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Tests.Scheduling;
 using Vectron.PlacementDriver.Testing;
@@ -71,22 +72,22 @@ public sealed class WorkerHealthLogTests
     [Fact]
     public async Task Monitor_OfANodeThatReplaysItsLog_LogsOnlyLaterFailures()
     {
-        var replica = new InMemoryReplica(time);
-        replica.Restore(State(HealthyWorker(1), HealthyWorker(2)));
-        replica.Pause();
-        using var monitor = new WorkerHealthMonitor(replica, time, logger);
+        var replication = new InMemoryReplicationHost(time);
+        replication.Restore(State(HealthyWorker(1), HealthyWorker(2)));
+        replication.Pause();
+        using var monitor = new WorkerHealthMonitor(replication, time, logger);
         await monitor.StartAsync(CancellationToken.None);
-        await Eventually.TrueAsync(() => replica.WaitingReads == 1);
+        await Eventually.TrueAsync(() => replication.WaitingReads == 1);
         var alreadySilent = HealthyWorker(2) with { Healthy = false };
 
-        replica.Restore(State(HealthyWorker(1), alreadySilent));
-        replica.Resume();
+        replication.Restore(State(HealthyWorker(1), alreadySilent));
+        replication.Resume();
         var isHealthy = true;
         await Eventually.TrueAsync(() =>
         {
             // The monitor may read its initial state at any of these steps, so keep changing worker 1's health.
             isHealthy = !isHealthy;
-            replica.Restore(State(HealthyWorker(1) with { Healthy = isHealthy }, alreadySilent));
+            replication.Restore(State(HealthyWorker(1) with { Healthy = isHealthy }, alreadySilent));
             time.Advance(TimeSpan.FromSeconds(1));
             return logger.Lines.Count > 0;
         });

@@ -12,11 +12,11 @@ namespace Vectron.PlacementDriver.Server.Tests.Hosting;
 /// <summary>Each listener serves only its own endpoints.</summary>
 public sealed class ListenerKindTests : IAsyncLifetime
 {
-    private readonly InMemoryReplica replica = new(TimeProvider.System);
+    private readonly InMemoryReplicationHost replication = new(TimeProvider.System);
     private RunningServer server = null!;
 
     public async Task InitializeAsync() => server = await RunningServer.StartAsync(
-        replica, TimeProvider.System, endpoints => endpoints.MapGrpcService<FakePeerService>());
+        replication, TimeProvider.System, endpoints => endpoints.MapGrpcService<FakePeerService>());
 
     public async Task DisposeAsync() => await server.DisposeAsync();
 
@@ -67,7 +67,7 @@ public sealed class ListenerKindTests : IAsyncLifetime
     [InlineData("/nothing", 404)]
     public async Task HttpListener_ServesOnlyItsOwnPaths(string path, int expected)
     {
-        await Eventually.TrueAsync(() => replica.Current.Identity is not null);
+        await Eventually.TrueAsync(() => replication.Current.Identity is not null);
 
         (await HttpStatusOf(server.Http, path, new Version(1, 1))).Should().Be(expected);
     }

@@ -105,7 +105,7 @@ public sealed class ListenersTests
 
     private static WebApplication Build(HostPort grpc, HostPort raft, HostPort? http, bool httpIsOptional = false)
     {
-        var replica = new InMemoryReplica(TimeProvider.System);
+        var replication = new InMemoryReplicationHost(TimeProvider.System);
         var options = new PlacementDriverOptions
         {
             GrpcListen = grpc,
@@ -123,7 +123,7 @@ public sealed class ListenersTests
         return PlacementDriverApp.Build(
             options,
             builder => builder.Services
-                .AddSingleton<IReplica>(replica)
+                .AddSingleton<IReplicationHost>(replication)
                 .AddSingleton(new NodeIncarnation(new string('a', 32))),
             _ => { });
     }

@@ -18,7 +18,7 @@ public sealed class PlainTextListenerTests : IAsyncLifetime
     private RunningServer server = null!;
 
     public async Task InitializeAsync() => server = await RunningServer.StartAsync(
-        new InMemoryReplica(TimeProvider.System), TimeProvider.System, mapPeers: null, options => options,
+        new InMemoryReplicationHost(TimeProvider.System), TimeProvider.System, mapPeers: null, options => options,
         services => services.AddSingleton<ILogger<RefusalLog>>(log));
 
     public async Task DisposeAsync() => await server.DisposeAsync();

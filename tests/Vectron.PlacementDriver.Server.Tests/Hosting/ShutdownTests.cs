@@ -16,7 +16,7 @@ public sealed class ShutdownTests : ServiceFixture
     [Fact]
     public async Task Stop_LetsCallsInFlightFinishAndRefusesNewOnes()
     {
-        Replica.Pause();
+        Replication.Pause();
         var inFlight = Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "a:1", RaftAddress = "a:2" });
         await Eventually.TrueAsync(() => Gate.InFlight == 1);
 
@@ -25,7 +25,7 @@ public sealed class ShutdownTests : ServiceFixture
         stop.IsCompleted.Should().BeFalse("a call is in flight");
         using var http = new HttpClient();
         var ready = await http.GetAsync(new Uri(Server.Http, "/readyz"));
-        Replica.Resume();
+        Replication.Resume();
 
         (await inFlight).WorkerId.Should().Be("1");
         await stop;
@@ -37,14 +37,14 @@ public sealed class ShutdownTests : ServiceFixture
     [Fact]
     public async Task Stop_WithAHangingCall_StopsWaitingAfterHalfOfTheShutdownTimeout()
     {
-        Replica.Pause();
+        Replication.Pause();
         var inFlight = Client.ListWorkersAsync(new ListWorkersRequest());
         await Eventually.TrueAsync(() => Gate.InFlight == 1);
 
         var stop = Server.StopAsync();
         await WaitForRefusalAsync();
         Time.Advance(TimeSpan.FromSeconds(4));
-        Replica.Resume();
+        Replication.Resume();
 
         await FluentActions.Awaiting(() => stop).Should().ThrowAsync<TimeoutException>();
         await inFlight;

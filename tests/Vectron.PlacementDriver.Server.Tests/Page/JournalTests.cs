@@ -15,13 +15,13 @@ public sealed class JournalTests : ServiceFixture
     [Fact]
     public async Task Note_SuccessiveStates_RecordsWhatChanged()
     {
-        var start = Replica.Current;
+        var start = Replication.Current;
         await AddWorkersAsync(3);
-        var enrolled = Replica.Current;
+        var enrolled = Replication.Current;
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
-        var created = Replica.Current;
+        var created = Replication.Current;
         await LeadAsync(1);
-        var withLeaders = Replica.Current;
+        var withLeaders = Replication.Current;
         var silent = withLeaders with { Workers = withLeaders.Workers.SetItem(2, withLeaders.Workers[2] with { Healthy = false }) };
 
         journal.Note(start, enrolled);
@@ -49,11 +49,11 @@ public sealed class JournalTests : ServiceFixture
         await AddWorkersAsync(3);
         var operations = new OperationsService.OperationsServiceClient(Server.Channel);
         await operations.PauseSchedulingAsync(new PauseSchedulingRequest { Kind = "repair", Reason = "disks are swapped" });
-        var paused = Replica.Current;
+        var paused = Replication.Current;
 
         journal.Begin(paused);
         await operations.ResumeSchedulingAsync(new ResumeSchedulingRequest { Kind = "repair" });
-        journal.Note(paused, Replica.Current);
+        journal.Note(paused, Replication.Current);
 
         journal.After(0).Should().HaveCount(2).And.OnlyContain(entry => entry.Kind == "scheduling");
         journal.After(0)[0].Text.Should().Contain("disks are swapped");
@@ -62,11 +62,11 @@ public sealed class JournalTests : ServiceFixture
     [Fact]
     public void Note_LeaderChange_RecordsTheNewLeader()
     {
-        var before = new ReplicaStatus(1, ReplicaRole.Leader, 1, 1, 0, 0, 0, "");
+        var before = new RaftNodeStatus(1, RaftRole.Leader, 1, 1, 0, 0, 0, "");
 
         journal.Note(before, before with { LastIndex = 9 }, 0);
         journal.After(0).Should().BeEmpty("log growth is not an event");
-        journal.Note(before, before with { Role = ReplicaRole.Follower, Term = 2, LeaderNodeId = 3 }, 0);
+        journal.Note(before, before with { Role = RaftRole.Follower, Term = 2, LeaderNodeId = 3 }, 0);
 
         journal.After(0).Should().ContainSingle().Which.Text.Should().Be("node 3 leads in term 2; node 1 is follower");
     }
@@ -76,14 +76,14 @@ public sealed class JournalTests : ServiceFixture
     {
         var time = new FakeTimeProvider(new DateTimeOffset(2026, 1, 2, 3, 4, 5, TimeSpan.Zero));
         var startUnixMs = time.GetUtcNow().ToUnixTimeMilliseconds();
-        var replica = new InMemoryReplica(time);
-        using var keeper = new JournalKeeper(journal, replica, time);
+        var replication = new InMemoryReplicationHost(time);
+        using var keeper = new JournalKeeper(journal, replication, time);
         await keeper.StartAsync(CancellationToken.None);
-        replica.Current.ClockUnixMs.Should().Be(0, "nothing was written yet");
+        replication.Current.ClockUnixMs.Should().Be(0, "nothing was written yet");
 
         await Eventually.TrueAsync(() =>
         {
-            replica.Become(status => status with { Term = status.Term + 1, LeaderNodeId = 0 });
+            replication.Become(status => status with { Term = status.Term + 1, LeaderNodeId = 0 });
             time.Advance(TimeSpan.FromSeconds(1));
             return journal.After(0).Count > 0;
         });
@@ -95,7 +95,7 @@ public sealed class JournalTests : ServiceFixture
     [Fact]
     public void Note_BeyondTheLimit_DropsTheOldestEntries()
     {
-        var status = new ReplicaStatus(1, ReplicaRole.Follower, 0, 2, 0, 0, 0, "");
+        var status = new RaftNodeStatus(1, RaftRole.Follower, 0, 2, 0, 0, 0, "");
         for (var term = 1; term <= Journal.Kept + 10; term++)
         {
             journal.Note(status with { Term = term - 1 }, status with { Term = term }, 0);

@@ -27,7 +27,7 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
 
         var fullState = await NextMessageAsync(reader);
         fullState.GetProperty("whole").GetBoolean().Should().BeTrue();
-        fullState.GetProperty("revision").GetInt64().Should().Be(Replica.Current.Revision);
+        fullState.GetProperty("revision").GetInt64().Should().Be(Replication.Current.Revision);
         fullState.GetProperty("node").GetProperty("role").GetString().Should().Be("leader");
         fullState.GetProperty("members").GetArrayLength().Should().Be(1);
         fullState.GetProperty("workers").GetArrayLength().Should().Be(3);
@@ -48,11 +48,11 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
         using var reader = await OpenFeedAsync(compressed: false);
         await NextMessageAsync(reader);
-        var before = Replica.Current;
+        var before = Replication.Current;
 
         foreach (var (healthy, status) in new[] { (false, "reduced"), (true, "full") })
         {
-            Replica.Restore(before with { Workers = before.Workers.SetItem(2, before.Workers[2] with { Healthy = healthy }) });
+            Replication.Restore(before with { Workers = before.Workers.SetItem(2, before.Workers[2] with { Healthy = healthy }) });
 
             (await NextMessageAsync(reader)).GetProperty("shards").EnumerateArray()
                 .Select(shard => (shard.GetProperty("id").GetUInt64(), shard.GetProperty("h").GetString()))
@@ -79,7 +79,7 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
     public async Task Feed_WhenTheNodeStops_Ends()
     {
         await AddWorkersAsync(1);
-        await Eventually.TrueAsync(() => Replica.Current.Peers.Count > 0);
+        await Eventually.TrueAsync(() => Replication.Current.Peers.Count > 0);
         using var reader = await OpenFeedAsync(compressed: false);
         await NextMessageAsync(reader);
 
@@ -137,8 +137,8 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
     {
         // After each poll the feed sleeps twenty times as long as the poll took, and the test advances the clock during
         // polls. On a busy machine an hour of fake time can pass, which must not make workers unhealthy.
-        var lenient = Replica.Current.Settings with { UnhealthyAfterMs = (long)TimeSpan.FromDays(30).TotalMilliseconds };
-        Replica.Restore(Replica.Current with { Settings = lenient });
+        var lenient = Replication.Current.Settings with { UnhealthyAfterMs = (long)TimeSpan.FromDays(30).TotalMilliseconds };
+        Replication.Restore(Replication.Current with { Settings = lenient });
         using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(Server.Http, "/ui/api/feed"));
         if (compressed)
         {

@@ -16,7 +16,7 @@ public sealed class ClusterCallsTests : ServiceFixture
     [InlineData(2, "node 2 is the leader, but has not published its address yet")]
     public async Task GetLeader_WhileUnknown_IsUnavailable(ulong leader, string expected)
     {
-        Replica.Become(status => status with { Role = ReplicaRole.Follower, LeaderNodeId = leader });
+        Replication.Become(status => status with { Role = RaftRole.Follower, LeaderNodeId = leader });
 
         var status = await FailureOf(Client.GetLeaderAsync(new GetLeaderRequest()));
 

@@ -100,7 +100,7 @@ public sealed class CollectionCallsTests : ServiceFixture
         request.Name = new string(letter, count);
 
         await ShouldAcceptOrRejectAsync(Client.CreateCollectionAsync(request), accepted, "collection name");
-        Replica.Current.Collections.Should().HaveCount(accepted ? 1 : 0);
+        Replication.Current.Collections.Should().HaveCount(accepted ? 1 : 0);
     }
 
     [Fact]

@@ -60,21 +60,21 @@ public sealed class CollectionPlacementCallsTests : ServiceFixture
             await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = $"{number}" });
         }
 
-        Replica.Current.MovingShards.Should().BeEmpty("the clock has not advanced, so the scheduler has started no move");
+        Replication.Current.MovingShards.Should().BeEmpty("the clock has not advanced, so the scheduler has started no move");
 
         (await Client.RebalanceAsync(new RebalanceRequest())).Started.Should().BeTrue();
 
-        Replica.Current.MovingShards.Select(id => Replica.Current.Shards[id].Move!).Should().NotBeEmpty()
+        Replication.Current.MovingShards.Select(id => Replication.Current.Shards[id].Move!).Should().NotBeEmpty()
             .And.OnlyContain(move => move.Kind == MoveKind.Rebalance && move.SourceId <= 3 && move.TargetId >= 4);
     }
 
     [Fact]
     public async Task Rebalance_OfAFrozenOrPausedCluster_GivesTheReason()
     {
-        Replica.Carry(new PauseScheduling(SchedulingKind.Rebalance, ""));
+        Replication.Apply(new PauseScheduling(SchedulingKind.Rebalance, ""));
         (await FailureOf(Client.RebalanceAsync(new RebalanceRequest()))).Detail.Should().Be("rebalancing is paused: resume it first");
 
-        Replica.Carry(new DeclareRestore("an old backup"));
+        Replication.Apply(new DeclareRestore("an old backup"));
 
         (await FailureOf(Client.RebalanceAsync(new RebalanceRequest()))).Detail.Should()
             .StartWith("nothing can be rebalanced while the cluster is frozen");

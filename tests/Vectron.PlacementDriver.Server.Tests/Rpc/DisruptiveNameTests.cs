@@ -24,7 +24,7 @@ public sealed class DisruptiveNameTests : ServiceFixture
 
         status.StatusCode.Should().Be(StatusCode.InvalidArgument);
         status.Detail.Should().Match("collection name '*\\u20??*' holds a line separator or a direction mark");
-        Replica.Current.Collections.Should().BeEmpty();
+        Replication.Current.Collections.Should().BeEmpty();
     }
 
     // Persian, Hindi and other languages need the zero-width joiner and non-joiner characters.
@@ -43,7 +43,7 @@ public sealed class DisruptiveNameTests : ServiceFixture
     {
         const string name = "two\u2028lines\u202e";
         await AddWorkersAsync(1);
-        Replica.Carry(new CreateCollection(name, 4, Distance.Cosine)).IsAccepted.Should().BeTrue();
+        Replication.Apply(new CreateCollection(name, 4, Distance.Cosine)).IsAccepted.Should().BeTrue();
 
         (await Client.ListCollectionsAsync(new ListCollectionsRequest())).Collections.Should().Equal(name);
         (await Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = name })).Shards.Should().NotBeEmpty();

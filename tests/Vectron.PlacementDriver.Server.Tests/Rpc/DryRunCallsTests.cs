@@ -17,7 +17,7 @@ public sealed class DryRunCallsTests : ServiceFixture
     public async Task DryRun_OfADrain_DescribesTheDrainAndItsMovesWithoutChangingTheState()
     {
         await PrepareAsync(4);
-        var before = Replica.Current;
+        var before = Replication.Current;
 
         var dryRun = await SendDryRunAsync(new DryRunRequest { DrainWorker = new DrainWorkerRequest { WorkerId = "1" } });
 
@@ -26,7 +26,7 @@ public sealed class DryRunCallsTests : ServiceFixture
         (dryRun.Workers, dryRun.Collections, dryRun.Shards).Should().Be((1, 0, 0));
         dryRun.Plan[0].Should().MatchRegex("^[0-9]+ moves: [0-9]+ drain\\.$");
         dryRun.Warnings.Should().ContainMatch("*will have no spare worker*");
-        Replica.Current.Should().BeSameAs(before);
+        Replication.Current.Should().BeSameAs(before);
     }
 
     [Fact]
@@ -40,7 +40,7 @@ public sealed class DryRunCallsTests : ServiceFixture
 
         await Client.DrainWorkerAsync(new DrainWorkerRequest { WorkerId = "1" });
         var plan = await Operations().PlanMovesAsync(new PlanMovesRequest());
-        var before = Replica.Current;
+        var before = Replication.Current;
 
         var dryRun = await SendDryRunAsync(new DryRunRequest { ApplyPlan = new ApplyPlanRequest { Hash = plan.Hash } });
         var paused = await FailureOf(DryRuns().DryRunAsync(new DryRunRequest { Rebalance = new RebalanceRequest() }));
@@ -50,7 +50,7 @@ public sealed class DryRunCallsTests : ServiceFixture
         dryRun.Shards.Should().Be(plan.Total);
         paused.Detail.Should().Be("rebalancing is paused: resume it first");
         outdated.StatusCode.Should().Be(StatusCode.Aborted);
-        Replica.Current.Should().BeSameAs(before);
+        Replication.Current.Should().BeSameAs(before);
         (await Operations().ApplyPlanAsync(new ApplyPlanRequest { Hash = plan.Hash })).Begun.Should().Be(plan.Total, "the dry run started no move");
     }
 
@@ -76,7 +76,7 @@ public sealed class DryRunCallsTests : ServiceFixture
         var created = await Client.CreateCollectionAsync(request, key);
 
         created.Success.Should().BeTrue();
-        Replica.Current.Collections.Should().ContainKey("new");
+        Replication.Current.Collections.Should().ContainKey("new");
     }
 
     // Membership changes need a real cluster, so other tests cover them.
@@ -85,7 +85,7 @@ public sealed class DryRunCallsTests : ServiceFixture
     public async Task DryRun_OfEachChange_IsSupportedAndWritesNothing(string change)
     {
         await PrepareAsync(3);
-        var before = Replica.Current;
+        var before = Replication.Current;
         var field = DryRunRequest.Descriptor.Oneofs.Single().Fields
             .Single(candidate => candidate.Name.Replace("_", "", StringComparison.Ordinal).Equals(change, StringComparison.OrdinalIgnoreCase));
         var request = new DryRunRequest();
@@ -95,7 +95,7 @@ public sealed class DryRunCallsTests : ServiceFixture
             .ContinueWith(call => (call.Exception?.InnerException as RpcException)?.Status.Detail ?? "");
 
         detail.Should().NotBe("change is required");
-        Replica.Current.Should().BeSameAs(before);
+        Replication.Current.Should().BeSameAs(before);
     }
 
     [Fact]
@@ -115,10 +115,10 @@ public sealed class DryRunCallsTests : ServiceFixture
         for (var id = 1UL; id <= (ulong)workers; id++)
         {
             var heartbeat = new HeartbeatRequest { WorkerId = $"{id}" };
-            foreach (var shard in Replica.Current.Workers[id].Shards)
+            foreach (var shard in Replication.Current.Workers[id].Shards)
             {
                 heartbeat.RunningShards.Add(shard);
-                heartbeat.ShardLeaderInfo.Add(new ShardLeaderInfo { ShardId = shard, LeaderId = Replica.Current.Shards[shard].Replicas[0] });
+                heartbeat.ShardLeaderInfo.Add(new ShardLeaderInfo { ShardId = shard, LeaderId = Replication.Current.Shards[shard].Replicas[0] });
             }
 
             (await Client.HeartbeatAsync(heartbeat)).Ok.Should().BeTrue();

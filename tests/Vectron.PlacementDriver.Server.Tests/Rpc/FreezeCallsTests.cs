@@ -14,7 +14,7 @@ public sealed class FreezeCallsTests : ServiceFixture
 
         var answer = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1", RunningShards = { 77 } });
 
-        Replica.Current.Freeze.Should().NotBeNull();
+        Replication.Current.Freeze.Should().NotBeNull();
         (answer.Ok, answer.Message).Should().Be((true, "[]"), "workers ignore an empty list: nothing is deleted");
     }
     [Fact]
@@ -24,9 +24,9 @@ public sealed class FreezeCallsTests : ServiceFixture
 
         var answer = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1", RunningShards = { 77 } });
 
-        Replica.Current.Freeze.Should().BeNull();
+        Replication.Current.Freeze.Should().BeNull();
         (answer.Ok, answer.Message).Should().Be((true, "[]"), "the driver's state may be outdated, and the worker may rightly hold the shard");
-        StateMessages.Of(Replica.Current.Workers[1]).ShowsLaterState.Should().BeTrue();
-        HealthReport.Of(Replica.Current).CountOf(WorkerHealth.Impaired).Should().Be(1);
+        StateMessages.Of(Replication.Current.Workers[1]).ShowsLaterState.Should().BeTrue();
+        HealthReport.Of(Replication.Current).CountOf(WorkerHealth.Impaired).Should().Be(1);
     }
 }

@@ -1,5 +1,5 @@
 using Vectron.PlacementDriver.Protocol.V1;
-using Vectron.PlacementDriver.Server.Rpc;
+using Vectron.PlacementDriver.Server.Rpc.Workers;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 
@@ -38,7 +38,7 @@ public sealed class ListWorkersTests : ServiceFixture
         await AddWorkersAsync(3);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
 
-        var shortenedList = WorkerListing.Of(Replica.Current, maxBytes: 100);
+        var shortenedList = WorkerListing.Of(Replication.Current, maxBytes: 100);
 
         shortenedList.Workers.Should().HaveCount(3).And.OnlyContain(worker => worker.Collections.Count == 0);
     }

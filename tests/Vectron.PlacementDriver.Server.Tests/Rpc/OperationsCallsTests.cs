@@ -14,7 +14,7 @@ public sealed class OperationsCallsTests : ServiceFixture
     public async Task ExplainShard_NamesMembersAndWhyAWorkerIsNotEligible()
     {
         await PrepareAsync(4);
-        var nonMemberId = new ulong[] { 1, 2, 3, 4 }.First(id => !Replica.Current.Shards[1].Replicas.Contains(id));
+        var nonMemberId = new ulong[] { 1, 2, 3, 4 }.First(id => !Replication.Current.Shards[1].Replicas.Contains(id));
         await Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "e:1", RaftAddress = "e:2" });
 
         var plain = await Operations().ExplainShardAsync(new ExplainShardRequest { ShardId = 1 });
@@ -33,10 +33,10 @@ public sealed class OperationsCallsTests : ServiceFixture
     {
         await PrepareAsync(3);
 
-        var now = await Operations().ExplainShardAsync(new ExplainShardRequest { ShardId = 1, Revision = Replica.Current.Revision });
+        var now = await Operations().ExplainShardAsync(new ExplainShardRequest { ShardId = 1, Revision = Replication.Current.Revision });
         var futureFailure = await FailureOf(Operations().ExplainShardAsync(new ExplainShardRequest { ShardId = 1, Revision = 1_000_000 }));
 
-        now.Revision.Should().Be(Replica.Current.Revision);
+        now.Revision.Should().Be(Replication.Current.Revision);
         futureFailure.StatusCode.Should().Be(StatusCode.OutOfRange);
         futureFailure.Detail.Should().StartWith("this node no longer has revision 1000000: it has revisions from ");
     }
@@ -46,12 +46,12 @@ public sealed class OperationsCallsTests : ServiceFixture
     {
         await Operations().PauseSchedulingAsync(new PauseSchedulingRequest { Kind = "drain" });
         await PrepareAsync(4);
-        var (shard, pastRevision) = (Replica.Current.Workers[1].Shards[0], Replica.Current.Revision);
+        var (shard, pastRevision) = (Replication.Current.Workers[1].Shards[0], Replication.Current.Revision);
         var archive = Server.Services.GetRequiredService<StateArchive>();
         await Eventually.TrueAsync(() =>
         {
             Time.Advance(TimeSpan.FromMilliseconds(250));
-            return archive.Find(Replica.Current with { Revision = long.MaxValue }, pastRevision)?.Revision == pastRevision;
+            return archive.Find(Replication.Current with { Revision = long.MaxValue }, pastRevision)?.Revision == pastRevision;
         });
         await Client.DrainWorkerAsync(new DrainWorkerRequest { WorkerId = "1" });
 
@@ -109,9 +109,9 @@ public sealed class OperationsCallsTests : ServiceFixture
 
         var plan = await Operations().PlanMovesAsync(new PlanMovesRequest { DownWorkerIds = { "1" } });
 
-        plan.Total.Should().Be(Replica.Current.Workers[1].Shards.Count);
+        plan.Total.Should().Be(Replication.Current.Workers[1].Shards.Count);
         plan.Hash.Should().BeEmpty();
-        Replica.Current.MovingShards.Should().BeEmpty();
+        Replication.Current.MovingShards.Should().BeEmpty();
         (await FailureOf(Operations().PlanMovesAsync(new PlanMovesRequest { DrainingWorkerIds = { "9" } }))).StatusCode
             .Should().Be(StatusCode.NotFound);
     }
@@ -233,7 +233,7 @@ public sealed class OperationsCallsTests : ServiceFixture
     private HeartbeatRequest WithLaterEpoch(ulong worker) => new()
     {
         WorkerId = $"{worker}",
-        ShardProgress = { new ShardProgressInfo { ShardId = Replica.Current.Workers[worker].Shards[0], ShardEpoch = 99 } },
+        ShardProgress = { new ShardProgressInfo { ShardId = Replication.Current.Workers[worker].Shards[0], ShardEpoch = 99 } },
     };
 
     private async Task PrepareAsync(int workers)
@@ -243,10 +243,10 @@ public sealed class OperationsCallsTests : ServiceFixture
         for (var id = 1; id <= workers; id++)
         {
             var heartbeat = new HeartbeatRequest { WorkerId = $"{id}" };
-            foreach (var shard in Replica.Current.Workers[(ulong)id].Shards)
+            foreach (var shard in Replication.Current.Workers[(ulong)id].Shards)
             {
                 heartbeat.RunningShards.Add(shard);
-                heartbeat.ShardLeaderInfo.Add(new ShardLeaderInfo { ShardId = shard, LeaderId = Replica.Current.Shards[shard].Replicas[0] });
+                heartbeat.ShardLeaderInfo.Add(new ShardLeaderInfo { ShardId = shard, LeaderId = Replication.Current.Shards[shard].Replicas[0] });
             }
 
             (await Client.HeartbeatAsync(heartbeat)).Ok.Should().BeTrue();
@@ -255,7 +255,7 @@ public sealed class OperationsCallsTests : ServiceFixture
 
     private async Task ReportMembersAsync()
     {
-        foreach (var shardsOfLeader in Replica.Current.Shards.Values.GroupBy(shard => shard.LeaderId))
+        foreach (var shardsOfLeader in Replication.Current.Shards.Values.GroupBy(shard => shard.LeaderId))
         {
             var heartbeat = new HeartbeatRequest { WorkerId = $"{shardsOfLeader.Key}" };
             heartbeat.ShardMembership.AddRange(shardsOfLeader.Select(shard => new ShardMembershipInfo { ShardId = shard.Id, NodeIds = { shard.Replicas } }));

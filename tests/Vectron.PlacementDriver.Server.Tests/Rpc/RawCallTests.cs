@@ -53,9 +53,9 @@ public sealed class RawCallTests : ServiceFixture
     public async Task Read_WithoutADeadline_EndsAtTheDefaultDeadline()
     {
         await CreateDocsCollectionAsync();
-        Replica.Pause();
+        Replication.Pause();
         var call = SendAsync(Frame(ValidRequest));
-        await Eventually.TrueAsync(() => Replica.WaitingReads == 1);
+        await Eventually.TrueAsync(() => Replication.WaitingReads == 1);
 
         Time.Advance(TimeSpan.FromSeconds(30));
 
@@ -67,24 +67,24 @@ public sealed class RawCallTests : ServiceFixture
     public async Task WaitingRead_EndsWhenItsDeadlinePasses()
     {
         await CreateDocsCollectionAsync();
-        Replica.Pause();
+        Replication.Pause();
 
         (await SendAsync(Frame(ValidRequest), ("grpc-timeout", "200m"))).StatusCode.Should().Be(StatusCode.DeadlineExceeded);
-        await Eventually.TrueAsync(() => InFlight == 0 && Replica.WaitingReads == 0);
+        await Eventually.TrueAsync(() => InFlight == 0 && Replication.WaitingReads == 0);
     }
 
     [Fact]
     public async Task AWaitingCall_CountsAsInFlightAndDelaysShutdown()
     {
         await CreateDocsCollectionAsync();
-        Replica.Pause();
+        Replication.Pause();
         var call = SendAsync(Frame(ValidRequest));
-        await Eventually.TrueAsync(() => Replica.WaitingReads == 1);
+        await Eventually.TrueAsync(() => Replication.WaitingReads == 1);
 
         var idle = Server.Services.GetRequiredService<CallGate>().CloseAsync();
 
         (InFlight, idle.IsCompleted).Should().Be((1, false));
-        Replica.Resume();
+        Replication.Resume();
         (await call).StatusCode.Should().Be(StatusCode.OK);
         await idle;
     }

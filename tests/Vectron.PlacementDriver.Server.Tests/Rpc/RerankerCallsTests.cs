@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Vectron.PlacementDriver.Domain.Rerankers;
 using Vectron.PlacementDriver.Protocol.V1;
-using Vectron.PlacementDriver.Server.Rpc;
+using Vectron.PlacementDriver.Server.Rpc.Rerankers;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 
@@ -15,7 +15,7 @@ public sealed class RerankerCallsTests : ServiceFixture
         await Client.RerankerHeartbeatAsync(new RerankerHeartbeatRequest { RerankerId = "1" });
         await Client.RerankerHeartbeatAsync(new RerankerHeartbeatRequest { RerankerId = "3" });
         var now = Time.GetUtcNow().ToUnixTimeMilliseconds();
-        Replica.Carry(new MarkRerankersSilent(RerankerLivenessCheck.FindSilent(Replica.Current, now, 0)));
+        Replication.Apply(new MarkRerankersSilent(RerankerLivenessCheck.FindSilent(Replication.Current, now, 0)));
 
         var returnedAddresses = new List<string>();
         for (var i = 0; i < 4; i++)
@@ -32,7 +32,7 @@ public sealed class RerankerCallsTests : ServiceFixture
         var noneRegistered = await FailureOf(Client.GetRerankerAsync(new GetRerankerRequest()));
         await RegisterAsync("a:1");
         Time.Advance(TimeSpan.FromSeconds(30));
-        Replica.Carry(new MarkRerankersSilent([new SilentReranker(1, Start.ToUnixTimeMilliseconds())]));
+        Replication.Apply(new MarkRerankersSilent([new SilentReranker(1, Start.ToUnixTimeMilliseconds())]));
         var allSilent = await FailureOf(Client.GetRerankerAsync(new GetRerankerRequest()));
 
         noneRegistered.Should().Be(new Status(StatusCode.Unavailable, "no reranker has registered"));
@@ -61,7 +61,7 @@ public sealed class RerankerCallsTests : ServiceFixture
     {
         await Client.RegisterRerankerAsync(new RegisterRerankerRequest { GrpcAddress = "a:1", Zone = "z" });
 
-        RerankerListing.Of(Replica.Current, maxBytes: 10).Rerankers.Should().ContainSingle().Which.Metadata.Should().BeEmpty();
+        RerankerListing.Of(Replication.Current, maxBytes: 10).Rerankers.Should().ContainSingle().Which.Metadata.Should().BeEmpty();
     }
 
     [Theory]

@@ -8,7 +8,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Testing;
 using BackupService = Vectron.PlacementDriver.Protocol.Admin.V1.BackupService;
-using RestoreWatch = Vectron.PlacementDriver.Server.Backups.RestoreWatch;
+using RestoreMonitor = Vectron.PlacementDriver.Server.Backups.RestoreMonitor;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 
@@ -23,16 +23,16 @@ public sealed class RestoreCallsTests : ServiceFixture
         var progress = new List<long>();
 
         var target = (await client.Admin.CanRestoreAsync()).Value;
-        var restored = await client.Admin.RestoreBackupAsync(new MemoryStream(file), "tape 7", new Told(progress));
+        var restored = await client.Admin.RestoreBackupAsync(new MemoryStream(file), "tape 7", new ProgressRecorder(progress));
 
         target.RestoreId.Should().Be(0);
-        target.ClusterUid.Should().Be(Replica.Current.Identity!.Uid);
+        target.ClusterUid.Should().Be(Replication.Current.Identity!.Uid);
         (restored.Workers, restored.Collections, restored.Shards).Should().Be((3, 1, 16));
         restored.NextShardId.Should().Be(17 + (1 << 20));
         progress.Should().NotBeEmpty();
         progress[^1].Should().Be(file.Length);
-        Replica.Current.Freeze!.Reason.ToString().Should().Be("it was restored from a backup: tape 7");
-        Replica.Current.Peers.Should().ContainSingle("the restore keeps this cluster's nodes");
+        Replication.Current.Freeze!.Reason.ToString().Should().Be("it was restored from a backup: tape 7");
+        Replication.Current.Peers.Should().ContainSingle("the restore keeps this cluster's nodes");
         var heartbeat = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "2" });
         (heartbeat.Ok, heartbeat.Message).Should().Be((true, "[]"));
         (await Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "docs" })).Shards.Should().HaveCount(16);
@@ -51,8 +51,8 @@ public sealed class RestoreCallsTests : ServiceFixture
 
         failure.Which.StatusCode.Should().Be(StatusCode.FailedPrecondition);
         failure.Which.Detail.Should().StartWith("the backup cannot be restored: snapshot: ");
-        Replica.Current.Incoming.Should().BeNull();
-        Replica.Current.Freeze.Should().BeNull("the cluster is empty again");
+        Replication.Current.Incoming.Should().BeNull();
+        Replication.Current.Freeze.Should().BeNull("the cluster is empty again");
     }
 
     [Fact]
@@ -62,15 +62,15 @@ public sealed class RestoreCallsTests : ServiceFixture
 
         await FluentActions.Awaiting(() => client.Admin.RestoreBackupAsync(new BrokenStream())).Should().ThrowAsync<IOException>();
 
-        Replica.Current.Incoming.Should().BeNull();
-        Replica.Current.History.Entries.Last().Text.ToString().Should().Be("the restore of a backup was abandoned: its sender gave up");
+        Replication.Current.Incoming.Should().BeNull();
+        Replication.Current.History.Entries.Last().Text.ToString().Should().Be("the restore of a backup was abandoned: its sender gave up");
     }
 
     [Fact]
     public async Task RestoreBackup_OfAHigherFeatureLevel_IsRefusedBeforeAnythingIsWritten()
     {
         var file = await BackupOfAnotherClusterAsync();
-        var olderCluster = new InMemoryReplica(Time, featureLevel: FeatureLevels.First) { MaxFeatureLevel = FeatureLevels.First };
+        var olderCluster = new InMemoryReplicationHost(Time, featureLevel: FeatureLevels.First) { MaxFeatureLevel = FeatureLevels.First };
         await using var server = await RunningServer.StartAsync(olderCluster, Time);
         await Eventually.TrueAsync(() => olderCluster.Current.Peers.Count == 1);
         var before = olderCluster.Current;
@@ -88,7 +88,7 @@ public sealed class RestoreCallsTests : ServiceFixture
     public async Task RestoreBackup_OfALevelThatEveryNodeSupports_RaisesTheLevelFirst()
     {
         var file = await BackupOfAnotherClusterAsync();
-        var newCluster = new InMemoryReplica(Time, featureLevel: FeatureLevels.First);
+        var newCluster = new InMemoryReplicationHost(Time, featureLevel: FeatureLevels.First);
         await using var server = await RunningServer.StartAsync(newCluster, Time);
         await Eventually.TrueAsync(() => newCluster.Current.Peers.Count == 1);
         await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [server.Channel.Target] });
@@ -117,37 +117,37 @@ public sealed class RestoreCallsTests : ServiceFixture
             .Should().Be("sha256 '' must be 64 lower-case hex digits");
 
     [Fact]
-    public async Task RestoreWatch_NoPartArrivesInTime_AbandonsTheRestore()
+    public async Task RestoreMonitor_NoPartArrivesInTime_AbandonsTheRestore()
     {
         var begun = await Backups().BeginRestoreAsync(new BeginRestoreRequest());
         await Backups().AddRestorePartAsync(new AddRestorePartRequest { RestoreId = begun.RestoreId, Data = ByteString.CopyFrom(1) });
-        var watch = new RestoreWatch(Replica, Time);
+        var monitor = new RestoreMonitor(Replication, Time);
 
-        watch.Next().Should().BeNull();
+        monitor.Next().Should().BeNull();
         Time.Advance(RestoreRule.Patience - TimeSpan.FromSeconds(1));
-        watch.Next().Should().BeNull();
+        monitor.Next().Should().BeNull();
         await Backups().AddRestorePartAsync(
             new AddRestorePartRequest { RestoreId = begun.RestoreId, Number = 1, Data = ByteString.CopyFrom(2) });
-        watch.Next().Should().BeNull("a new part has arrived");
+        monitor.Next().Should().BeNull("a new part has arrived");
         var stale = new AbandonRestore(begun.RestoreId, 1, "");
-        Replica.Carry(stale).IsAccepted.Should().BeFalse();
+        Replication.Apply(stale).IsAccepted.Should().BeFalse();
         Time.Advance(RestoreRule.Patience);
 
         // The server's own watch may abandon the restore first.
-        var command = watch.Next();
+        var command = monitor.Next();
         command.Should().BeOneOf(null, new AbandonRestore(begun.RestoreId, 2, "no part arrived for 10 minutes"));
         if (command is not null)
         {
-            Replica.Carry(command);
+            Replication.Apply(command);
         }
 
-        await Eventually.TrueAsync(() => Replica.Current.Incoming is null);
-        Replica.Current.History.Entries.Last().Text.ToString().Should().Be("the restore of a backup was abandoned: no part arrived for 10 minutes");
+        await Eventually.TrueAsync(() => Replication.Current.Incoming is null);
+        Replication.Current.History.Entries.Last().Text.ToString().Should().Be("the restore of a backup was abandoned: no part arrived for 10 minutes");
     }
 
     private async Task<byte[]> BackupOfAnotherClusterAsync(int version = FeatureLevels.Newest)
     {
-        var other = new InMemoryReplica(Time);
+        var other = new InMemoryReplicationHost(Time);
         await using var server = await RunningServer.StartAsync(other, Time);
         await Eventually.TrueAsync(() => other.Current.Peers.Count == 1);
         for (var i = 1; i <= 3; i++)
@@ -172,7 +172,7 @@ public sealed class RestoreCallsTests : ServiceFixture
 
     private BackupService.BackupServiceClient Backups() => new(Server.Channel);
 
-    private sealed class Told(List<long> values) : IProgress<long>
+    private sealed class ProgressRecorder(List<long> values) : IProgress<long>
     {
         public void Report(long value) => values.Add(value);
     }

@@ -1,5 +1,5 @@
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Liveness;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Routing;
 
@@ -70,7 +70,7 @@ public sealed class RoutingCallsTests : ServiceFixture
     private void SilenceFor(TimeSpan silence, params ulong[] workers)
     {
         Time.Advance(silence);
-        var silent = workers.Select(id => new SilentWorker(id, Replica.Current.Workers[id].LastHeartbeatUnixMs));
-        Replica.Carry(new MarkWorkersUnhealthy([.. silent])).IsAccepted.Should().BeTrue();
+        var silent = workers.Select(id => new SilentWorker(id, Replication.Current.Workers[id].LastHeartbeatUnixMs));
+        Replication.Apply(new MarkWorkersUnhealthy([.. silent])).IsAccepted.Should().BeTrue();
     }
 }

@@ -15,11 +15,11 @@ public sealed class RpcInterceptorTests : ServiceFixture
     {
         var write = Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "a:1", RaftAddress = "a:2" });
         await write;
-        Replica.Become(status => status with { Role = ReplicaRole.Follower });
+        Replication.Become(status => status with { Role = RaftRole.Follower });
         var read = Client.ListWorkersAsync(new ListWorkersRequest());
         await read;
 
-        var index = Replica.Current.AppliedIndex.ToString(CultureInfo.InvariantCulture);
+        var index = Replication.Current.AppliedIndex.ToString(CultureInfo.InvariantCulture);
         write.GetTrailers().GetValue("vectron-applied-index").Should().Be(index);
         write.GetTrailers().GetValue("vectron-role").Should().Be("leader");
         read.GetTrailers().GetValue("vectron-applied-index").Should().Be(index);
@@ -35,16 +35,16 @@ public sealed class RpcInterceptorTests : ServiceFixture
 
         failure.Which.Trailers.GetValue("vectron-role").Should().Be("leader");
         failure.Which.Trailers.GetValue("vectron-applied-index")
-            .Should().Be(Replica.Current.AppliedIndex.ToString(CultureInfo.InvariantCulture));
+            .Should().Be(Replication.Current.AppliedIndex.ToString(CultureInfo.InvariantCulture));
     }
 
     [Theory]
-    [InlineData(ReplicaFailure.Unavailable, StatusCode.Unavailable, null)]
-    [InlineData(ReplicaFailure.OutcomeUnknown, StatusCode.Unavailable, "unknown")]
-    [InlineData(ReplicaFailure.Overloaded, StatusCode.ResourceExhausted, null)]
-    public async Task AFailureOfTheReplica_IsMappedToItsStatusCode(ReplicaFailure kind, StatusCode expected, string? outcome)
+    [InlineData(ReplicationFailure.Unavailable, StatusCode.Unavailable, null)]
+    [InlineData(ReplicationFailure.OutcomeUnknown, StatusCode.Unavailable, "unknown")]
+    [InlineData(ReplicationFailure.Overloaded, StatusCode.ResourceExhausted, null)]
+    public async Task AFailureOfTheReplica_IsMappedToItsStatusCode(ReplicationFailure kind, StatusCode expected, string? outcome)
     {
-        Replica.FailWith(new ReplicaException(kind, "why it failed"));
+        Replication.FailWith(new ReplicationException(kind, "why it failed"));
 
         var failure = await FluentActions
             .Awaiting(() => Client.DeleteCollectionAsync(new DeleteCollectionRequest { Name = "x" }).ResponseAsync)
@@ -58,13 +58,13 @@ public sealed class RpcInterceptorTests : ServiceFixture
     [Fact]
     public async Task AnUnexpectedErrorAfterAWrite_ReportsAnUnknownOutcome()
     {
-        Replica.Applied += (_, _) => throw new InvalidOperationException("broken on purpose");
+        Replication.Applied += (_, _) => throw new InvalidOperationException("broken on purpose");
 
         var failure = await FluentActions
             .Awaiting(() => Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "a:1", RaftAddress = "a:2" }).ResponseAsync)
             .Should().ThrowAsync<RpcException>();
 
-        Replica.Current.Workers.Should().ContainSingle();
+        Replication.Current.Workers.Should().ContainSingle();
         failure.Which.StatusCode.Should().Be(StatusCode.Internal);
         failure.Which.Trailers.GetValue("vectron-outcome").Should().Be("unknown");
     }
@@ -72,7 +72,7 @@ public sealed class RpcInterceptorTests : ServiceFixture
     [Fact]
     public async Task LocalRead_IsServedWithoutTheLeader()
     {
-        Replica.FailWith(new ReplicaException(ReplicaFailure.Unavailable, "no leader"));
+        Replication.FailWith(new ReplicationException(ReplicationFailure.Unavailable, "no leader"));
 
         await Client.ListCollectionsAsync(new ListCollectionsRequest(), new Metadata { { "consistency", "local" } });
 
@@ -86,7 +86,7 @@ public sealed class RpcInterceptorTests : ServiceFixture
     [Fact]
     public async Task LocalRead_OnANodeThatMustNotServe_IsRefusedWithTheReason()
     {
-        Replica.Become(status => status with { Role = ReplicaRole.Stopped, WaitingFor = "its state differs" });
+        Replication.Become(status => status with { Role = RaftRole.Stopped, WaitingFor = "its state differs" });
 
         var failure = await FailureOf(Client.ListCollectionsAsync(new ListCollectionsRequest(), new Metadata { { "consistency", "local" } }));
 
@@ -119,8 +119,8 @@ public sealed class RpcInterceptorTests : ServiceFixture
 
         (await Client.CreateCollectionAsync(request, headers)).Success.Should().BeTrue();
 
-        Replica.LastKey!.Value.Should().Be("key-1");
-        Replica.LastKey.RequestDigest.Should().MatchRegex("^[0-9a-f]{64}$");
+        Replication.LastKey!.Value.Should().Be("key-1");
+        Replication.LastKey.RequestDigest.Should().MatchRegex("^[0-9a-f]{64}$");
     }
 
     [Fact]
@@ -136,7 +136,7 @@ public sealed class RpcInterceptorTests : ServiceFixture
             new DeleteCollectionRequest { Name = "docs" }, headers));
 
         (other.StatusCode, otherMethod.StatusCode).Should().Be((StatusCode.InvalidArgument, StatusCode.InvalidArgument));
-        Replica.Current.Collections.Should().ContainKey("docs");
+        Replication.Current.Collections.Should().ContainKey("docs");
     }
 
     [Theory]
@@ -166,9 +166,9 @@ public sealed class RpcInterceptorTests : ServiceFixture
     [Fact]
     public async Task ACallWithoutADeadline_EndsAtTheServersDefaultDeadline()
     {
-        Replica.Pause();
+        Replication.Pause();
         var call = Client.ListCollectionsAsync(new ListCollectionsRequest());
-        await Eventually.TrueAsync(() => Replica.WaitingReads == 1);
+        await Eventually.TrueAsync(() => Replication.WaitingReads == 1);
 
         Time.Advance(TimeSpan.FromSeconds(30));
 
@@ -180,13 +180,13 @@ public sealed class RpcInterceptorTests : ServiceFixture
     [Fact]
     public async Task ACallWithADeadline_EndsAtThatDeadline()
     {
-        Replica.Pause();
+        Replication.Pause();
 
         var status = await FailureOf(Client.ListCollectionsAsync(
             new ListCollectionsRequest(), deadline: TimeProvider.System.GetUtcNow().AddMilliseconds(200).UtcDateTime));
 
         status.StatusCode.Should().Be(StatusCode.DeadlineExceeded);
-        await Eventually.TrueAsync(() => Replica.WaitingReads == 0);
+        await Eventually.TrueAsync(() => Replication.WaitingReads == 0);
     }
 
     [Theory]
@@ -195,7 +195,7 @@ public sealed class RpcInterceptorTests : ServiceFixture
     [InlineData("0m")]
     public async Task ACallWithoutTimeLeft_EndsAtOnce(string timeout)
     {
-        Replica.Pause();
+        Replication.Pause();
         using var http = new HttpClient();
         using var request = new HttpRequestMessage(
             HttpMethod.Post, new Uri(Server.Grpc, "/vectron.placementdriver.v1.PlacementService/ListCollections"))
@@ -213,7 +213,7 @@ public sealed class RpcInterceptorTests : ServiceFixture
         var trailers = response.TrailingHeaders.Concat(response.Headers).ToLookup(header => header.Key, header => header.Value.Single());
         trailers["grpc-status"].Should().Equal($"{(int)StatusCode.DeadlineExceeded}");
         trailers["grpc-message"].Single().Should().Contain("nothing was done");
-        Replica.WaitingReads.Should().Be(0);
+        Replication.WaitingReads.Should().Be(0);
     }
 
     [Fact]

@@ -14,7 +14,7 @@ public abstract class ServiceFixture : IAsyncLifetime
 
     private protected FakeTimeProvider Time { get; } = new(Start);
 
-    private protected InMemoryReplica Replica { get; private set; } = null!;
+    private protected InMemoryReplicationHost Replication { get; private set; } = null!;
 
     private protected RunningServer Server { get; private set; } = null!;
 
@@ -22,15 +22,15 @@ public abstract class ServiceFixture : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        Replica = new InMemoryReplica(Time);
+        Replication = new InMemoryReplicationHost(Time);
         Server = await RunningServer.StartAsync(
-            Replica, Time, mapPeers: null, options => options, services => services.PostConfigure<HealthCheckPublisherOptions>(DisablePeriodicChecks));
-        await Eventually.TrueAsync(() => Replica.Current.Peers.Count == 1);
+            Replication, Time, mapPeers: null, options => options, services => services.PostConfigure<HealthCheckPublisherOptions>(DisablePeriodicChecks));
+        await Eventually.TrueAsync(() => Replication.Current.Peers.Count == 1);
     }
 
     public async Task DisposeAsync()
     {
-        Replica.Resume();
+        Replication.Resume();
         await Server.DisposeAsync();
     }
 
@@ -59,7 +59,7 @@ public abstract class ServiceFixture : IAsyncLifetime
     private protected async Task LeadAsync(ulong workerId)
     {
         var heartbeat = new HeartbeatRequest { WorkerId = $"{workerId}" };
-        foreach (var shard in Replica.Current.Workers[workerId].Shards)
+        foreach (var shard in Replication.Current.Workers[workerId].Shards)
         {
             heartbeat.RunningShards.Add(shard);
             heartbeat.ShardLeaderInfo.Add(new ShardLeaderInfo { ShardId = shard, LeaderId = workerId });

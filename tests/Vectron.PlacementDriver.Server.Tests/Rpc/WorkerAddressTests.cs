@@ -14,7 +14,7 @@ public sealed class WorkerAddressTests : ServiceFixture
         var again = await RegisterAsync("w1:9090", "worker-1.example:9191");
 
         again.WorkerId.Should().Be(first.WorkerId);
-        Replica.Current.Workers.Should().ContainSingle().Which.Value.RaftAddress.Should().Be("Worker-1.Example:9191");
+        Replication.Current.Workers.Should().ContainSingle().Which.Value.RaftAddress.Should().Be("Worker-1.Example:9191");
     }
 
     [Fact]

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Replicas;
 using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
@@ -16,7 +16,7 @@ public sealed class WorkerCallsTests : ServiceFixture
 
         (first.WorkerId, other.WorkerId, again.WorkerId).Should().Be(("1", "2", "1"));
         again.Success.Should().BeTrue();
-        Replica.Current.Workers[1].GrpcAddress.Should().Be("moved:1");
+        Replication.Current.Workers[1].GrpcAddress.Should().Be("moved:1");
     }
 
     [Fact]
@@ -29,13 +29,13 @@ public sealed class WorkerCallsTests : ServiceFixture
 
         await Client.RegisterWorkerAsync(request);
 
-        Replica.Current.Workers[1].Should().BeEquivalentTo(new
+        Replication.Current.Workers[1].Should().BeEquivalentTo(new
         {
             Resources = new { CpuCores = 8, MemoryBytes = 1L << 40, DiskBytes = long.MaxValue },
             Location = new { Rack = "r", Zone = "z", Region = "g" },
             DataIncarnation = "disk-1",
         });
-        Replica.Current.Workers[1].Capabilities.Should().Equal("gpu", "write");
+        Replication.Current.Workers[1].Capabilities.Should().Equal("gpu", "write");
     }
 
     [Fact]
@@ -57,7 +57,7 @@ public sealed class WorkerCallsTests : ServiceFixture
         var answer = await Client.HeartbeatAsync(heartbeat);
 
         answer.Ok.Should().BeTrue();
-        Replica.Current.Workers[1].ShardLoads.Should().Equal(
+        Replication.Current.Workers[1].ShardLoads.Should().Equal(
             new ShardLoad(1, 1_000, 12_500),
             new ShardLoad(3, ShardLoad.MaxVectors, ShardLoad.MaxMilliQueriesPerSecond));
     }
@@ -74,13 +74,13 @@ public sealed class WorkerCallsTests : ServiceFixture
     [InlineData("a\n:1", "a:2", "control character")]
     public async Task RegisterWorker_InvalidAddress_IsRefusedAndChangesNothing(string grpc, string raft, string expected)
     {
-        var revision = Replica.Current.Revision;
+        var revision = Replication.Current.Revision;
 
         var status = await FailureOf(Client.RegisterWorkerAsync(Registration(grpc, raft)));
 
         status.StatusCode.Should().Be(StatusCode.InvalidArgument);
         status.Detail.Should().Contain(expected);
-        Replica.Current.Revision.Should().Be(revision);
+        Replication.Current.Revision.Should().Be(revision);
     }
 
     [Theory]
@@ -192,7 +192,7 @@ public sealed class WorkerCallsTests : ServiceFixture
         // An idempotency key makes the server write the heartbeat to the log at once.
         await ShouldAcceptOrRejectAsync(Client.HeartbeatAsync(heartbeat, new Metadata { { "idempotency-key", "1" } }), expected is not null, field);
 
-        var load = Replica.Current.Workers[1].Load;
+        var load = Replication.Current.Workers[1].Load;
         new[] { load.CpuMilliPercent, load.MemoryMilliPercent, load.DiskMilliPercent }.Max().Should().Be(expected ?? 0);
     }
 
@@ -264,7 +264,7 @@ public sealed class WorkerCallsTests : ServiceFixture
     {
         await AddWorkersAsync(4);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
-        var unassignedShardId = Replica.Current.Shards.Values.First(shard => !shard.Replicas.Contains(1)).Id;
+        var unassignedShardId = Replication.Current.Shards.Values.First(shard => !shard.Replicas.Contains(1)).Id;
 
         var answer = await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1", RunningShards = { unassignedShardId } });
 

@@ -1,5 +1,6 @@
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+using Vectron.PlacementDriver.Domain.Workers.Liveness;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 using ShardStatus = Vectron.PlacementDriver.Protocol.V1.ShardStatus;
@@ -128,11 +129,11 @@ public sealed class WorkerLifeCallsTests : ServiceFixture
         await AddWorkersAsync(3);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
         await LeadAsync(1);
-        var shards = Replica.Current.Workers[1].Shards.ToArray();
+        var shards = Replication.Current.Workers[1].Shards.ToArray();
 
         await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1", RunningShards = { shards[..^1], shards[0] } });
 
-        Replica.Current.Workers[1].StoppedShards.Select(stopped => stopped.ShardId).Should().Equal(shards[^1]);
+        Replication.Current.Workers[1].StoppedShards.Select(stopped => stopped.ShardId).Should().Equal(shards[^1]);
     }
 
     [Fact]
@@ -142,7 +143,7 @@ public sealed class WorkerLifeCallsTests : ServiceFixture
         await Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "s:1", RaftAddress = "s:2", Capabilities = { "search_only" } });
         await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "5" });
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
-        Replica.Carry(new DrainWorker(1));
+        Replication.Apply(new DrainWorker(1));
 
         var before = await WorkersOfAsync("docs");
         await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "5", RunningShards = { 3 } });
@@ -175,10 +176,10 @@ public sealed class WorkerLifeCallsTests : ServiceFixture
 
     private void MarkSilent(ulong id)
     {
-        var lastHeartbeatMs = Replica.Current.Workers[id].LastHeartbeatUnixMs;
+        var lastHeartbeatMs = Replication.Current.Workers[id].LastHeartbeatUnixMs;
         Time.Advance(TimeSpan.FromSeconds(30));
-        Replica.Carry(new MarkWorkersUnhealthy([new SilentWorker(id, lastHeartbeatMs)]));
-        Replica.Current.Workers[id].Healthy.Should().BeFalse();
+        Replication.Apply(new MarkWorkersUnhealthy([new SilentWorker(id, lastHeartbeatMs)]));
+        Replication.Current.Workers[id].Healthy.Should().BeFalse();
     }
 
     private async Task<IEnumerable<string>> WorkersOfAsync(string collection) =>

@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Replication.Tests;
 using Vectron.PlacementDriver.Server.Scheduling;
 using Vectron.PlacementDriver.Testing;
@@ -14,25 +16,25 @@ public sealed class SchedulerLoopTests
     private readonly SettableTimeProvider time = new(new DateTimeOffset(2026, 1, 2, 3, 4, 5, TimeSpan.Zero));
 
     [Fact]
-    public async Task Run_WithADutyThatAlwaysFails_StillFindsSilentWorkers()
+    public async Task Run_WithATaskThatAlwaysFails_StillFindsSilentWorkers()
     {
-        var replica = new InMemoryReplica(time);
-        replica.Carry(new RegisterWorker("w:1", "w:2", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), ""));
-        replica.Carry(new RecordHeartbeat(1, WorkerLoad.None, [], [], [], []));
-        var broken = new BrokenDuty();
-        using var loop = new SchedulerLoop([broken, new LivenessWatch(replica, time)], replica, time, NullLogger<SchedulerLoop>.Instance);
+        var replication = new InMemoryReplicationHost(time);
+        replication.Apply(new RegisterWorker("w:1", "w:2", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), ""));
+        replication.Apply(new RecordHeartbeat(1, WorkerLoad.None, [], [], [], []));
+        var broken = new BrokenTask();
+        using var loop = new SchedulerLoop([broken, new LivenessMonitor(replication, time)], replication, time, NullLogger<SchedulerLoop>.Instance);
 
         for (var elapsed = TimeSpan.Zero; elapsed < TimeSpan.FromSeconds(32); elapsed += Period)
         {
-            await loop.RunDutiesAsync(CancellationToken.None);
+            await loop.RunTasksAsync(CancellationToken.None);
             time.Advance(Period);
         }
 
-        replica.Current.Workers[1].Healthy.Should().BeFalse();
+        replication.Current.Workers[1].Healthy.Should().BeFalse();
         broken.Calls.Should().BeInRange(5, 15, "a failing task is retried with backoff");
     }
 
-    private sealed class BrokenDuty : IScheduledDuty
+    private sealed class BrokenTask : IScheduledTask
     {
         public int Calls { get; private set; }
 

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Time.Testing;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 using Vectron.PlacementDriver.Server.Scheduling;
 using Vectron.PlacementDriver.Testing;
 
@@ -9,13 +10,13 @@ namespace Vectron.PlacementDriver.Server.Tests.Scheduling;
 public sealed class StateArchiveTests
 {
     private readonly FakeTimeProvider time = new();
-    private readonly InMemoryReplica replica;
+    private readonly InMemoryReplicationHost replication;
     private readonly StateArchive archive;
 
     public StateArchiveTests()
     {
-        replica = new InMemoryReplica(time);
-        archive = new StateArchive(replica, time);
+        replication = new InMemoryReplicationHost(time);
+        archive = new StateArchive(replication, time);
     }
 
     [Fact]
@@ -24,21 +25,21 @@ public sealed class StateArchiveTests
         var pastRevision = Pause("one");
         Pause("two");
 
-        archive.Find(replica.Current, pastRevision)!.Pauses.Single().Reason.ToString().Should().Be("one");
-        archive.Find(replica.Current, replica.Current.Revision).Should().BeSameAs(replica.Current);
-        archive.Find(replica.Current, replica.Current.Revision + 1).Should().BeNull();
-        archive.Oldest(replica.Current).Should().Be(pastRevision);
+        archive.Find(replication.Current, pastRevision)!.Pauses.Single().Reason.ToString().Should().Be("one");
+        archive.Find(replication.Current, replication.Current.Revision).Should().BeSameAs(replication.Current);
+        archive.Find(replication.Current, replication.Current.Revision + 1).Should().BeNull();
+        archive.Oldest(replication.Current).Should().Be(pastRevision);
     }
 
     [Fact]
     public void Find_BetweenTwoStates_ReturnsTheEarlierState()
     {
         var pastRevision = Pause("one");
-        replica.Carry(new RecordHeartbeat(9, WorkerLoad.None, [], [], [], []));
-        replica.Carry(new PauseScheduling(SchedulingKind.Drain, "two"));
-        replica.Carry(new PauseScheduling(SchedulingKind.Drain, "three"));
+        replication.Apply(new RecordHeartbeat(9, WorkerLoad.None, [], [], [], []));
+        replication.Apply(new PauseScheduling(SchedulingKind.Drain, "two"));
+        replication.Apply(new PauseScheduling(SchedulingKind.Drain, "three"));
 
-        archive.Find(replica.Current, replica.Current.Revision - 1)!.Revision.Should().Be(pastRevision);
+        archive.Find(replication.Current, replication.Current.Revision - 1)!.Revision.Should().Be(pastRevision);
     }
 
     [Fact]
@@ -50,25 +51,25 @@ public sealed class StateArchiveTests
             Pause($"again {i}");
         }
 
-        archive.Find(replica.Current, first).Should().BeNull();
-        archive.Oldest(replica.Current).Should().BeGreaterThan(first);
+        archive.Find(replication.Current, first).Should().BeNull();
+        archive.Oldest(replication.Current).Should().BeGreaterThan(first);
     }
 
     [Fact]
     public void Next_CalledTooSoon_ArchivesNoNewState()
     {
         var pastRevision = Pause("one");
-        replica.Carry(new PauseScheduling(SchedulingKind.Drain, "two"));
+        replication.Apply(new PauseScheduling(SchedulingKind.Drain, "two"));
         archive.Next();
 
-        archive.Find(replica.Current with { Revision = long.MaxValue }, long.MaxValue - 1)!.Revision.Should().Be(pastRevision);
+        archive.Find(replication.Current with { Revision = long.MaxValue }, long.MaxValue - 1)!.Revision.Should().Be(pastRevision);
     }
 
     private long Pause(string reason)
     {
-        replica.Carry(new PauseScheduling(SchedulingKind.Drain, reason)).IsAccepted.Should().BeTrue();
+        replication.Apply(new PauseScheduling(SchedulingKind.Drain, reason)).IsAccepted.Should().BeTrue();
         time.Advance(TimeSpan.FromSeconds(1));
         archive.Next().Should().BeNull();
-        return replica.Current.Revision;
+        return replication.Current.Revision;
     }
 }

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Server.Tests.Security;
 /// While some clients abuse HTTP, the server stays up and serves the others. <c>security-figures.sh</c> measures the
 /// cost in memory and time.
 /// </summary>
-[Collection(AloneInTheProcess.Name)]
+[Collection(NonParallelCollection.Name)]
 public sealed class AbuseTests : IAsyncLifetime
 {
     // Ends an attack if the server does not close the connection first.
@@ -21,7 +21,7 @@ public sealed class AbuseTests : IAsyncLifetime
     public static TheoryData<string> Attacks => [.. Attack.All.Select(attack => attack.Name)];
 
     public async Task InitializeAsync() =>
-        server = await RunningServer.StartAsync(new InMemoryReplica(TimeProvider.System), TimeProvider.System);
+        server = await RunningServer.StartAsync(new InMemoryReplicationHost(TimeProvider.System), TimeProvider.System);
 
     public async Task DisposeAsync() => await server.DisposeAsync();
 

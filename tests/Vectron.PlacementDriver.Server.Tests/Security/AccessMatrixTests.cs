@@ -164,9 +164,9 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
         {
             var listener = call.StartsWith(Peer, StringComparison.Ordinal) ? server.Server.Raft : server.Server.Grpc;
             var isAllowed = roles == "*" || (caller != "none" && roles.Contains(caller[0], StringComparison.Ordinal));
-            foreach (var (spelling, rewrite) in SpeltCall.UnusualSpellings)
+            foreach (var (spelling, rewrite) in RawPathCall.UnusualSpellings)
             {
-                var status = await SpeltCall.SendAsync(client, listener, rewrite(call));
+                var status = await RawPathCall.SendAsync(client, listener, rewrite(call));
                 if (status != StatusCode.Unimplemented
                     && (isAllowed || status is not (StatusCode.Unauthenticated or StatusCode.PermissionDenied)))
                 {

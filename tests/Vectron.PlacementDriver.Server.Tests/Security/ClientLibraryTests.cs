@@ -70,7 +70,7 @@ public sealed class ClientLibraryTests(SecureServer server) : IClassFixture<Secu
     [Fact]
     public async Task Call_WithTlsToAPlainTextDriver_FailsAtOnceAndSaysSo()
     {
-        await using var plainTextServer = await RunningServer.StartAsync(new InMemoryReplica(TimeProvider.System), TimeProvider.System);
+        await using var plainTextServer = await RunningServer.StartAsync(new InMemoryReplicationHost(TimeProvider.System), TimeProvider.System);
         await using var client = new PlacementDriverClient(new PlacementDriverClientOptions
         {
             Addresses = [plainTextServer.Grpc.Authority],

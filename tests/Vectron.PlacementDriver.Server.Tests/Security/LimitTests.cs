@@ -17,7 +17,7 @@ public sealed class LimitTests
     {
         await using var authority = TestAuthority.Create();
         await using var server = await SecureServer.StartAsync(
-            authority, new InMemoryReplica(TimeProvider.System), options => options with { WorkerRateLimit = 1 });
+            authority, new InMemoryReplicationHost(TimeProvider.System), options => options with { WorkerRateLimit = 1 });
 
         var overLimitWorker = await CallAsync(authority, server, "vectron://1/worker/w1.test:9191", 50);
         var other = await CallAsync(authority, server, "vectron://1/worker/w2.test:9191", 1);
@@ -34,7 +34,7 @@ public sealed class LimitTests
     {
         await using var authority = TestAuthority.Create();
         await using var server = await SecureServer.StartAsync(
-            authority, new InMemoryReplica(TimeProvider.System), options => options with { WorkerRateLimit = 1 });
+            authority, new InMemoryReplicationHost(TimeProvider.System), options => options with { WorkerRateLimit = 1 });
 
         (await CallAsync(authority, server, uri: null, 50)).Should().Contain(StatusCode.ResourceExhausted)
             .And.OnlyContain(status => status == StatusCode.Unauthenticated || status == StatusCode.ResourceExhausted);
@@ -45,7 +45,7 @@ public sealed class LimitTests
     {
         const int maxConnections = 10;
         await using var server = await RunningServer.StartAsync(
-            new InMemoryReplica(TimeProvider.System), TimeProvider.System, mapPeers: null, options => options with { MaxConnections = maxConnections });
+            new InMemoryReplicationHost(TimeProvider.System), TimeProvider.System, mapPeers: null, options => options with { MaxConnections = maxConnections });
         var sockets = Enumerable.Range(0, 2 * maxConnections).Select(_ => new TcpClient()).ToList();
         try
         {
@@ -71,12 +71,12 @@ public sealed class LimitTests
     {
         await using var authority = TestAuthority.Create();
         await using var server = await SecureServer.StartAsync(
-            authority, new InMemoryReplica(TimeProvider.System), options => options with { WorkerRateLimit = 1 });
+            authority, new InMemoryReplicationHost(TimeProvider.System), options => options with { WorkerRateLimit = 1 });
         var limits = server.Services.GetRequiredService<RateLimits>();
 
-        Enumerable.Range(0, 20).Select(_ => limits.TryTake(identity: null, IPAddress.Loopback, isOpen: false)).Should().Contain(false);
+        Enumerable.Range(0, 20).Select(_ => limits.TryAcquire(identity: null, IPAddress.Loopback, isOpen: false)).Should().Contain(false);
 
-        limits.TryTake(identity: null, IPAddress.Loopback, isOpen: true).Should().BeTrue();
+        limits.TryAcquire(identity: null, IPAddress.Loopback, isOpen: true).Should().BeTrue();
     }
 
     [Fact]
@@ -85,7 +85,7 @@ public sealed class LimitTests
         const int maxConnections = 10;
         const int attempts = 30;
         await using var server = await RunningServer.StartAsync(
-            new InMemoryReplica(TimeProvider.System), TimeProvider.System, mapPeers: null, options => options with { MaxConnections = maxConnections });
+            new InMemoryReplicationHost(TimeProvider.System), TimeProvider.System, mapPeers: null, options => options with { MaxConnections = maxConnections });
         var sockets = Enumerable.Range(0, attempts).Select(_ => new TcpClient()).ToList();
         try
         {

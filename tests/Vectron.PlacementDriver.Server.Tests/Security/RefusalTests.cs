@@ -76,7 +76,7 @@ public sealed class RefusalTests(SecureServer server) : IClassFixture<SecureServ
     [InlineData("/nothing", "", 404)]
     public async Task HttpPath_WithOrWithoutToken_AnswersAsThePolicySays(string path, string credentials, int expected)
     {
-        await Vectron.PlacementDriver.Testing.Eventually.TrueAsync(() => server.Replica.Current.Identity is not null);
+        await Vectron.PlacementDriver.Testing.Eventually.TrueAsync(() => server.Replication.Current.Identity is not null);
         using var client = new HttpClient(server.Authority.Handler(own: null));
         using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(server.Server.Http, path));
         request.Headers.Authorization = credentials.Split(' ') switch

@@ -13,13 +13,13 @@ namespace Vectron.PlacementDriver.Server.Tests.Security;
 public sealed class RotationTests : IAsyncLifetime
 {
     private TestAuthority authority = null!;
-    private readonly InMemoryReplica replica = new(TimeProvider.System);
+    private readonly InMemoryReplicationHost replication = new(TimeProvider.System);
     private RunningServer server = null!;
 
     public async Task InitializeAsync()
     {
         authority = TestAuthority.Create();
-        server = await SecureServer.StartAsync(authority, replica, options => options);
+        server = await SecureServer.StartAsync(authority, replication, options => options);
     }
 
     public async Task DisposeAsync()
@@ -55,7 +55,7 @@ public sealed class RotationTests : IAsyncLifetime
     public async Task Stream_OpenedUnderTheOldCredentials_EndsWithinAMinute()
     {
         var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
-        await using var serverWithFakeClock = await SecureServer.StartAsync(authority, new InMemoryReplica(time), options => options, time);
+        await using var serverWithFakeClock = await SecureServer.StartAsync(authority, new InMemoryReplicationHost(time), options => options, time);
         using var certificate = authority.Sign("vectron://1/gateway/edge");
         using var channel = GrpcChannel.ForAddress(
             serverWithFakeClock.Grpc, new GrpcChannelOptions { HttpHandler = authority.Handler(certificate), DisposeHttpClient = true });
@@ -78,7 +78,7 @@ public sealed class RotationTests : IAsyncLifetime
     public async Task RenewedClientCertificate_IsUsedBeforeTheOldOneExpires()
     {
         var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
-        await using var serverWithFakeClock = await SecureServer.StartAsync(authority, new InMemoryReplica(time), options => options, time);
+        await using var serverWithFakeClock = await SecureServer.StartAsync(authority, new InMemoryReplicationHost(time), options => options, time);
         using var oldCertificate = authority.Sign("vectron://1/gateway/edge", time.GetUtcNow().AddMinutes(10));
         using var renewed = authority.Sign("vectron://1/gateway/edge");
         var (current, connections) = (oldCertificate, 0);
@@ -105,7 +105,7 @@ public sealed class RotationTests : IAsyncLifetime
     public async Task Stream_OfAClientWhoseCertificateExpires_IsCutOff()
     {
         var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
-        await using var serverWithFakeClock = await SecureServer.StartAsync(authority, new InMemoryReplica(time), options => options, time);
+        await using var serverWithFakeClock = await SecureServer.StartAsync(authority, new InMemoryReplicationHost(time), options => options, time);
         using var certificate = authority.Sign("vectron://1/gateway/edge", time.GetUtcNow().AddMinutes(10));
         using var channel = GrpcChannel.ForAddress(
             serverWithFakeClock.Grpc, new GrpcChannelOptions { HttpHandler = authority.Handler(certificate), DisposeHttpClient = true });

@@ -31,15 +31,15 @@ public sealed class SecureServer : IAsyncLifetime
 
     public TestAuthority Authority { get; private set; } = null!;
 
-    public InMemoryReplica Replica { get; } = new(TimeProvider.System);
+    public InMemoryReplicationHost Replication { get; } = new(TimeProvider.System);
 
     internal RunningServer Server { get; private set; } = null!;
 
     public async Task InitializeAsync()
     {
         (Authority, otherAuthority) = (TestAuthority.Create(), TestAuthority.Create());
-        Server = await StartAsync(Authority, Replica, options => options);
-        await Eventually.TrueAsync(() => Replica.Current.Peers.Count == 1);
+        Server = await StartAsync(Authority, Replication, options => options);
+        await Eventually.TrueAsync(() => Replication.Current.Peers.Count == 1);
     }
 
     public async Task DisposeAsync()
@@ -56,7 +56,7 @@ public sealed class SecureServer : IAsyncLifetime
 
     internal static Task<RunningServer> StartAsync(
         TestAuthority authority,
-        InMemoryReplica replica,
+        InMemoryReplicationHost replication,
         Func<PlacementDriverOptions, PlacementDriverOptions> adjust,
         TimeProvider? time = null)
     {
@@ -64,7 +64,7 @@ public sealed class SecureServer : IAsyncLifetime
         var tokens = authority.Write("tokens", string.Join('\n', RolesWithTokens
             .Select(role => $"{role} {(role == "worker" ? WorkerAddress : "tokened")} {Hash(TokenOf(role))}")));
         return RunningServer.StartAsync(
-            replica,
+            replication,
             time ?? TimeProvider.System,
             endpoints => endpoints.MapGrpcService<FakePeerService>(),
             options => adjust(options with

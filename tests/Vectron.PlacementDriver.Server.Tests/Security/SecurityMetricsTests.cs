@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Server.Tests.Diagnostics;
 
 namespace Vectron.PlacementDriver.Server.Tests.Security;
 
-[Collection(AloneInTheProcess.Name)]
+[Collection(NonParallelCollection.Name)]
 public sealed class SecurityMetricsTests(SecureServer server) : IClassFixture<SecureServer>
 {
     [Fact]

@@ -33,7 +33,7 @@ public sealed class WorkerBindingTests : IAsyncLifetime
         (await call.Should().ThrowAsync<RpcException>()).Which.Status.Should().Be(new Status(
             StatusCode.PermissionDenied,
             "worker/w1.test:9191 may not act for raft_address 'w2.test:9191': only for itself"));
-        server.Replica.Current.Workers.Should().BeEmpty();
+        server.Replication.Current.Workers.Should().BeEmpty();
     }
 
     [Theory]
@@ -48,7 +48,7 @@ public sealed class WorkerBindingTests : IAsyncLifetime
         (await call.Should().ThrowAsync<RpcException>()).Which.Status.Should().Be(new Status(
             StatusCode.PermissionDenied,
             $"worker/w1.test:9191 may not register grpc_address '{address}': it belongs to worker '{other}' at raft_address 'w2.test:9191'"));
-        server.Replica.Current.Workers.Should().ContainSingle();
+        server.Replication.Current.Workers.Should().ContainSingle();
     }
 
     [Fact]
@@ -60,7 +60,7 @@ public sealed class WorkerBindingTests : IAsyncLifetime
         var after = await worker.RegisterWorkerAsync(Registration(SecureServer.WorkerAddress, "10.0.0.7:9090"));
 
         after.WorkerId.Should().Be(before.WorkerId);
-        server.Replica.Current.Workers.Values.Should().ContainSingle().Which.GrpcAddress.Should().Be("10.0.0.7:9090");
+        server.Replication.Current.Workers.Values.Should().ContainSingle().Which.GrpcAddress.Should().Be("10.0.0.7:9090");
     }
 
     [Fact]
@@ -79,8 +79,8 @@ public sealed class WorkerBindingTests : IAsyncLifetime
         var call = () => Client("worker").RegisterWorkerAsync(Registration(SecureServer.WorkerAddress, "10.0.0.7:9090")).ResponseAsync;
 
         (await call.Should().ThrowAsync<RpcException>()).Which.StatusCode.Should().Be(StatusCode.PermissionDenied);
-        var now = server.Replica.Current;
-        server.Replica.Restore(now with
+        var now = server.Replication.Current;
+        server.Replication.Restore(now with
         {
             Workers = now.Workers.SetItems([KeyValuePair.Create(other, now.Workers[other] with { DownSinceUnixMs = now.ClockUnixMs })]),
         });
@@ -90,22 +90,22 @@ public sealed class WorkerBindingTests : IAsyncLifetime
     [Fact]
     public async Task Heartbeat_OfAnotherWorkersId_IsDeniedAndChangesNothing()
     {
-        var other = server.Replica.Carry(new Domain.Workers.RegisterWorker(
+        var other = server.Replication.Apply(new Domain.Workers.Lifecycle.RegisterWorker(
             "w2.test:9090", "w2.test:9191", [], new(0, 0, 0), new("", "", ""), ""));
-        var before = server.Replica.Current.Workers[other.Id];
+        var before = server.Replication.Current.Workers[other.Id];
 
         var call = () => Client("worker").HeartbeatAsync(new HeartbeatRequest { WorkerId = $"{other.Id}" }).ResponseAsync;
 
         (await call.Should().ThrowAsync<RpcException>()).Which.StatusCode.Should().Be(StatusCode.PermissionDenied);
-        server.Replica.Current.Workers[other.Id].Should().BeSameAs(before);
+        server.Replication.Current.Workers[other.Id].Should().BeSameAs(before);
     }
 
     [Fact]
     public async Task Heartbeat_OfAForgottenWorkersId_IsDeniedToOthers()
     {
-        var other = server.Replica.Carry(new Domain.Workers.RegisterWorker(
+        var other = server.Replication.Apply(new Domain.Workers.Lifecycle.RegisterWorker(
             "w2.test:9090", "w2.test:9191", [], new(0, 0, 0), new("", "", ""), ""));
-        server.Replica.Carry(new Domain.Workers.RemoveWorker(other.Id)).IsAccepted.Should().BeTrue();
+        server.Replication.Apply(new Domain.Workers.Lifecycle.RemoveWorker(other.Id)).IsAccepted.Should().BeTrue();
 
         var call = () => Client("worker").HeartbeatAsync(new HeartbeatRequest { WorkerId = $"{other.Id}" }).ResponseAsync;
 
@@ -134,8 +134,8 @@ public sealed class WorkerBindingTests : IAsyncLifetime
     private static RegisterWorkerRequest Registration(string raftAddress, string grpcAddress = "w1.test:9090") =>
         new() { GrpcAddress = grpcAddress, RaftAddress = raftAddress };
 
-    private ulong Register(string grpcAddress, string raftAddress) => server.Replica.Carry(
-        new Domain.Workers.RegisterWorker(grpcAddress, raftAddress, [], new(0, 0, 0), new("", "", ""), "")).Id;
+    private ulong Register(string grpcAddress, string raftAddress) => server.Replication.Apply(
+        new Domain.Workers.Lifecycle.RegisterWorker(grpcAddress, raftAddress, [], new(0, 0, 0), new("", "", ""), "")).Id;
 
     private PlacementService.PlacementServiceClient Client(string caller) => new(server.Connect(caller, server.Server.Grpc));
 }

@@ -14,7 +14,7 @@ internal sealed class PacedWriter : IServerStreamWriter<WatchResponse>
 
     public int Count => received.Count;
 
-    public IEnumerable<WatchResponse> TakeAll()
+    public IEnumerable<WatchResponse> DequeueAll()
     {
         while (received.TryDequeue(out var response))
         {

@@ -4,6 +4,9 @@ using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+using Vectron.PlacementDriver.Domain.Workers.Replicas;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Tests.Rpc;
 
@@ -15,13 +18,13 @@ public sealed class WatchServiceTests : ServiceFixture
     public async Task Watch_FromTheBeginning_SendsAPictureThenEachChange()
     {
         await using var watch = Watch(new WatchRequest());
-        var view = new FoldedView();
-        await view.TakeUntilAsync(watch, () => view.Pictures == 1);
+        var view = new WatcherView();
+        await view.ApplyUntilAsync(watch, () => view.Pictures == 1);
 
         Enroll(1);
-        Carry(new CreateCollection("docs", 4, Distance.Dot));
+        Apply(new CreateCollection("docs", 4, Distance.Dot));
 
-        await view.TakeUntilAsync(watch, () => view.Revision == Replica.Current.Revision);
+        await view.ApplyUntilAsync(watch, () => view.Revision == Replication.Current.Revision);
         view.Pictures.Should().Be(1);
         view.Changes.Should().Be(3);
         view.Workers[1].State.Should().Be("ready");
@@ -35,12 +38,12 @@ public sealed class WatchServiceTests : ServiceFixture
         Enroll(1);
         Enroll(2);
         await using var watch = Watch(new WatchRequest());
-        var view = new FoldedView();
+        var view = new WatcherView();
 
-        Carry(new DrainWorker(1));
-        await view.TakeUntilAsync(watch, () => view.Workers.GetValueOrDefault(1ul)?.State == "draining");
-        Carry(new UndrainWorker(1));
-        await view.TakeUntilAsync(watch, () => view.Workers[1].State == "ready");
+        Apply(new DrainWorker(1));
+        await view.ApplyUntilAsync(watch, () => view.Workers.GetValueOrDefault(1ul)?.State == "draining");
+        Apply(new UndrainWorker(1));
+        await view.ApplyUntilAsync(watch, () => view.Workers[1].State == "ready");
 
         view.Workers[2].State.Should().Be("ready");
     }
@@ -49,7 +52,7 @@ public sealed class WatchServiceTests : ServiceFixture
     public async Task Watch_FromARevision_SendsOnlyNewerChanges()
     {
         Enroll(1);
-        var (revision, uid) = (Replica.Current.Revision, Replica.Current.Identity!.Uid);
+        var (revision, uid) = (Replication.Current.Revision, Replication.Current.Identity!.Uid);
         Enroll(2);
 
         await using var watch = Watch(new WatchRequest { AfterRevision = revision, ClusterUid = uid });
@@ -70,7 +73,7 @@ public sealed class WatchServiceTests : ServiceFixture
         await using var watch = Watch(new WatchRequest
         {
             AfterRevision = revision,
-            ClusterUid = uid.Length > 0 ? uid : Replica.Current.Identity!.Uid,
+            ClusterUid = uid.Length > 0 ? uid : Replication.Current.Identity!.Uid,
         });
 
         (await watch.NextAsync()).Step.Should().Be(WatchStep.Picture);
@@ -81,15 +84,15 @@ public sealed class WatchServiceTests : ServiceFixture
     {
         Enroll(1);
         await using var watch = Watch(new WatchRequest { Kind = WatchKind.Routes });
-        var view = new FoldedView();
-        await view.TakeUntilAsync(watch, () => view.Pictures == 1);
+        var view = new WatcherView();
+        await view.ApplyUntilAsync(watch, () => view.Pictures == 1);
         view.Workers[1].Should().Be(new WorkerView { WorkerId = 1, GrpcAddress = "w1:1", Serving = true });
 
-        Carry(new RecordHeartbeat(1, WorkerLoad.None with { VectorCount = 8 }, [], [], [], []));
-        Carry(new CreateCollection("docs", 4, Distance.Dot));
+        Apply(new RecordHeartbeat(1, WorkerLoad.None with { VectorCount = 8 }, [], [], [], []));
+        Apply(new CreateCollection("docs", 4, Distance.Dot));
 
-        await view.TakeUntilAsync(watch, () => view.Changes == 1);
-        view.Revision.Should().Be(Replica.Current.Revision, "the heartbeat produced no message");
+        await view.ApplyUntilAsync(watch, () => view.Changes == 1);
+        view.Revision.Should().Be(Replication.Current.Revision, "the heartbeat produced no message");
         view.Shards.Values.Should().OnlyContain(shard => shard.PlacementReason.Length == 0);
     }
 
@@ -101,22 +104,22 @@ public sealed class WatchServiceTests : ServiceFixture
             Enroll(number);
         }
 
-        Carry(new CreateCollection("docs", 4, Distance.Dot));
+        Apply(new CreateCollection("docs", 4, Distance.Dot));
         await LeadAsync(2);
         await using var watch = Watch(new WatchRequest { Kind = WatchKind.Routes });
-        var view = new FoldedView();
+        var view = new WatcherView();
         await ShouldMatchGetWorkerAsync(routesToLeader: true);
 
         // This changes only the worker's record, not the shards.
-        Carry(new MarkHungReplicas([new HungReplicas(2, [.. Replica.Current.Shards.Keys])]));
+        Apply(new MarkHungReplicas([new HungReplicas(2, [.. Replication.Current.Shards.Keys])]));
         await ShouldMatchGetWorkerAsync(routesToLeader: false);
 
-        Carry(new MarkHungReplicas([new HungReplicas(2, [])]));
+        Apply(new MarkHungReplicas([new HungReplicas(2, [])]));
         await ShouldMatchGetWorkerAsync(routesToLeader: true);
 
         async Task ShouldMatchGetWorkerAsync(bool routesToLeader)
         {
-            await view.TakeUntilAsync(
+            await view.ApplyUntilAsync(
                 watch, () => view.Shards.Count > 0 && view.Shards.Values.All(shard => shard.LeaderId == 2 == routesToLeader));
             var lookup = await Client.GetWorkerAsync(new Protocol.V1.GetWorkerRequest { Collection = "docs" });
             lookup.GrpcAddress.Should().Be(view.Workers[view.Shards[view.Shards.Keys.Min()].LeaderId].GrpcAddress);
@@ -131,24 +134,24 @@ public sealed class WatchServiceTests : ServiceFixture
             Enroll(number);
         }
 
-        Carry(new CreateCollection("docs", 4, Distance.Dot));
+        Apply(new CreateCollection("docs", 4, Distance.Dot));
         await using var watch = Watch(new WatchRequest());
-        var (all, gateway) = (new FoldedView(), new FoldedView());
-        await all.TakeUntilAsync(watch, () => all.Pictures == 1);
+        var (all, gateway) = (new WatcherView(), new WatcherView());
+        await all.ApplyUntilAsync(watch, () => all.Pictures == 1);
         all.Shards.Values.Should().OnlyContain(shard => shard.Move == null);
 
         await LeadAsync(2);
-        Carry(new DrainWorker(1));
-        MovePlan.Next(Replica.Current).Moves.Should().NotBeEmpty();
-        Carry(new StartMoves(MovePlan.Next(Replica.Current).Moves));
+        Apply(new DrainWorker(1));
+        MovePlan.Next(Replication.Current).Moves.Should().NotBeEmpty();
+        Apply(new StartMoves(MovePlan.Next(Replication.Current).Moves));
 
-        await all.TakeUntilAsync(watch, () => all.Shards.Values.Any(shard => shard.Move != null));
+        await all.ApplyUntilAsync(watch, () => all.Shards.Values.Any(shard => shard.Move != null));
         var moving = all.Shards.Values.Where(shard => shard.Move != null).ToList();
         moving.Should().NotBeEmpty();
         moving.Select(shard => shard.Move).Should().OnlyContain(move =>
             move.Kind == "drain" && move.Phase == "starting" && move.SourceWorkerId == 1 && move.TargetWorkerId != 0 && move.Reason != "");
         await using var routes = Watch(new WatchRequest { Kind = WatchKind.Routes });
-        await gateway.TakeUntilAsync(routes, () => gateway.Pictures == 1);
+        await gateway.ApplyUntilAsync(routes, () => gateway.Pictures == 1);
         gateway.Shards.Values.Should().OnlyContain(shard => shard.Move == null);
     }
 
@@ -159,12 +162,12 @@ public sealed class WatchServiceTests : ServiceFixture
         await using var watch = Watch(new WatchRequest { Kind = WatchKind.Assignments, WorkerId = 1 });
         var first = await watch.NextAsync();
 
-        Carry(new CreateCollection("docs", 4, Distance.Dot));
+        Apply(new CreateCollection("docs", 4, Distance.Dot));
         var second = await watch.NextAsync();
 
         first.State.Assignments.List.Should().Be("[]");
         second.Step.Should().Be(WatchStep.Changes);
-        second.State.Assignments.AssignmentsEpoch.Should().Be(Replica.Current.AssignmentsEpoch);
+        second.State.Assignments.AssignmentsEpoch.Should().Be(Replication.Current.AssignmentsEpoch);
         var heartbeat = await Client.HeartbeatAsync(new Protocol.V1.HeartbeatRequest { WorkerId = "1" });
         second.State.Assignments.List.Should().Be(heartbeat.Message);
     }
@@ -194,7 +197,7 @@ public sealed class WatchServiceTests : ServiceFixture
 
         var progress = await next;
         progress.Step.Should().Be(WatchStep.Progress);
-        progress.Revision.Should().Be(Replica.Current.Revision);
+        progress.Revision.Should().Be(Replication.Current.Revision);
     }
 
     [Theory]
@@ -232,10 +235,10 @@ public sealed class WatchServiceTests : ServiceFixture
 
     private void Enroll(ulong number)
     {
-        Carry(new RegisterWorker(
+        Apply(new RegisterWorker(
             $"w{number}:1", $"w{number}:2", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), ""));
-        Carry(new RecordHeartbeat(number, WorkerLoad.None, [], [], [], []));
+        Apply(new RecordHeartbeat(number, WorkerLoad.None, [], [], [], []));
     }
 
-    private void Carry(Command command) => Replica.Carry(command).IsAccepted.Should().BeTrue();
+    private void Apply(Command command) => Replication.Apply(command).IsAccepted.Should().BeTrue();
 }

@@ -5,6 +5,10 @@ using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+using Vectron.PlacementDriver.Domain.Workers.Liveness;
+using Vectron.PlacementDriver.Domain.Workers.Replicas;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Watching;
 using Vectron.PlacementDriver.Testing;
@@ -46,76 +50,76 @@ public sealed class WatchSessionTests
     [Fact]
     public async Task Watch_OfAStateThatWasReplaced_RestartsWithAPicture()
     {
-        var replica = new InMemoryReplica(new FakeTimeProvider());
+        var replication = new InMemoryReplicationHost(new FakeTimeProvider());
         var reader = new PacedWriter();
         using var cancellation = new CancellationTokenSource();
-        var session = Start(replica, new WatchView(WatchKind.Everything), reader, cancellation.Token);
+        var session = Start(replication, new WatchView(WatchKind.Everything), reader, cancellation.Token);
         reader.Read();
         await Eventually.TrueAsync(() => reader.Count == 1);
 
-        replica.Restore(PlacementSnapshot.Empty with { Revision = 7, AppliedIndex = 9 });
+        replication.Restore(PlacementSnapshot.Empty with { Revision = 7, AppliedIndex = 9 });
 
         await Eventually.TrueAsync(() => reader.Count == 2);
-        reader.TakeAll().Select(response => (response.Step, response.Revision)).Should().Equal(
+        reader.DequeueAll().Select(response => (response.Step, response.Revision)).Should().Equal(
             (WatchStep.Picture, 0), (WatchStep.Picture, 7));
         await CancelSessionAsync(session, cancellation);
     }
 
-    private static async Task<FoldedView> WatchAsync(WatchView view, Random random)
+    private static async Task<WatcherView> WatchAsync(WatchView view, Random random)
     {
-        var replica = new InMemoryReplica(new FakeTimeProvider());
+        var replication = new InMemoryReplicationHost(new FakeTimeProvider());
         var expected = new Dictionary<long, Lazy<string>>();
-        replica.Observe((snapshot, _) => expected[snapshot.Revision] = new Lazy<string>(() => ExpectedView(view, snapshot)));
+        replication.Observe((snapshot, _) => expected[snapshot.Revision] = new Lazy<string>(() => ExpectedView(view, snapshot)));
         var reader = new PacedWriter();
         using var cancellation = new CancellationTokenSource();
-        var session = Start(replica, view, reader, cancellation.Token);
-        var folded = new FoldedView();
+        var session = Start(replication, view, reader, cancellation.Token);
+        var folded = new WatcherView();
         for (var round = 0; round < Rounds; round++)
         {
             reader.Read();
             for (var step = 0; step < Steps; step++)
             {
-                Carry(replica, random, random.Next(1, 6));
-                await CatchUpAsync(reader, folded, expected, replica);
+                Apply(replication, random, random.Next(1, 6));
+                await CatchUpAsync(reader, folded, expected, replication);
             }
 
             reader.Stall();
-            Carry(replica, random, CommandsWhileStalled);
+            Apply(replication, random, CommandsWhileStalled);
         }
 
         reader.Read();
-        await CatchUpAsync(reader, folded, expected, replica);
+        await CatchUpAsync(reader, folded, expected, replication);
         await CancelSessionAsync(session, cancellation);
         return folded;
     }
 
-    private static void Carry(InMemoryReplica replica, Random random, int commands)
+    private static void Apply(InMemoryReplicationHost replication, Random random, int commands)
     {
         for (var i = 0; i < commands; i++)
         {
-            replica.Carry(Next(random, replica.Current));
+            replication.Apply(Next(random, replication.Current));
         }
     }
 
     private static Task CatchUpAsync(
-        PacedWriter reader, FoldedView folded, Dictionary<long, Lazy<string>> expected, InMemoryReplica replica) =>
+        PacedWriter reader, WatcherView folded, Dictionary<long, Lazy<string>> expected, InMemoryReplicationHost replication) =>
         Eventually.TrueAsync(() =>
         {
-            foreach (var response in reader.TakeAll())
+            foreach (var response in reader.DequeueAll())
             {
-                if (folded.Take(response))
+                if (folded.ApplyMessage(response))
                 {
                     folded.ToString().Should().Be(expected[folded.Revision].Value, "at revision {0}", folded.Revision);
                 }
             }
 
-            return folded.Pictures > 0 && folded.ToString() == expected[replica.Current.Revision].Value;
+            return folded.Pictures > 0 && folded.ToString() == expected[replication.Current.Revision].Value;
         });
 
-    private static Task Start(InMemoryReplica replica, WatchView view, PacedWriter reader, CancellationToken cancellationToken)
+    private static Task Start(InMemoryReplicationHost replication, WatchView view, PacedWriter reader, CancellationToken cancellationToken)
     {
-        var clock = new ProgressClock(replica, new FakeTimeProvider(), TimeSpan.FromSeconds(1));
-        var feed = new WatchFeed(replica, FeedCapacity);
+        var clock = new ProgressClock(replication, new FakeTimeProvider(), TimeSpan.FromSeconds(1));
+        var feed = new WatchFeed(replication, FeedCapacity);
         return Task.Run(() => new WatchSession(feed, view, clock, 1, reader).RunAsync(null, cancellationToken), CancellationToken.None);
     }
 
@@ -127,11 +131,11 @@ public sealed class WatchSessionTests
 
     private static string ExpectedView(WatchView view, PlacementSnapshot snapshot)
     {
-        var folded = new FoldedView();
+        var folded = new WatcherView();
         var parts = view.Picture(snapshot).ToArray();
         for (var i = 0; i < parts.Length; i++)
         {
-            folded.Take(new WatchResponse
+            folded.ApplyMessage(new WatchResponse
             {
                 Step = WatchStep.Picture,
                 First = i == 0,
@@ -168,7 +172,7 @@ public sealed class WatchSessionTests
     private static RecordHeartbeat RandomHeartbeat(PlacementSnapshot state, ulong id, Random random)
     {
         var shards = state.Workers.GetValueOrDefault(id)?.Shards ?? [];
-        var leaders = shards.Select(shard => new Domain.Workers.ShardLeaderReport(
+        var leaders = shards.Select(shard => new Domain.Workers.Heartbeats.ShardLeaderReport(
             shard, state.Shards[shard].Replicas[random.Next(state.Shards[shard].Replicas.Length)]));
         var progress = shards.Select(shard => new ShardProgressReport(shard, 1, state.Shards[shard].Epoch));
         var running = shards.Where(_ => random.Next(10) > 0);

@@ -40,7 +40,7 @@ public sealed class AnswerChecksTests
     {
         var scene = ContractScene.WithWorkers();
 
-        scene.Tell(new HeartbeatRequest { WorkerId = "1" }, new HeartbeatResponse { Message = "who are you" });
+        scene.Observe(new HeartbeatRequest { WorkerId = "1" }, new HeartbeatResponse { Message = "who are you" });
 
         scene.BrokenChecks.Should().Equal("heartbeat-accepted");
     }
@@ -60,7 +60,7 @@ public sealed class AnswerChecksTests
     {
         var scene = ContractScene.WithWorkers();
 
-        scene.Tell(
+        scene.Observe(
             new HeartbeatRequest { WorkerId = "1", RunningShards = { 77 } },
             new HeartbeatResponse { Message = "shard 77 was never assigned to worker 1" });
 
@@ -81,9 +81,9 @@ public sealed class AnswerChecksTests
     public void Status_DeletedCollectionStillServed_IsABreach()
     {
         var scene = ContractScene.WithDocsAndLeaders();
-        scene.Tell(new DeleteCollectionRequest { Name = "docs" }, new DeleteCollectionResponse { Success = true });
+        scene.Observe(new DeleteCollectionRequest { Name = "docs" }, new DeleteCollectionResponse { Success = true });
 
-        scene.Tell(ContractScene.StatusRequest(), ContractScene.Status());
+        scene.Observe(ContractScene.StatusRequest(), ContractScene.Status());
 
         scene.BrokenChecks.Should().Contain("status");
     }
@@ -95,7 +95,7 @@ public sealed class AnswerChecksTests
 
         scene.Refuse(
             new CreateCollectionRequest { Name = "docs", Dimension = 4 }, StatusCode.AlreadyExists, attempts: 2);
-        scene.Tell(new ListCollectionsRequest(), new ListCollectionsResponse { Collections = { "docs" } });
+        scene.Observe(new ListCollectionsRequest(), new ListCollectionsResponse { Collections = { "docs" } });
 
         scene.Breaches.Should().BeEmpty();
     }
@@ -127,7 +127,7 @@ public sealed class AnswerChecksTests
         var status = ContractScene.Status();
         status.Shards[1].KeyRangeStart++;
 
-        scene.Tell(ContractScene.StatusRequest(), status);
+        scene.Observe(ContractScene.StatusRequest(), status);
 
         scene.BrokenChecks.Should().Contain("key-ranges");
     }
@@ -139,7 +139,7 @@ public sealed class AnswerChecksTests
         var recorded = ContractScene.Status();
         recorded.Shards[0].ShardId = 17;
 
-        scene.Tell(ContractScene.StatusRequest(), ContractScene.Status(), recorded);
+        scene.Observe(ContractScene.StatusRequest(), ContractScene.Status(), recorded);
 
         scene.BrokenChecks.Should().Equal("shard-ids");
     }
@@ -152,7 +152,7 @@ public sealed class AnswerChecksTests
     {
         var scene = ContractScene.WithDocsAndLeaders();
 
-        scene.Tell(
+        scene.Observe(
             new ListCollectionsRequest(),
             new ListCollectionsResponse { Collections = { names.Split(',', StringSplitOptions.RemoveEmptyEntries) } });
 
@@ -164,7 +164,7 @@ public sealed class AnswerChecksTests
     {
         var scene = ContractScene.WithDocsAndLeaders();
 
-        scene.Tell(new ListWorkersRequest(), ContractScene.Workers());
+        scene.Observe(new ListWorkersRequest(), ContractScene.Workers());
 
         scene.Breaches.Should().BeEmpty();
     }
@@ -194,7 +194,7 @@ public sealed class AnswerChecksTests
                 break;
         }
 
-        scene.Tell(new ListWorkersRequest(), workers);
+        scene.Observe(new ListWorkersRequest(), workers);
 
         scene.BrokenChecks.Should().Equal("worker-list");
     }
@@ -205,7 +205,7 @@ public sealed class AnswerChecksTests
         var scene = ContractScene.WithDocsAndLeaders();
         scene.Now += TimeSpan.FromSeconds(70);
 
-        scene.Tell(new ListWorkersRequest(), ContractScene.Workers());
+        scene.Observe(new ListWorkersRequest(), ContractScene.Workers());
 
         scene.BrokenChecks.Should().Equal("worker-health");
     }
@@ -217,7 +217,7 @@ public sealed class AnswerChecksTests
         var workers = ContractScene.Workers();
         workers.Workers[2].Healthy = false;
 
-        scene.Tell(new ListWorkersRequest(), workers);
+        scene.Observe(new ListWorkersRequest(), workers);
 
         scene.BrokenChecks.Should().Equal("worker-health");
     }

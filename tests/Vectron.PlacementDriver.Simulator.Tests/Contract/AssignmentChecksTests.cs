@@ -17,7 +17,7 @@ public sealed class AssignmentChecksTests
     {
         var scene = ContractScene.WithDocs();
 
-        scene.Tell(
+        scene.Observe(
             new HeartbeatRequest { WorkerId = "1" },
             new HeartbeatResponse { Ok = true, Message = message, AssignmentsEpoch = 1 });
 
@@ -246,7 +246,7 @@ public sealed class AssignmentChecksTests
     public void DeletedShard_ListedAtItsOldEpoch_IsABreach()
     {
         var scene = ContractScene.WithDocsAndLeaders();
-        scene.Tell(new DeleteCollectionRequest { Name = "docs" }, new DeleteCollectionResponse { Success = true });
+        scene.Observe(new DeleteCollectionRequest { Name = "docs" }, new DeleteCollectionResponse { Success = true });
 
         scene.Beat(1, ContractScene.Docs(bootstrap: false));
 
@@ -257,7 +257,7 @@ public sealed class AssignmentChecksTests
     public void DeletedShard_ListedAtAHigherEpoch_IsAccepted()
     {
         var scene = ContractScene.WithDocsAndLeaders();
-        scene.Tell(new DeleteCollectionRequest { Name = "docs" }, new DeleteCollectionResponse { Success = true });
+        scene.Observe(new DeleteCollectionRequest { Name = "docs" }, new DeleteCollectionResponse { Success = true });
 
         scene.Beat(1, ContractScene.Docs(bootstrap: false, epoch: 2));
 

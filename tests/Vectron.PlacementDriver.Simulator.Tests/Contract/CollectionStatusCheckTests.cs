@@ -47,7 +47,7 @@ public sealed class CollectionStatusCheckTests
                 break;
         }
 
-        scene.Tell(ContractScene.StatusRequest(), status);
+        scene.Observe(ContractScene.StatusRequest(), status);
 
         scene.BrokenChecks.Should().Equal("collection-status");
     }
@@ -60,7 +60,7 @@ public sealed class CollectionStatusCheckTests
         status.Shards[0].ReplicaGrpcAddresses.RemoveAt(0);
         status.Shards[0].LeaderGrpcAddress = "g2:1";
 
-        scene.Tell(ContractScene.StatusRequest(), status);
+        scene.Observe(ContractScene.StatusRequest(), status);
 
         scene.Breaches.Should().BeEmpty();
     }
@@ -77,7 +77,7 @@ public sealed class CollectionStatusCheckTests
             scene.Beat(1, ContractScene.Docs(bootstrap: false, leader: 1));
         }
 
-        scene.Tell(ContractScene.StatusRequest(), ContractScene.Status());
+        scene.Observe(ContractScene.StatusRequest(), ContractScene.Status());
 
         scene.BrokenChecks.Should().Equal(isOneAlive ? ["collection-status"] : []);
     }

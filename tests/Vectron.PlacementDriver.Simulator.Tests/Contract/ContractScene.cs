@@ -46,7 +46,7 @@ internal sealed class ContractScene
     public static ContractScene WithDocs()
     {
         var scene = WithWorkers();
-        scene.Tell(
+        scene.Observe(
             new CreateCollectionRequest { Name = "docs", Dimension = 4, Distance = "Cosine" },
             new CreateCollectionResponse { Success = true });
         for (var id = 1; id <= 3; id++)
@@ -62,7 +62,7 @@ internal sealed class ContractScene
     {
         var scene = WithDocs();
         scene.HeartbeatWith(Report(1, leader: 1), Docs(bootstrap: false, leader: 1));
-        scene.Tell(StatusRequest(), Status());
+        scene.Observe(StatusRequest(), Status());
         return scene;
     }
 
@@ -141,14 +141,14 @@ internal sealed class ContractScene
         })];
     }
 
-    public void Register(int worker, string id) => Tell(
+    public void Register(int worker, string id) => Observe(
         new RegisterWorkerRequest { GrpcAddress = $"g{worker}:1", RaftAddress = $"r{worker}:1" },
         new RegisterWorkerResponse { WorkerId = id, Success = true });
 
     public void Beat(int worker, JsonArray list, ulong epoch = 1) =>
         HeartbeatWith(new HeartbeatRequest { WorkerId = worker.ToString(CultureInfo.InvariantCulture) }, list, epoch);
 
-    public void HeartbeatWith(HeartbeatRequest request, JsonArray list, ulong epoch = 1) => Tell(
+    public void HeartbeatWith(HeartbeatRequest request, JsonArray list, ulong epoch = 1) => Observe(
         request,
         new HeartbeatResponse { Ok = true, Message = list.ToJsonString(), AssignmentsEpoch = epoch });
 
@@ -169,12 +169,12 @@ internal sealed class ContractScene
     /// <summary>
     /// Checks the response to a heartbeat that was sent when the given number of deletions was known.
     /// </summary>
-    public void HeartbeatSentAt(int retirements, int worker, JsonArray list) => Tell(
+    public void HeartbeatSentAt(int retirements, int worker, JsonArray list) => Observe(
         new HeartbeatRequest { WorkerId = worker.ToString(CultureInfo.InvariantCulture) },
         new HeartbeatResponse { Ok = true, Message = list.ToJsonString(), AssignmentsEpoch = 1 },
         retirements: retirements);
 
-    public void Tell(IMessage request, IMessage response, IMessage? recorded = null, int retirements = int.MaxValue) => Examine(new Exchange
+    public void Observe(IMessage request, IMessage response, IMessage? recorded = null, int retirements = int.MaxValue) => Examine(new Exchange
     {
         Source = "test",
         Node = "pd:1",

@@ -16,7 +16,7 @@ public sealed class LookupChecksTests
         var scene = ContractScene.WithDocsAndLeaders();
         var owner = KeyRange.SplitWhole(2)[0].Contains(KeyHash.Of(vector)) ? 1u : 2u;
 
-        scene.Tell(
+        scene.Observe(
             new GetWorkerRequest { Collection = "docs", VectorId = vector },
             new GetWorkerResponse
             {
@@ -35,7 +35,7 @@ public sealed class LookupChecksTests
         var scene = ContractScene.WithDocsAndLeaders();
         scene.Now += TimeSpan.FromSeconds(70);
 
-        scene.Tell(
+        scene.Observe(
             new GetWorkerRequest { Collection = "docs" },
             new GetWorkerResponse { GrpcAddress = "g1:1", ShardId = 1, ShardEpoch = 1, LeaseExpiryUnixMs = 1 });
 
@@ -47,7 +47,7 @@ public sealed class LookupChecksTests
     {
         var scene = ContractScene.WithDocsAndLeaders();
 
-        scene.Tell(
+        scene.Observe(
             new GetWorkerRequest { Collection = "docs" },
             new GetWorkerResponse { GrpcAddress = "g1:1", ShardId = 2, ShardEpoch = 1, LeaseExpiryUnixMs = 1 });
 

@@ -10,7 +10,7 @@ public sealed class ReplayAgainstServerTests
     public async Task Run_TheRecording_BreaksNoContract()
     {
         await using var server = await RunningServer.StartAsync(
-            new InMemoryReplica(TimeProvider.System), TimeProvider.System);
+            new InMemoryReplicationHost(TimeProvider.System), TimeProvider.System);
         var calls = TraceFile.Read(RecordedTrace.Path);
         var options = new ReplayOptions
         {

@@ -45,20 +45,20 @@ internal sealed record KindVerdict(ScenarioReport Report, string[] Failures, Pla
         var state = PlacementSnapshot.Empty;
         var end = scenario.Kind == WorkerKind.FullSnapshots ? scenario.End : scenario.End with { Within = TimeLimit };
         var report = VirtualScenario.Play(scenario with { End = end }, (_, newest) => state = newest);
-        var failures = report.Broke || scenario.Kind == WorkerKind.FullSnapshots ? report.Missed : Judge(report, state);
-        return new(report, [.. failures, .. JudgeSearches(report)], state);
+        var failures = report.Broke || scenario.Kind == WorkerKind.FullSnapshots ? report.Missed : Check(report, state);
+        return new(report, [.. failures, .. CheckSearches(report)], state);
     }
 
     // Incomplete searches are allowed if there are search-only workers or unreported wipes, because the driver cannot
     // know which vectors those workers lack.
-    private static IEnumerable<string> JudgeSearches(ScenarioReport report) =>
+    private static IEnumerable<string> CheckSearches(ScenarioReport report) =>
         report.Searches.Of(RequestOutcome.Incomplete) is > 0 and var count
         && report.Scenario.SearchOnly == 0
         && (report.Scenario.ReportsDiskIds || report.Scenario.Steps.All(step => step.Do != StepKind.Wipe))
             ? [$"{count} searches were answered by an incomplete replica while a complete one was running"]
             : [];
 
-    private static IEnumerable<string> Judge(ScenarioReport report, PlacementSnapshot state)
+    private static IEnumerable<string> Check(ScenarioReport report, PlacementSnapshot state)
     {
         var isBasic = report.Scenario.Kind == WorkerKind.Specification;
         if (isBasic && report.Tally.Added + report.Tally.Removed > 0)

@@ -35,7 +35,7 @@ internal sealed class LiveScene : IAsyncDisposable
     public static async Task<LiveScene> StartAsync(WorkerKind kind = WorkerKind.Today, int workers = 3)
     {
         var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
-        var scene = new LiveScene(await RunningServer.StartAsync(new InMemoryReplica(time), time), time);
+        var scene = new LiveScene(await RunningServer.StartAsync(new InMemoryReplicationHost(time), time), time);
         await scene.Workers.AddAsync(workers, kind);
         scene.Docs = await scene.Workers.CreateCollectionAsync("docs");
         scene.Shards = [.. (await scene.server.Placement.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "docs" })).Shards];

@@ -182,7 +182,7 @@ public sealed class LiveWorkersTests
     [Fact]
     public async Task Serve_WithOutage_LeavesOneWorkerIncompleteAndRefusesASecondRun()
     {
-        await using var server = await RunningServer.StartAsync(new InMemoryReplica(TimeProvider.System), TimeProvider.System);
+        await using var server = await RunningServer.StartAsync(new InMemoryReplicationHost(TimeProvider.System), TimeProvider.System);
         using var output = new StringWriter();
         var serve = new RootCommand { new ServeCommand().Build() }.Parse($"serve --outage --duration 1ms --address {server.Grpc.Authority}");
 

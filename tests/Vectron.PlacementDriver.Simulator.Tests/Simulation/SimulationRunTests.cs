@@ -16,7 +16,7 @@ public sealed class SimulationRunTests
     public async Task Run_SmallCluster_PassesWithEvenPlacement()
     {
         await using var server = await RunningServer.StartAsync(
-            new InMemoryReplica(TimeProvider.System), TimeProvider.System);
+            new InMemoryReplicationHost(TimeProvider.System), TimeProvider.System);
         var options = new SimulationOptions
         {
             Addresses = [server.Grpc.Authority],
@@ -45,7 +45,7 @@ public sealed class SimulationRunTests
     public async Task Run_EveryWorkerRestarts_NothingIsLost()
     {
         await using var server = await RunningServer.StartAsync(
-            new InMemoryReplica(TimeProvider.System), TimeProvider.System);
+            new InMemoryReplicationHost(TimeProvider.System), TimeProvider.System);
         var options = new SimulationOptions
         {
             Addresses = [server.Grpc.Authority],
@@ -70,8 +70,8 @@ public sealed class SimulationRunTests
     [Fact]
     public async Task Run_OtherClientsCreateAndDeleteCollections_NoBreach()
     {
-        var replica = new InMemoryReplica(TimeProvider.System);
-        await using var server = await RunningServer.StartAsync(replica, TimeProvider.System);
+        var replication = new InMemoryReplicationHost(TimeProvider.System);
+        await using var server = await RunningServer.StartAsync(replication, TimeProvider.System);
         var options = new SimulationOptions
         {
             Addresses = [server.Grpc.Authority],
@@ -89,7 +89,7 @@ public sealed class SimulationRunTests
         {
             // Reuse the same name for a different collection each time.
             await server.Placement.CreateCollectionAsync(new CreateCollectionRequest { Name = "theirs", Dimension = dimension });
-            await Eventually.TrueAsync(() => replica.Current.Collections["theirs"].Routes.ShardIds.All(id => replica.Current.Shards[id].LeaderId != 0));
+            await Eventually.TrueAsync(() => replication.Current.Collections["theirs"].Routes.ShardIds.All(id => replication.Current.Shards[id].LeaderId != 0));
             await server.Placement.DeleteCollectionAsync(new DeleteCollectionRequest { Name = "theirs" });
             if (dimension < 5)
             {
@@ -99,7 +99,7 @@ public sealed class SimulationRunTests
         }
 
         await server.Placement.DeleteCollectionAsync(new DeleteCollectionRequest { Name = options.CollectionOf(0) });
-        await Eventually.TrueAsync(() => replica.Current.Shards.Count == 16 && run.Counters.ShardsWithLeader == 16);
+        await Eventually.TrueAsync(() => replication.Current.Shards.Count == 16 && run.Counters.ShardsWithLeader == 16);
         await cancellation.CancelAsync();
         var report = await result;
 
@@ -113,7 +113,7 @@ public sealed class SimulationRunTests
     public async Task Gateway_FirstFetchFailed_DiscoversTheCollectionLater()
     {
         await using var server = await RunningServer.StartAsync(
-            new InMemoryReplica(TimeProvider.System), TimeProvider.System);
+            new InMemoryReplicationHost(TimeProvider.System), TimeProvider.System);
         await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [server.Grpc.Authority] });
         var worker = await server.Placement.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "w:1", RaftAddress = "w:2" });
         await server.Placement.HeartbeatAsync(new HeartbeatRequest { WorkerId = worker.WorkerId });
@@ -158,7 +158,7 @@ public sealed class SimulationRunTests
 
     private static async Task<RunningServer> StartWithWorkerAsync()
     {
-        var server = await RunningServer.StartAsync(new InMemoryReplica(TimeProvider.System), TimeProvider.System);
+        var server = await RunningServer.StartAsync(new InMemoryReplicationHost(TimeProvider.System), TimeProvider.System);
         var worker = await server.Placement.RegisterWorkerAsync(
             new RegisterWorkerRequest { GrpcAddress = "real:6201", RaftAddress = "real:7201" });
         await server.Placement.HeartbeatAsync(new HeartbeatRequest { WorkerId = worker.WorkerId });

@@ -20,7 +20,7 @@ internal sealed class TakeoverScenario : IDriver, IDisposable
 {
     private const int Replicas = 3;
 
-    private static readonly TimeSpan DutyPause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan TaskInterval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan TakenOverAt = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan WorkerSwitchInterval = TimeSpan.FromSeconds(40);
     private static readonly DateTimeOffset StartTime = DateTimeOffset.FromUnixTimeSeconds(1_800_000_000);
@@ -39,7 +39,7 @@ internal sealed class TakeoverScenario : IDriver, IDisposable
         oldDriver = new VirtualDriver(timeline, ClusterSettings.Default, Check(new StateInvariants()));
         newDriver = new VirtualDriver(timeline, ClusterSettings.Default, Check(new StateInvariants()));
         run = new ScenarioRun(scenario, timeline, this, scenario.Quality);
-        timeline.After(DutyPause, Tick);
+        timeline.After(TaskInterval, Tick);
         timeline.After(TakenOverAt, TakeOver);
     }
 
@@ -67,7 +67,7 @@ internal sealed class TakeoverScenario : IDriver, IDisposable
     }
 
     public void Set(string setting, long value) =>
-        (gatewaysSwitched ? newDriver : oldDriver).Carry(new UpdateSettings([new SettingValue(setting, value)], "scenario"));
+        (gatewaysSwitched ? newDriver : oldDriver).Apply(new UpdateSettings([new SettingValue(setting, value)], "scenario"));
 
     public void InjectFault(DriverFault fault, TimeSpan duration) => throw new NotSupportedException("takeover scenarios do not support driver faults");
 
@@ -109,7 +109,7 @@ internal sealed class TakeoverScenario : IDriver, IDisposable
             run.Cluster.Log("all workers have switched to the new driver");
             foreach (var kind in Enum.GetValues<SchedulingKind>())
             {
-                newDriver.Carry(new ResumeScheduling(kind));
+                newDriver.Apply(new ResumeScheduling(kind));
             }
 
             return;
@@ -157,6 +157,6 @@ internal sealed class TakeoverScenario : IDriver, IDisposable
     {
         oldDriver.Tick();
         newDriver.Tick();
-        timeline.After(DutyPause, Tick);
+        timeline.After(TaskInterval, Tick);
     }
 }

@@ -16,7 +16,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 /// </summary>
 internal sealed class VirtualScenario : IDriver, IDisposable
 {
-    private static readonly TimeSpan DutyPause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan TaskInterval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
     private static readonly DateTimeOffset StartTime = DateTimeOffset.FromUnixTimeSeconds(1_800_000_000);
 
@@ -29,7 +29,7 @@ internal sealed class VirtualScenario : IDriver, IDisposable
     {
         driver = new VirtualDriver(timeline, ClusterSettings.Default, OnApplied, featureLevel);
         run = new ScenarioRun(scenario, timeline, this, scenario.Quality);
-        timeline.After(DutyPause, Tick);
+        timeline.After(TaskInterval, Tick);
     }
 
     /// <summary>Raised after each command, with the time and the new state.</summary>
@@ -87,13 +87,13 @@ internal sealed class VirtualScenario : IDriver, IDisposable
         }
     }
 
-    public void Set(string setting, long value) => driver.Carry(new UpdateSettings([new SettingValue(setting, value)], "scenario"));
+    public void Set(string setting, long value) => driver.Apply(new UpdateSettings([new SettingValue(setting, value)], "scenario"));
 
     public void Dispose() => driver.Dispose();
 
     private void LeaveFreeze()
     {
-        var outcome = driver.Carry(new LeaveFreeze(Force: false));
+        var outcome = driver.Apply(new LeaveFreeze(Force: false));
         run.Cluster.Log(outcome.IsAccepted ? "the freeze has ended" : outcome.Message);
         if (!outcome.IsAccepted)
         {
@@ -104,7 +104,7 @@ internal sealed class VirtualScenario : IDriver, IDisposable
     private void Tick()
     {
         driver.Tick();
-        timeline.After(DutyPause, Tick);
+        timeline.After(TaskInterval, Tick);
     }
 
     private void OnApplied(PlacementSnapshot before, PlacementSnapshot after)

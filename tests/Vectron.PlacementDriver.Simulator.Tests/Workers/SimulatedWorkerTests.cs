@@ -243,7 +243,7 @@ public sealed partial class SimulatedWorkerTests
             now += busy;
         }
 
-        return workers[worker - 1].TakeProblems();
+        return workers[worker - 1].DrainProblems();
     }
 
     private void Bootstrap(params int[] members)

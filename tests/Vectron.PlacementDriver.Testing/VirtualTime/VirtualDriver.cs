@@ -14,9 +14,10 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Rpc;
+using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Scheduling;
 using Vectron.PlacementDriver.Server.Settings;
-using ImportService = Vectron.PlacementDriver.Server.Rpc.ImportService;
+using ImportService = Vectron.PlacementDriver.Server.Rpc.Cluster.ImportService;
 using Service = Vectron.PlacementDriver.Server.Rpc.PlacementService;
 
 namespace Vectron.PlacementDriver.Testing.VirtualTime;
@@ -30,7 +31,7 @@ public sealed class VirtualDriver : IDisposable
 {
     private readonly TimeProvider time;
     private readonly int featureLevel;
-    private readonly InMemoryReplica replica;
+    private readonly InMemoryReplicationHost replication;
     private ServiceProvider node;
     private PlacementSnapshot? backup;
     private bool isServing = true;
@@ -46,17 +47,17 @@ public sealed class VirtualDriver : IDisposable
     {
         this.time = time;
         this.featureLevel = featureLevel;
-        replica = new InMemoryReplica(time, featureLevel: featureLevel);
-        replica.Applied += applied;
-        replica.Carry(new InitializeCluster(new ClusterIdentity(1, new string('5', 32)), settings));
+        replication = new InMemoryReplicationHost(time, featureLevel: featureLevel);
+        replication.Applied += applied;
+        replication.Apply(new InitializeCluster(new ClusterIdentity(1, new string('5', 32)), settings));
         node = StartNode();
     }
 
     /// <summary>The current state.</summary>
-    public PlacementSnapshot Current => replica.Current;
+    public PlacementSnapshot Current => replication.Current;
 
     /// <summary>Applies a command directly, bypassing the gRPC service.</summary>
-    public CommandOutcome Carry(Command command) => replica.Carry(command);
+    public CommandOutcome Apply(Command command) => replication.Apply(command);
 
     /// <summary>Calls the RPC that matches the request's type.</summary>
     public (IMessage? Response, StatusCode Status, string Detail) Call(IMessage request)
@@ -84,11 +85,11 @@ public sealed class VirtualDriver : IDisposable
             return;
         }
 
-        foreach (var duty in node.GetServices<IScheduledDuty>())
+        foreach (var task in node.GetServices<IScheduledTask>())
         {
-            if (duty.Next() is { } command)
+            if (task.Next() is { } command)
             {
-                replica.Carry(command);
+                replication.Apply(command);
             }
         }
     }
@@ -99,19 +100,19 @@ public sealed class VirtualDriver : IDisposable
     /// <summary>Simulates the election of another node in a new term.</summary>
     public void Elect()
     {
-        replica.Become(status => status with { Term = status.Term + 1 });
+        replication.Become(status => status with { Term = status.Term + 1 });
         node.Dispose();
         node = StartNode();
         isServing = true;
     }
 
     /// <summary>Takes a backup of the state.</summary>
-    public void Backup() => backup = replica.Current;
+    public void Backup() => backup = replication.Current;
 
     /// <summary>Replaces the state with the last backup, without declaring a restore.</summary>
     public void PutBack()
     {
-        replica.Restore(LastBackup);
+        replication.Restore(LastBackup);
         Elect();
     }
 
@@ -121,17 +122,17 @@ public sealed class VirtualDriver : IDisposable
     /// </summary>
     public void Restore()
     {
-        replica.Restore(PlacementSnapshot.Empty with { AppliedIndex = Current.AppliedIndex, FeatureLevel = Current.FeatureLevel });
-        RequireAccepted(replica.Carry(new InitializeCluster(new ClusterIdentity(2, new string('6', 32)), ClusterSettings.Default)));
-        var restoreId = RequireAccepted(replica.Carry(new BeginRestore("")));
+        replication.Restore(PlacementSnapshot.Empty with { AppliedIndex = Current.AppliedIndex, FeatureLevel = Current.FeatureLevel });
+        RequireAccepted(replication.Apply(new InitializeCluster(new ClusterIdentity(2, new string('6', 32)), ClusterSettings.Default)));
+        var restoreId = RequireAccepted(replication.Apply(new BeginRestore("")));
         var parts = Compress(LastBackup).Chunk(RestoreRule.MaxPartBytes / 8).ToArray();
         for (var number = 0; number < parts.Length; number++)
         {
-            RequireAccepted(replica.Carry(new AddRestorePart(restoreId, number, [.. parts[number]])));
+            RequireAccepted(replication.Apply(new AddRestorePart(restoreId, number, [.. parts[number]])));
         }
 
         var sha256 = Convert.ToHexStringLower(SHA256.HashData([.. parts.SelectMany(part => part)]));
-        RequireAccepted(replica.Carry(new FinishRestore(restoreId, parts.Length, sha256)));
+        RequireAccepted(replication.Apply(new FinishRestore(restoreId, parts.Length, sha256)));
         Elect();
     }
 
@@ -163,15 +164,15 @@ public sealed class VirtualDriver : IDisposable
             HttpListen = null,
             GrpcAdvertised = new HostPort("node-1.test", 6001),
             RaftAdvertised = new HostPort("node-1.test", 7001),
-            NodeId = replica.Status.NodeId,
+            NodeId = replication.Status.NodeId,
             ClusterId = 1,
-            InitialMembers = [new Member(replica.Status.NodeId, new HostPort("node-1.test", 7001))],
+            InitialMembers = [new Member(replication.Status.NodeId, new HostPort("node-1.test", 7001))],
             DataDirectory = "unused",
             MaxFeatureLevel = featureLevel,
         };
         return new ServiceCollection()
             .AddSingleton(options)
-            .AddSingleton<IReplica>(replica)
+            .AddSingleton<IReplicationHost>(replication)
             .AddSingleton(time)
             .AddSingleton(new NodeIncarnation(new string('a', 32)))
             .AddSingleton<ILoggerFactory>(NullLoggerFactory.Instance)
@@ -200,8 +201,8 @@ public sealed class VirtualDriver : IDisposable
             GetWorkerRequest worker => CompletedResult(service.GetWorker(worker, call)),
             ListCollectionsRequest names => CompletedResult(service.ListCollections(names, call)),
             ListWorkersForCollectionRequest holders => CompletedResult(service.ListWorkersForCollection(holders, call)),
-            SetMaintenanceRequest maintenance => CompletedResult(ActivatorUtilities.CreateInstance<Server.Rpc.WorkerService>(node).SetMaintenance(maintenance, call)),
-            ImportClusterRequest import => CompletedResult(new ImportService(node.GetRequiredService<ReplicaCalls>()).ImportCluster(import, call)),
+            SetMaintenanceRequest maintenance => CompletedResult(ActivatorUtilities.CreateInstance<Server.Rpc.Workers.WorkerService>(node).SetMaintenance(maintenance, call)),
+            ImportClusterRequest import => CompletedResult(new ImportService(node.GetRequiredService<ReplicationCalls>()).ImportCluster(import, call)),
             _ => throw new ArgumentException($"{request.Descriptor.Name} is not served here", nameof(request)),
         };
     }

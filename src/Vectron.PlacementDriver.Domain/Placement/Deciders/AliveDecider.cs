@@ -12,7 +12,7 @@ internal sealed class AliveDecider : IDecider
     public CodedMessage Short { get; } = MessageCode.WorkersUnhealthy.With();
 
     /// <inheritdoc/>
-    public Verdict Judge(in PlacementQuestion question) =>
+    public Verdict Evaluate(in PlacementQuestion question) =>
         question.Worker.Healthy ? Verdict.Yes : Verdict.No;
 
     /// <inheritdoc/>

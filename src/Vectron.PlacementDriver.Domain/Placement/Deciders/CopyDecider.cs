@@ -12,7 +12,7 @@ internal sealed class CopyDecider : IDecider
     public CodedMessage Short { get; } = MessageCode.WorkersWithoutCopy.With();
 
     /// <inheritdoc/>
-    public Verdict Judge(in PlacementQuestion question) =>
+    public Verdict Evaluate(in PlacementQuestion question) =>
         question.Kind is not { } kind
         || CopyRule.MayReplace(question.Context.State, question.Shard!, kind, question.SourceId, question.Worker)
             ? Verdict.Yes
@@ -20,7 +20,7 @@ internal sealed class CopyDecider : IDecider
 
     /// <inheritdoc/>
     public CodedMessage Explain(in PlacementQuestion question) =>
-        Judge(question) == Verdict.Yes
+        Evaluate(question) == Verdict.Yes
             ? MessageCode.DeciderCopy.With(question.Worker.Id, question.Shard!.Id)
             : CopyRule.ExplainWhyKept(question.Context.State, question.Shard!, question.SourceId);
 }

@@ -11,9 +11,9 @@ public static class DeciderChain
         new JoinedDecider(),
         new AliveDecider(),
         new ServingDecider(),
-        new StayingDecider(),
+        new DrainOrMaintenanceDecider(),
         new RoleDecider(),
-        new HistoryDecider(),
+        new ForeignDiskDecider(),
         new DiskDecider(),
     ];
 
@@ -35,16 +35,16 @@ public static class DeciderChain
     ];
 
     /// <summary>The verdict of the worker deciders: the first objection, or Yes.</summary>
-    public static Verdict JudgeWorker(in PlacementQuestion question) => Judge(WorkerDeciders, question);
+    public static Verdict EvaluateWorker(in PlacementQuestion question) => Evaluate(WorkerDeciders, question);
 
     /// <summary>The verdict of the shard deciders: the first objection, or Yes.</summary>
-    public static Verdict JudgeShard(in PlacementQuestion question) => Judge(ShardDeciders, question);
+    public static Verdict EvaluateShard(in PlacementQuestion question) => Evaluate(ShardDeciders, question);
 
     /// <summary>The verdict of the whole chain: the first objection, or Yes.</summary>
-    public static Verdict Judge(in PlacementQuestion question)
+    public static Verdict Evaluate(in PlacementQuestion question)
     {
-        var verdict = JudgeWorker(question);
-        return verdict == Verdict.Yes && question.Shard is not null ? JudgeShard(question) : verdict;
+        var verdict = EvaluateWorker(question);
+        return verdict == Verdict.Yes && question.Shard is not null ? EvaluateShard(question) : verdict;
     }
 
     /// <summary>The first decider that objects; null when none does.</summary>
@@ -58,20 +58,20 @@ public static class DeciderChain
         var decisions = ImmutableArray.CreateBuilder<Decision>();
         foreach (var decider in question.Shard is null ? WorkerDeciders : WorkerDeciders.AddRange(ShardDeciders))
         {
-            decisions.Add(new Decision(decider.Name, decider.Judge(question), decider.Explain(question)));
+            decisions.Add(new Decision(decider.Name, decider.Evaluate(question), decider.Explain(question)));
         }
 
         return decisions.ToImmutable();
     }
 
-    private static Verdict Judge(ImmutableArray<IDecider> deciders, in PlacementQuestion question) =>
-        FindRefusal(deciders, question)?.Judge(question) ?? Verdict.Yes;
+    private static Verdict Evaluate(ImmutableArray<IDecider> deciders, in PlacementQuestion question) =>
+        FindRefusal(deciders, question)?.Evaluate(question) ?? Verdict.Yes;
 
     private static IDecider? FindRefusal(ImmutableArray<IDecider> deciders, in PlacementQuestion question)
     {
         foreach (var decider in deciders)
         {
-            if (decider.Judge(question) != Verdict.Yes)
+            if (decider.Evaluate(question) != Verdict.Yes)
             {
                 return decider;
             }

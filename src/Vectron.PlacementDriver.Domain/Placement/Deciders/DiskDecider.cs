@@ -12,7 +12,7 @@ internal sealed class DiskDecider : IDecider
     public CodedMessage Short { get; } = MessageCode.WorkersWithFullDisk.With();
 
     /// <inheritdoc/>
-    public Verdict Judge(in PlacementQuestion question) =>
+    public Verdict Evaluate(in PlacementQuestion question) =>
         question.Worker.Load.DiskMilliPercent < question.Context.State.Settings.DiskHighWaterMilliPercent
             ? Verdict.Yes
             : Verdict.No;

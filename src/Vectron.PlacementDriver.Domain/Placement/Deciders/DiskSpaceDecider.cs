@@ -39,7 +39,7 @@ internal sealed class DiskSpaceDecider : IDecider
     }
 
     /// <inheritdoc/>
-    public Verdict Judge(in PlacementQuestion question)
+    public Verdict Evaluate(in PlacementQuestion question)
     {
         var (context, worker) = (question.Context, question.Worker);
         if (context.State.FeatureLevel < FeatureLevels.PlacementFixes || question.Kind is not { } kind)
@@ -61,7 +61,7 @@ internal sealed class DiskSpaceDecider : IDecider
     }
 
     /// <inheritdoc/>
-    public CodedMessage Explain(in PlacementQuestion question) => Judge(question) switch
+    public CodedMessage Explain(in PlacementQuestion question) => Evaluate(question) switch
     {
         Verdict.Yes => MessageCode.DeciderHasSpace.With(question.Worker.Id, question.Shard!.Id),
         Verdict.Throttle => MessageCode.DeciderSpacePromised.With(question.Worker.Id),

@@ -14,7 +14,7 @@ internal sealed class FailedStartDecider : IDecider
     public CodedMessage Short { get; } = MessageCode.WorkersThatFailed.With();
 
     /// <inheritdoc/>
-    public Verdict Judge(in PlacementQuestion question)
+    public Verdict Evaluate(in PlacementQuestion question)
     {
         var now = question.Context.State.ClockUnixMs;
         if (question.Kind == MoveKind.Rebalance
@@ -39,7 +39,7 @@ internal sealed class FailedStartDecider : IDecider
 
     /// <inheritdoc/>
     public CodedMessage Explain(in PlacementQuestion question) =>
-        Judge(question) == Verdict.Yes
+        Evaluate(question) == Verdict.Yes
             ? MessageCode.DeciderStartsWell.With(question.Worker.Id)
             : HasNoRecentFailure(question)
             ? MessageCode.DeciderMoveEndedLately.With(question.Worker.Id, question.Shard!.Id, MoveLimits.FailureCooldownMs / 60_000)

@@ -13,12 +13,12 @@ internal sealed class FormerMemberDecider : IDecider
     public CodedMessage Short { get; } = MessageCode.WorkersFormerMembers.With();
 
     /// <inheritdoc/>
-    public Verdict Judge(in PlacementQuestion question) =>
+    public Verdict Evaluate(in PlacementQuestion question) =>
         WasMember(question) || IsAddressInUse(question) ? Verdict.No : Verdict.Yes;
 
     /// <inheritdoc/>
     public CodedMessage Explain(in PlacementQuestion question) =>
-        Judge(question) == Verdict.Yes
+        Evaluate(question) == Verdict.Yes
             ? MessageCode.DeciderNeverMember.With(question.Worker.Id, question.Shard!.Id)
             : (WasMember(question) || !MatchesByIdOnly(question) ? MessageCode.DeciderFormerMember : MessageCode.DeciderAddressInUse)
                 .With(question.Worker.Id, question.Worker.RaftAddress, question.Shard!.Id);

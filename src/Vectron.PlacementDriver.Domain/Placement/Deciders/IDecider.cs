@@ -15,7 +15,7 @@ public interface IDecider
     CodedMessage Short { get; }
 
     /// <summary>Answers the question. Must not allocate.</summary>
-    Verdict Judge(in PlacementQuestion question);
+    Verdict Evaluate(in PlacementQuestion question);
 
     /// <summary>Explains the answer in one sentence.</summary>
     CodedMessage Explain(in PlacementQuestion question);

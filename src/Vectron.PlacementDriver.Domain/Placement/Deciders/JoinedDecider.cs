@@ -13,7 +13,7 @@ internal sealed class JoinedDecider : IDecider
     public CodedMessage Short { get; } = MessageCode.WorkersJoining.With();
 
     /// <inheritdoc/>
-    public Verdict Judge(in PlacementQuestion question) =>
+    public Verdict Evaluate(in PlacementQuestion question) =>
         question.Worker.State == WorkerState.Joining ? Verdict.No : Verdict.Yes;
 
     /// <inheritdoc/>

@@ -12,11 +12,11 @@ internal sealed class ListDecider : IDecider
     public CodedMessage Short { get; } = MessageCode.WorkersWithFullList.With();
 
     /// <inheritdoc/>
-    public Verdict Judge(in PlacementQuestion question) =>
+    public Verdict Evaluate(in PlacementQuestion question) =>
         question.Context.HasRoomInList(question.Worker, question.Shard!) ? Verdict.Yes : Verdict.No;
 
     /// <inheritdoc/>
     public CodedMessage Explain(in PlacementQuestion question) =>
-        (Judge(question) == Verdict.Yes ? MessageCode.DeciderListHasRoom : MessageCode.DeciderListFull)
+        (Evaluate(question) == Verdict.Yes ? MessageCode.DeciderListHasRoom : MessageCode.DeciderListFull)
             .With(question.Worker.Id, question.Worker.Shards.Count);
 }

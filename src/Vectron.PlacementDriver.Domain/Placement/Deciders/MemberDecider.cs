@@ -12,14 +12,14 @@ internal sealed class MemberDecider : IDecider
     public CodedMessage Short { get; } = MessageCode.WorkersHavingShard.With();
 
     /// <inheritdoc/>
-    public Verdict Judge(in PlacementQuestion question) =>
+    public Verdict Evaluate(in PlacementQuestion question) =>
         question.Shard!.IsHost(question.Worker.Id) || question.Shard.Move?.TargetId == question.Worker.Id
             ? Verdict.No
             : Verdict.Yes;
 
     /// <inheritdoc/>
     public CodedMessage Explain(in PlacementQuestion question) =>
-        Judge(question) == Verdict.Yes
+        Evaluate(question) == Verdict.Yes
             ? MessageCode.DeciderNothingOfShard.With(question.Worker.Id, question.Shard!.Id)
             : MessageCode.DeciderHasShard.With(question.Worker.Id, question.Shard!.Id);
 }

@@ -12,7 +12,7 @@ internal sealed class MoveLimitDecider : IDecider
     public CodedMessage Short { get; } = MessageCode.WorkersBusy.With();
 
     /// <inheritdoc/>
-    public Verdict Judge(in PlacementQuestion question) =>
+    public Verdict Evaluate(in PlacementQuestion question) =>
         FindLimit(question) is null ? Verdict.Yes : Verdict.Throttle;
 
     /// <inheritdoc/>

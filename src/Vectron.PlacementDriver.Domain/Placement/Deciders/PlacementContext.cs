@@ -42,7 +42,7 @@ public sealed class PlacementContext
             if (eligible.IsDefault)
             {
                 eligible = [.. State.AllWorkers.Where(worker =>
-                    DeciderChain.JudgeWorker(new PlacementQuestion(this, worker)) == Verdict.Yes)];
+                    DeciderChain.EvaluateWorker(new PlacementQuestion(this, worker)) == Verdict.Yes)];
             }
 
             return eligible;

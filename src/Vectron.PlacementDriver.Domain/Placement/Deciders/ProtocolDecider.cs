@@ -15,7 +15,7 @@ internal sealed class ProtocolDecider : IDecider
     public CodedMessage Short { get; } = MessageCode.WorkersBasic.With();
 
     /// <inheritdoc/>
-    public Verdict Judge(in PlacementQuestion question) => FindBasicWorker(question) == 0 ? Verdict.Yes : Verdict.No;
+    public Verdict Evaluate(in PlacementQuestion question) => FindBasicWorker(question) == 0 ? Verdict.Yes : Verdict.No;
 
     /// <inheritdoc/>
     public CodedMessage Explain(in PlacementQuestion question) => FindBasicWorker(question) is var id and not 0

@@ -12,7 +12,7 @@ internal sealed class RoleDecider : IDecider
     public CodedMessage Short { get; } = MessageCode.WorkersSearchOnly.With();
 
     /// <inheritdoc/>
-    public Verdict Judge(in PlacementQuestion question) =>
+    public Verdict Evaluate(in PlacementQuestion question) =>
         question.Worker.IsSearchOnly ? Verdict.No : Verdict.Yes;
 
     /// <inheritdoc/>

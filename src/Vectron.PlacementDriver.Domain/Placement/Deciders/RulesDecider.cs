@@ -13,7 +13,7 @@ internal sealed class RulesDecider : IDecider
     public CodedMessage Short { get; } = MessageCode.WorkersAgainstRules.With();
 
     /// <inheritdoc/>
-    public Verdict Judge(in PlacementQuestion question) =>
+    public Verdict Evaluate(in PlacementQuestion question) =>
         RulesOf(question) is { AllowsAll: false } rules
         && rules.FindUnmetRequirement(question.Worker.Capabilities, question.Worker.Location.Zone) is not null
             ? Verdict.No

@@ -12,7 +12,7 @@ internal sealed class ServingDecider : IDecider
     public CodedMessage Short { get; } = MessageCode.WorkersHanging.With();
 
     /// <inheritdoc/>
-    public Verdict Judge(in PlacementQuestion question) =>
+    public Verdict Evaluate(in PlacementQuestion question) =>
         question.Worker.HungShards is null ? Verdict.Yes : Verdict.No;
 
     /// <inheritdoc/>

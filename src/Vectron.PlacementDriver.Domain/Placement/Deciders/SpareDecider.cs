@@ -35,7 +35,7 @@ internal sealed class SpareDecider : IDecider
     }
 
     /// <inheritdoc/>
-    public Verdict Judge(in PlacementQuestion question) =>
+    public Verdict Evaluate(in PlacementQuestion question) =>
         question.Kind != MoveKind.Rebalance || !IsReserved(question.Context.State) || CountSpare(question.Context, question.Shard!) >= 2
             ? Verdict.Yes
             : Verdict.No;
@@ -51,5 +51,5 @@ internal sealed class SpareDecider : IDecider
 
     private static bool IsEligible(PlacementContext context, ulong workerId) =>
         context.State.FindWorker(workerId) is { } worker
-        && DeciderChain.JudgeWorker(new PlacementQuestion(context, worker)) == Verdict.Yes;
+        && DeciderChain.EvaluateWorker(new PlacementQuestion(context, worker)) == Verdict.Yes;
 }

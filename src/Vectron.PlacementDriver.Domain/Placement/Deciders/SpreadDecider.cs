@@ -16,7 +16,7 @@ internal sealed class SpreadDecider : IDecider
     public CodedMessage Short { get; } = MessageCode.WorkersTooClose.With();
 
     /// <inheritdoc/>
-    public Verdict Judge(in PlacementQuestion question)
+    public Verdict Evaluate(in PlacementQuestion question)
     {
         if (question.Kind != MoveKind.Rebalance)
         {
@@ -33,7 +33,7 @@ internal sealed class SpreadDecider : IDecider
     public CodedMessage Explain(in PlacementQuestion question)
     {
         var (zone, rack) = Closeness(question, question.Worker);
-        var answer = Judge(question) == Verdict.Yes ? MessageCode.DeciderSpread : MessageCode.DeciderTooClose;
+        var answer = Evaluate(question) == Verdict.Yes ? MessageCode.DeciderSpread : MessageCode.DeciderTooClose;
         return answer.With(question.Worker.Id, zone, rack);
     }
 

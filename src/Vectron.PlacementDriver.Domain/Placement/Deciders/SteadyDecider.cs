@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Liveness;
 
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
@@ -21,11 +22,11 @@ internal sealed class SteadyDecider : IDecider
         workers.RemoveAll(worker => worker.IsUnsteadyAt(state.ClockUnixMs)) is var steady && steady.Length >= factor ? steady : workers;
 
     /// <inheritdoc/>
-    public Verdict Judge(in PlacementQuestion question) =>
+    public Verdict Evaluate(in PlacementQuestion question) =>
         question.Kind is not null && question.Worker.IsUnsteadyAt(question.Context.State.ClockUnixMs) ? Verdict.No : Verdict.Yes;
 
     /// <inheritdoc/>
-    public CodedMessage Explain(in PlacementQuestion question) => Judge(question) == Verdict.No && question.Worker.LastReturn is { } last
+    public CodedMessage Explain(in PlacementQuestion question) => Evaluate(question) == Verdict.No && question.Worker.LastReturn is { } last
         ? MessageCode.DeciderUnsteady.With(question.Worker.Id, last.Restarts, (last.UnsteadyUntilUnixMs - question.Context.State.ClockUnixMs) / 1000)
         : MessageCode.DeciderSteady.With(question.Worker.Id);
 }

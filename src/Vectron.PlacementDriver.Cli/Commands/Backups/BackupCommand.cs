@@ -1,0 +1,161 @@
+using System.CommandLine;
+using System.IO.Pipelines;
+using System.IO.Pipes;
+using Microsoft.Win32.SafeHandles;
+using Spectre.Console;
+using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Cli.Reports;
+using Vectron.PlacementDriver.Shared;
+
+namespace Vectron.PlacementDriver.Cli.Commands.Backups;
+
+/// <summary><c>backup FILE</c> and <c>backup check FILE</c>.</summary>
+internal static class BackupCommand
+{
+    /// <summary>Builds the command and its subcommand.</summary>
+    public static Command Build()
+    {
+        var file = new Argument<string>("file") { Description = "File to write, which must not exist yet; '-' is standard output" };
+        return new Command("backup", "Saves the whole state to a file") { file, Check() }.Runs(async (session, cancellationToken) =>
+        {
+            if (session.GetRequired(file) == BackupFile.StandardStream)
+            {
+                CommandOutput.ShowOnStandardError(await WriteToStandardOutputAsync(session, cancellationToken), session.Json);
+            }
+            else
+            {
+                CommandOutput.Show(await SaveAsync(session, session.GetRequired(file), cancellationToken), session.Json);
+            }
+
+            return ExitCode.Done;
+        });
+    }
+
+    private static Command Check()
+    {
+        var file = new Argument<string>("file") { Description = "Backup file" };
+        return new Command("check", "Checks a backup without a cluster, and shows what it contains") { file }.Reports(
+            (session, _) => Task.FromResult<Report>(new BackupReport(BackupFile.Check(session.GetRequired(file)))));
+    }
+
+    private static async Task<Report> SaveAsync(Session session, string path, CancellationToken cancellationToken)
+    {
+        if (File.Exists(path))
+        {
+            throw new UsageException($"{path} exists, and backups never overwrite a file");
+        }
+
+        if (Directory.Exists(path) || !Directory.Exists(Path.GetDirectoryName(Path.GetFullPath(path))))
+        {
+            throw new UsageException($"{path} cannot be written: {(Directory.Exists(path) ? "it is a folder" : "its folder does not exist")}");
+        }
+
+        // Write to a temporary file and rename it, so that a file with the final name is always complete. The temporary
+        // name is random to prevent symlink attacks.
+        var temporaryPath = $"{path}.{Path.GetRandomFileName()}.unfinished";
+        var output = new FileStream(temporaryPath, PrivateFileOptions());
+        try
+        {
+            await using (output)
+            {
+                await SaveAsync(session, output, cancellationToken);
+            }
+
+            _ = BackupFile.Check(temporaryPath);
+            File.Move(temporaryPath, path, overwrite: false);
+        }
+        catch
+        {
+            File.Delete(temporaryPath);
+            throw;
+        }
+
+        return new BackupReport(BackupFile.Check(path));
+    }
+
+    // A backup contains the whole state, so other users of this machine must not read it.
+    private static FileStreamOptions PrivateFileOptions()
+    {
+        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, Share = FileShare.None, BufferSize = 1 << 16 };
+        if (!OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        }
+
+        return options;
+    }
+
+    // Checks the backup while it is written, because standard output cannot be read back.
+    private static async Task<Report> WriteToStandardOutputAsync(Session session, CancellationToken cancellationToken)
+    {
+        if (!Console.IsOutputRedirected)
+        {
+            throw new UsageException("a backup cannot be shown on a terminal: redirect standard output, or give a file name");
+        }
+
+        var pipe = new Pipe();
+        var checkTask = Task.Run(
+            () =>
+            {
+                using var pipeInput = pipe.Reader.AsStream();
+                using var output = OpenStandardOutput();
+                try
+                {
+                    return BackupFile.Check(pipeInput, "standard output", output);
+                }
+                catch (IOException failure)
+                {
+                    throw new IOException($"the backup is incomplete, because standard output cannot be written: {failure.Message}", failure);
+                }
+            },
+            cancellationToken);
+        await using (var saving = pipe.Writer.AsStream())
+        {
+            await session.Admin.TakeBackupAsync(saving, cancellationToken);
+        }
+
+        return new BackupReport(await checkTask);
+    }
+
+    // Avoid the console stream for pipes. It ignores broken-pipe errors, so a failed backup would look successful.
+    private static Stream OpenStandardOutput()
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            return Console.OpenStandardOutput();
+        }
+
+        // The stream must own the handle, because disposing the stream blocks until the handle is closed.
+        var descriptor = new SafePipeHandle(1, ownsHandle: true);
+        try
+        {
+            return new AnonymousPipeClientStream(PipeDirection.Out, descriptor);
+        }
+        catch (IOException)
+        {
+            // Standard output is a file or a device. The console stream does report write errors for those.
+            descriptor.SetHandleAsInvalid();
+            return Console.OpenStandardOutput();
+        }
+    }
+
+    private static async Task SaveAsync(Session session, FileStream output, CancellationToken cancellationToken)
+    {
+        if (!Terminal.IsInteractive)
+        {
+            await session.Admin.TakeBackupAsync(output, cancellationToken);
+            return;
+        }
+
+        await Terminal.Errors.Status().StartAsync("reading the state", async status =>
+        {
+            var saving = session.Admin.TakeBackupAsync(output, cancellationToken);
+            while (await Task.WhenAny(saving, Task.Delay(200, cancellationToken)) != saving)
+            {
+                status.Status($"{Sheet.Bytes(output.Position)} saved");
+            }
+
+            await saving;
+        });
+    }
+}

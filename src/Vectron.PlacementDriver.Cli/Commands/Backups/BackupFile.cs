@@ -1,0 +1,127 @@
+using System.Security.Cryptography;
+using System.Text.Json;
+
+namespace Vectron.PlacementDriver.Cli.Commands.Backups;
+
+/// <summary>Verifies a backup's checksum and summarizes its content.</summary>
+internal static class BackupFile
+{
+    private const string Format = "vectron placement driver snapshot";
+
+    // The newest feature level, which is also the version of the format.
+    private const int Version = 3;
+
+    /// <summary>The file name that means standard input or output.</summary>
+    public const string StandardStream = "-";
+
+    /// <summary>Checks a whole file.</summary>
+    /// <exception cref="InvalidDataException">The file is damaged, truncated or not a backup.</exception>
+    /// <exception cref="IOException">The file cannot be read.</exception>
+    public static BackupSummary Check(string path)
+    {
+        using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, 1 << 16);
+        return Check(file, path);
+    }
+
+    /// <summary>Checks a whole stream, and copies it line by line while reading.</summary>
+    /// <param name="source">The backup.</param>
+    /// <param name="name">The backup's name, for error messages.</param>
+    /// <param name="copy">Receives the lines as the cluster wrote them, even if the backup turns out to be damaged; null for no copy.</param>
+    /// <exception cref="InvalidDataException">The input is damaged, truncated or not a backup.</exception>
+    /// <exception cref="IOException">The input cannot be read, or the copy cannot be written.</exception>
+    public static BackupSummary Check(Stream source, string name, Stream? copy = null)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        using var lines = BackupLines.Read(source, name).GetEnumerator();
+        var summary = new BackupSummary(name, 0);
+        var seenIds = new HashSet<(string Kind, ulong Id)>();
+        for (var number = 1L; lines.MoveNext(); number++)
+        {
+            var line = lines.Current;
+            copy?.Write(line);
+            summary = summary with { Bytes = summary.Bytes + line.Length };
+            using var json = Parse(line, name, number);
+            try
+            {
+                if (number == 1)
+                {
+                    summary = summary with { Version = ReadHeader(json.RootElement, name) };
+                }
+
+                if (json.RootElement.TryGetProperty("end", out var trailer))
+                {
+                    ValidateTrailer(trailer, number, Convert.ToHexStringLower(hash.GetHashAndReset()), name);
+                    return !lines.MoveNext()
+                        ? summary with { Sha256 = trailer.GetProperty("sha256").GetString()! }
+                        : throw new InvalidDataException($"{name} is damaged: it has data after its checksum");
+                }
+
+                hash.AppendData(line);
+                summary = number == 1 ? summary : summary.Count(json.RootElement);
+                ValidateIds(json.RootElement, seenIds);
+            }
+            catch (Exception exception) when (exception is InvalidOperationException or KeyNotFoundException or FormatException)
+            {
+                // Valid JSON with an unexpected structure.
+                throw new InvalidDataException($"{name}: line {number} cannot be read: {exception.Message}", exception);
+            }
+        }
+
+        throw new InvalidDataException($"{name} is truncated: its last line, with the checksum, is missing");
+    }
+
+    private static JsonDocument Parse(byte[] line, string name, long number)
+    {
+        try
+        {
+            return JsonDocument.Parse(line);
+        }
+        catch (JsonException exception)
+        {
+            throw new InvalidDataException($"{name}: line {number} is damaged: {exception.Message}", exception);
+        }
+    }
+
+    private static int ReadHeader(JsonElement header, string name)
+    {
+        if (header.ValueKind != JsonValueKind.Object || !header.TryGetProperty("format", out var format) || format.GetString() != Format)
+        {
+            throw new InvalidDataException($"{name} is not a backup");
+        }
+
+        return header.TryGetProperty("version", out var version) && version.GetInt32() is > 0 and <= Version
+            ? version.GetInt32()
+            : throw new InvalidDataException($"{name} has an unsupported format version (this program reads up to {Version}): use the version that wrote it, or a newer version");
+    }
+
+    // Finds duplicate ids and missing shards. The cluster would detect these only after the whole upload.
+    private static void ValidateIds(JsonElement line, HashSet<(string Kind, ulong Id)> seenIds)
+    {
+        foreach (var kind in (string[])["worker", "shard"])
+        {
+            if (line.TryGetProperty(kind, out var item) && !seenIds.Add((kind, item.GetProperty("id").GetUInt64())))
+            {
+                throw new FormatException($"{kind} {item.GetProperty("id").GetUInt64()} occurs twice");
+            }
+        }
+
+        if (line.TryGetProperty("collection", out var collection)
+            && collection.GetProperty("shardIds").EnumerateArray().FirstOrDefault(id => !seenIds.Contains(("shard", id.GetUInt64()))) is { ValueKind: JsonValueKind.Number } missing)
+        {
+            throw new FormatException($"shard {missing.GetUInt64()} of collection '{collection.GetProperty("name").GetString()}' is missing");
+        }
+    }
+
+    private static void ValidateTrailer(JsonElement trailer, long number, string sha256, string name)
+    {
+        if (trailer.GetProperty("lines").GetInt64() != number - 1)
+        {
+            throw new InvalidDataException($"{name} is damaged: it should have {trailer.GetProperty("lines").GetInt64()} lines, but has {number - 1}");
+        }
+
+        if (trailer.GetProperty("sha256").GetString() != sha256)
+        {
+            throw new InvalidDataException($"{name} is damaged: its checksum does not match");
+        }
+    }
+}

@@ -1,0 +1,71 @@
+using System.Text.Json;
+
+namespace Vectron.PlacementDriver.Cli.Commands.Backups;
+
+/// <summary>Summarizes the content of a backup.</summary>
+internal sealed record BackupSummary(string File, long Bytes)
+{
+    /// <summary>The format version, which equals the feature level of the saved state.</summary>
+    public int Version { get; init; }
+
+    /// <summary>The cluster's number.</summary>
+    public ulong ClusterNumber { get; init; }
+
+    /// <summary>The cluster's random id.</summary>
+    public string ClusterUid { get; init; } = "";
+
+    /// <summary>The revision at which the backup was taken.</summary>
+    public long Revision { get; init; }
+
+    /// <summary>The log index at which the backup was taken.</summary>
+    public long Index { get; init; }
+
+    /// <summary>The cluster time at which the backup was taken, in Unix milliseconds.</summary>
+    public long ClockUnixMs { get; init; }
+
+    /// <summary>The number of workers.</summary>
+    public int Workers { get; init; }
+
+    /// <summary>The number of collections.</summary>
+    public int Collections { get; init; }
+
+    /// <summary>The number of shards.</summary>
+    public int Shards { get; init; }
+
+    /// <summary>The checksum of the backup's lines.</summary>
+    public string Sha256 { get; init; } = "";
+
+    /// <summary>Returns the summary with one more line counted.</summary>
+    /// <exception cref="FormatException">The line's kind is unknown in this format version.</exception>
+    /// <exception cref="KeyNotFoundException">The line lacks a required property.</exception>
+    public BackupSummary Count(JsonElement line)
+    {
+        var content = line.EnumerateObject().Single();
+        return content.Name switch
+        {
+            "worker" => this with { Workers = Workers + 1 },
+            "shard" => this with { Shards = Shards + 1 },
+            "collection" => this with { Collections = Collections + 1 },
+            "totals" => WithTotals(content.Value),
+            "settingsRevision" or "peer" or "absent" or "reranker" or "reshape" or "idempotency" or "history" or "restorePart" => this,
+            _ => throw new FormatException($"'{content.Name}' is an unknown kind of line for this backup version"),
+        };
+    }
+
+    private BackupSummary WithTotals(JsonElement totals)
+    {
+        var summary = this with
+        {
+            Revision = totals.GetProperty("revision").GetInt64(),
+            Index = totals.GetProperty("appliedIndex").GetInt64(),
+            ClockUnixMs = totals.GetProperty("clockUnixMs").GetInt64(),
+        };
+        return totals.TryGetProperty("identity", out var identity)
+            ? summary with
+            {
+                ClusterNumber = identity.GetProperty("number").GetUInt64(),
+                ClusterUid = identity.GetProperty("uid").GetString() ?? "",
+            }
+            : summary;
+    }
+}

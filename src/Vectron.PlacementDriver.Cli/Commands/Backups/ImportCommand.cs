@@ -1,0 +1,139 @@
+using System.Collections.Immutable;
+using System.CommandLine;
+using System.Globalization;
+using Grpc.Core;
+using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Cli.Reports;
+using Vectron.PlacementDriver.Cli.Takeover;
+using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared;
+
+namespace Vectron.PlacementDriver.Cli.Commands.Backups;
+
+/// <summary>
+/// <c>import FROM</c>: imports the workers and collections of an existing driver into an empty cluster.
+/// </summary>
+internal static class ImportCommand
+{
+    private static readonly Argument<string> From = new("from")
+    {
+        Description = "Addresses of the old driver's nodes, host:port, separated by commas; all must return the same state",
+        HelpName = "host:port,...",
+    };
+
+    private static readonly Option<int?> ReplicationFactor = new("--replication-factor")
+    {
+        Description = "Replicas of each shard (default: the new cluster's setting)",
+    };
+
+    /// <summary>
+    /// Builds the command. The exit code is 7 if a dry run finds obstacles, and 5 if the import is refused.
+    /// </summary>
+    public static Command Build() => new Command(
+        "import", "Imports the workers and collections of an existing driver into an empty cluster")
+    {
+        From, ReplicationFactor, Change.DryRun,
+    }.Reports(ImportAsync);
+
+    private static async Task<Report> ImportAsync(Session session, CancellationToken cancellationToken)
+    {
+        var source = session.GetRequired(From);
+        var replicationFactor = session.Get(ReplicationFactor) ?? await GetReplicationFactorAsync(session, cancellationToken);
+        var (cluster, differences) = await ReadAsync(session, source, cancellationToken);
+        var (obstacles, notes) = TakeoverChecks.Run(cluster, replicationFactor);
+        var report = ImportReport.Of(cluster, source, session.Get(Change.DryRun), differences.AddRange(obstacles), notes);
+        if (!report.Obstacles.IsEmpty)
+        {
+            return report;
+        }
+
+        var parts = ImportParts.Of(cluster, replicationFactor, source);
+        var refusal = await FindRefusalAsync(session, parts[0], cancellationToken);
+        return session.Get(Change.DryRun) || refusal is not null
+            ? report with { Obstacles = refusal is null ? [] : [refusal] }
+            : report with { Done = true, Revision = await SendAsync(session, parts, cancellationToken) };
+    }
+
+    private static async Task<int> GetReplicationFactorAsync(Session session, CancellationToken cancellationToken)
+    {
+        var settings = await session.Admin.GetSettingsAsync(null, cancellationToken);
+        return (int)settings.Value.Settings.Single(setting => setting.Name == "replication_factor").Value;
+    }
+
+    // Reads every node of the old driver, because followers may lag behind. The first node is read twice, because a
+    // single read is not a consistent snapshot.
+    private static async Task<(FormerCluster Cluster, ImmutableArray<string> Differences)> ReadAsync(
+        Session session, string source, CancellationToken cancellationToken)
+    {
+        var timeout = Durations.Parse(session.Parsed.GetValue(GlobalOptions.Timeout))!.Value;
+        var addresses = source.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        if (addresses.Length == 0)
+        {
+            throw new UsageException("the argument 'from' is empty: give the addresses of the old driver");
+        }
+
+        await RequireDifferentClusterAsync(session, addresses[0], timeout, cancellationToken);
+        var first = await FormerDriver.ReadAsync(addresses[0], timeout, cancellationToken);
+        var differences = ImmutableArray.CreateBuilder<string>();
+        foreach (var address in addresses.Skip(1).Append(addresses[0]))
+        {
+            var otherRead = await FormerDriver.ReadAsync(address, timeout, cancellationToken);
+            if (first.FindDifference(otherRead) is { } difference)
+            {
+                differences.Add(address == addresses[0]
+                    ? $"{address} changed while it was read, so a move or a creation is in progress: {difference}"
+                    : $"{addresses[0]} and {address} return different states, so give only the leader's address: {difference}");
+            }
+        }
+
+        return (first, differences.ToImmutable());
+    }
+
+    // Refuses an import from the new cluster itself. No other check would catch this mistake.
+    private static async Task RequireDifferentClusterAsync(Session session, string source, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        if (await FormerDriver.ClusterUidAsync(source, timeout, cancellationToken) is { Length: > 0 } uid)
+        {
+            var callOptions = new PlacementCallOptions { Consistency = Consistency.Local };
+            var targetStatus = await session.Admin.GetClusterStatusAsync(callOptions, cancellationToken);
+            if (targetStatus.Value.ClusterUid == uid)
+            {
+                throw new UsageException($"{source} is a node of the new cluster: give the address of the old driver");
+            }
+        }
+    }
+
+    private static async Task<string?> FindRefusalAsync(Session session, ImportClusterRequest first, CancellationToken cancellationToken)
+    {
+        var dryRun = first.Clone();
+        dryRun.DryRun = true;
+        try
+        {
+            await session.Admin.ImportClusterAsync(dryRun, null, cancellationToken);
+            return null;
+        }
+        catch (PlacementDriverException driverError) when (driverError.StatusCode
+            is StatusCode.InvalidArgument or StatusCode.FailedPrecondition or StatusCode.ResourceExhausted)
+        {
+            return driverError.Detail;
+        }
+    }
+
+    private static async Task<long> SendAsync(
+        Session session, ImmutableArray<ImportClusterRequest> parts, CancellationToken cancellationToken)
+    {
+        long revision = 0;
+        foreach (var part in parts)
+        {
+            var answer = await session.Admin.ImportClusterAsync(part, null, cancellationToken);
+            revision = answer.Value.Revision;
+            if (parts.Length > 1)
+            {
+                Console.Error.WriteLine(string.Create(CultureInfo.InvariantCulture, $"part {part.Part + 1} of {parts.Length} is imported"));
+            }
+        }
+
+        return revision;
+    }
+}

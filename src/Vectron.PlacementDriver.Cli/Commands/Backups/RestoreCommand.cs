@@ -1,0 +1,89 @@
+using System.CommandLine;
+using System.IO.Compression;
+using Spectre.Console;
+using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Cli.Reports;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared;
+
+namespace Vectron.PlacementDriver.Cli.Commands.Backups;
+
+/// <summary><c>restore FILE</c>: restores a backup into a new cluster.</summary>
+internal static class RestoreCommand
+{
+    private static readonly Argument<string> Source = new("file") { Description = "Backup file; '-' is standard input, which needs --yes" };
+    private static readonly Option<string> Reason = new("--reason") { Description = "Reason to record in the history" };
+
+    /// <summary>Builds the command.</summary>
+    public static Command Build() => new Command(
+        "restore", "Restores a backup into an empty cluster, which stays frozen until you have checked it")
+    {
+        Source, Change.DryRun, Reason, Confirmation.Yes,
+    }.Reports(RestoreAsync);
+
+    private static async Task<Report> RestoreAsync(Session session, CancellationToken cancellationToken)
+    {
+        // Check the backup and the cluster before sending anything.
+        var (backup, file) = Open(session.GetRequired(Source));
+        await using var fileScope = file;
+        var target = (await session.Admin.CanRestoreAsync(backup.Version, null, cancellationToken)).Value;
+        if (session.Get(Change.DryRun))
+        {
+            return new RestoreReport(backup, target.ClusterNumber, target.ClusterUid, Restored: null);
+        }
+
+        Confirmation.Require(
+            session,
+            $"Cluster {target.ClusterNumber} will get the {backup.Workers} workers, {backup.Collections} collections and {backup.Shards} shards of {backup.File}, taken at {Sheet.Time(backup.ClockUnixMs)}, and will be frozen.");
+        var restored = await SendAsync(session, backup, file, cancellationToken);
+        return new RestoreReport(backup, target.ClusterNumber, target.ClusterUid, RestoreReport.State.Of(restored));
+    }
+
+    private static (BackupSummary Backup, Stream File) Open(string path)
+    {
+        var isStandardInput = path == BackupFile.StandardStream;
+        if (isStandardInput && !Console.IsInputRedirected)
+        {
+            throw new UsageException("standard input is a terminal: redirect it from a backup, or give a file name");
+        }
+
+        // Keep a copy, so that the cluster gets exactly the lines that were checked. Compressed, even the largest backup that a
+        // cluster accepts fits in memory.
+        var compressedCopy = new MemoryStream();
+        using var compressor = new GZipStream(compressedCopy, CompressionLevel.Fastest, leaveOpen: true);
+        using var input = isStandardInput ? Console.OpenStandardInput() : File.OpenRead(path);
+        var backup = BackupFile.Check(input, isStandardInput ? "standard input" : path, compressor);
+        compressor.Dispose();
+        compressedCopy.Position = 0;
+        return (backup, new GZipStream(compressedCopy, CompressionMode.Decompress));
+    }
+
+    private static async Task<FinishRestoreResponse> SendAsync(
+        Session session, BackupSummary backup, Stream file, CancellationToken cancellationToken)
+    {
+        var reason = session.Get(Reason) ?? "";
+        if (!Terminal.IsInteractive)
+        {
+            return await session.Admin.RestoreBackupAsync(file, reason, null, cancellationToken);
+        }
+
+        return await Terminal.Errors.Progress().StartAsync(async display =>
+        {
+            var bar = display.AddTask("sending the backup", maxValue: Math.Max(1, backup.Bytes));
+            var progress = new BarProgress(bar, backup.Bytes);
+            return await session.Admin.RestoreBackupAsync(file, reason, progress, cancellationToken);
+        });
+    }
+
+    private sealed class BarProgress(ProgressTask bar, long bytes) : IProgress<long>
+    {
+        public void Report(long value)
+        {
+            bar.Value = value;
+            if (value >= bytes)
+            {
+                bar.Description = "restoring";
+            }
+        }
+    }
+}

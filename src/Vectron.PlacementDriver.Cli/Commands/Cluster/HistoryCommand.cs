@@ -1,0 +1,38 @@
+using System.CommandLine;
+using Vectron.PlacementDriver.Cli.Reports;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
+
+/// <summary><c>history</c>: shows recent events and their reasons.</summary>
+internal static class HistoryCommand
+{
+    /// <summary>Builds the command.</summary>
+    public static Command Build()
+    {
+        var worker = new Option<string>("--worker") { Description = "Only entries about this worker" };
+        var shard = new Option<ulong>("--shard") { Description = "Only entries about this shard" };
+        var collection = new Option<string>("--collection") { Description = "Only entries about this collection" };
+        var subject = new Option<string>("--subject") { Description = "Only this subject: worker, collection, move, scheduling or cluster" };
+        var after = new Option<long>("--after") { Description = "Only entries after this revision" };
+        var limit = new Option<int?>("--limit") { Description = "Show the newest N entries, up to 1000 (default: 100)" };
+        return new Command("history", "Shows what happened to workers, collections and shards, and why")
+        {
+            worker, shard, collection, subject, after, limit,
+        }.Reports(async (session, cancellationToken) => HistoryReport.Of((await session.Admin.GetHistoryAsync(
+            new GetHistoryRequest
+            {
+                WorkerId = session.Get(worker) ?? "",
+                ShardId = session.Get(shard),
+                Collection = session.Get(collection) ?? "",
+                Subject = session.Get(subject) ?? "",
+                AfterRevision = session.Get(after),
+                // The driver treats 0 as the default.
+                Limit = session.Get(limit) is 0
+                    ? throw new UsageException("--limit is 0, must be at least 1")
+                    : session.Get(limit) ?? 0,
+            },
+            null,
+            cancellationToken)).Value));
+    }
+}

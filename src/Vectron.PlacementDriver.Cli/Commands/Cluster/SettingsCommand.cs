@@ -1,0 +1,113 @@
+using System.CommandLine;
+using System.CommandLine.Completions;
+using System.Globalization;
+using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Cli.Reports;
+using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared;
+
+namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
+
+/// <summary>
+/// <c>settings get|set|history</c>: shows and changes the cluster-wide settings that control the driver's decisions.
+/// </summary>
+internal static class SettingsCommand
+{
+    private const string TrustWarning =
+        "trust_replicas=1 can lose data: the driver sends searches to replicas that may be empty, and may delete complete copies in favour of those replicas.";
+
+    /// <summary>Builds the command and its subcommands.</summary>
+    public static Command Build() =>
+        new("settings", "Shows and changes the cluster's settings while it runs") { Get(), Set(), History() };
+
+    private static Command Get()
+    {
+        var name = new Argument<string?>("name") { Description = "Show only this setting", Arity = ArgumentArity.ZeroOrOne };
+        name.CompletionSources.Add(CompleteNames);
+        return new Command("get", "Shows the settings with their bounds") { name }.Reports(async (session, cancellationToken) =>
+        {
+            var answer = await session.Admin.GetSettingsAsync(null, cancellationToken);
+            return SettingsReport.Of(answer.Value, session.Get(name));
+        });
+    }
+
+    private static Command Set()
+    {
+        var values = new Argument<string[]>("name=value")
+        {
+            Description = "Settings and their new values, for example max_workers=500 unhealthy_after_ms=45s",
+            Arity = ArgumentArity.OneOrMore,
+        };
+        values.CompletionSources.Add(context => CompleteNames(context).Select(name => name + "="));
+        return new Command("set", "Changes settings atomically") { values, Change.DryRun, Confirmation.Yes }.Reports(
+            async (session, cancellationToken) => await SetAsync(
+                session, session.GetRequired(values), session.Get(Change.DryRun), cancellationToken));
+    }
+
+    private static Command History() => new Command("history", "Shows who changed which setting and when").Reports(
+        async (session, cancellationToken) => SettingsHistoryReport.Of(
+            (await session.Admin.GetSettingsHistoryAsync(null, cancellationToken)).Value));
+
+    // Call the driver only for shell completion. The help output also asks for completions, but not with a
+    // TextCompletionContext.
+    private static IEnumerable<string> CompleteNames(CompletionContext context)
+    {
+        if (context is not TextCompletionContext)
+        {
+            return [];
+        }
+
+        try
+        {
+            return Task.Run(() => FetchNamesAsync(context.ParseResult)).GetAwaiter().GetResult();
+        }
+        catch (Exception failure) when (failure is PlacementDriverException or UsageException or ArgumentException)
+        {
+            return [];
+        }
+    }
+
+    private static async Task<IEnumerable<string>> FetchNamesAsync(ParseResult parsed)
+    {
+        var client = Session.Connect(parsed, GlobalOptions.AddressesOf(parsed));
+        await using var scope = client;
+        var callOptions = new PlacementCallOptions { Consistency = Consistency.Local, Timeout = TimeSpan.FromSeconds(1) };
+        return (await client.Admin.GetSettingsAsync(callOptions)).Value.Settings.Select(setting => setting.Name);
+    }
+
+    private static async Task<Report> SetAsync(
+        Session session, string[] values, bool dryRun, CancellationToken cancellationToken)
+    {
+        var request = new UpdateSettingsRequest { By = Session.Operator, DryRun = dryRun };
+        foreach (var text in values)
+        {
+            var (name, value) = Parse(text);
+            if (!request.Values.TryAdd(name, value))
+            {
+                throw new UsageException($"{name} is given twice");
+            }
+        }
+
+        if (request.Values.GetValueOrDefault("trust_replicas") == 1)
+        {
+            Confirmation.Warn(session, TrustWarning, asks: !dryRun);
+        }
+
+        var answer = await session.Admin.UpdateSettingsAsync(request, null, cancellationToken);
+        return SettingsChangeReport.Of(answer.Value, dryRun);
+    }
+
+    // Time settings are in milliseconds, but also accept a value with a unit.
+    private static (string Name, long Value) Parse(string text)
+    {
+        var split = text.IndexOf('=', StringComparison.Ordinal);
+        var value = split < 1 ? "" : text[(split + 1)..];
+        return long.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
+            ? (text[..split], number)
+            : Durations.Parse(value) is { } time && text[..split].EndsWith("_ms", StringComparison.Ordinal)
+                ? (text[..split], (long)time.TotalMilliseconds)
+                : throw new UsageException(
+                    $"'{text}' must be name=value with a whole number, or with a duration like 45s if the name ends in _ms");
+    }
+}

@@ -1,0 +1,97 @@
+using System.CommandLine;
+using Vectron.PlacementDriver.Cli.Diagnosis;
+using Vectron.PlacementDriver.Cli.Reports;
+using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Client.Watching;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
+
+/// <summary>
+/// <c>verify</c>: fetches the state from every node, and checks that it is valid and identical on all nodes.
+/// </summary>
+internal static class VerifyCommand
+{
+    // While workers send heartbeats, nodes rarely return the same revision at the first attempt.
+    private const int Attempts = 5;
+
+    /// <summary>Builds the command. The exit code is 7 if a check fails.</summary>
+    public static Command Build() => new Command(
+        "verify", "Checks that every key belongs to one shard, that every shard has valid replicas, and that all nodes serve the same state").Reports(
+        async (session, cancellationToken) =>
+        {
+            var status = (await session.Admin.GetClusterStatusAsync(null, cancellationToken)).Value;
+            var (pictures, skipped) = await FetchAllAsync(session, status, cancellationToken);
+            if (pictures.Count == 0)
+            {
+                throw new InvalidDataException("no node can be reached at the address that it advertises to clients: " + string.Join("; ", skipped.Select(finding => finding.What)));
+            }
+
+            var newest = pictures.MaxBy(item => item.Picture.Revision).Picture;
+            var (first, reference) = pictures[0];
+            var findings = skipped
+                .Concat(pictures.Skip(1).SelectMany(item => SoundnessChecks.Compare(NameOf(item.Node), item.Picture, NameOf(first), reference)))
+                .Concat(SoundnessChecks.Run(newest));
+            return new VerifyReport(
+                newest.Revision,
+                [.. pictures.Select(item => item.Node.NodeId)],
+                HaveSameRevision(pictures),
+                newest.Collections.Count,
+                newest.Shards.Count,
+                newest.Workers.Count,
+                [.. findings.OrderByDescending(finding => finding.Severity)]);
+        });
+
+    private static async Task<(List<(NodeStatus Node, ClusterPicture Picture)> Pictures, List<DoctorFinding> Skipped)> FetchAllAsync(
+        Session session, GetClusterStatusResponse status, CancellationToken cancellationToken)
+    {
+        var clients = status.Nodes.Where(node => node.Member && node.GrpcAddress.Length > 0).Select(node => (node, session.ClientOf(node.GrpcAddress))).ToArray();
+        try
+        {
+            for (var attempt = 1; ; attempt++)
+            {
+                var results = await Task.WhenAll(clients.Select(item => FetchAsync(item.node, item.Item2, cancellationToken)));
+                var pictures = results.Where(item => item.Picture is not null).Select(item => (item.Node, item.Picture!)).ToList();
+                if (attempt == Attempts || HaveSameRevision(pictures))
+                {
+                    return (pictures, [.. results.Where(item => item.Problem is not null).Select(item => item.Problem!)]);
+                }
+            }
+        }
+        finally
+        {
+            foreach (var (_, client) in clients)
+            {
+                await client.DisposeAsync();
+            }
+        }
+    }
+
+    private static async Task<(NodeStatus Node, ClusterPicture? Picture, DoctorFinding? Problem)> FetchAsync(
+        NodeStatus node, PlacementDriverClient client, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (node, await client.GetPictureAsync(new WatchRequest(), null, cancellationToken), null);
+        }
+        catch (PlacementDriverException failure)
+        {
+            var reason = failure.Detail.Length > 0 ? failure.Detail : failure.Message;
+
+            // A node that is down gets only a warning, because it cannot serve wrong data. A running node that cannot
+            // be compared is an error, because it may be serving a wrong state.
+            return (node, null, new DoctorFinding(
+                node.Problem.Length == 0 ? DoctorSeverity.Error : DoctorSeverity.Warning,
+                "node-silent",
+                $"{NameOf(node)} was not compared: {reason}",
+                node.WaitingFor.Length > 0
+                    ? "see its log, and vectron-pd doctor"
+                    : "run this where the nodes' own addresses can be dialed, for example in a container; see also: vectron-pd doctor"));
+        }
+    }
+
+    private static bool HaveSameRevision(List<(NodeStatus Node, ClusterPicture Picture)> pictures) =>
+        pictures.Select(item => item.Picture.Revision).Distinct().Count() <= 1;
+
+    private static string NameOf(NodeStatus node) => $"node {node.NodeId} at {node.GrpcAddress}";
+}

@@ -1,0 +1,72 @@
+using System.CommandLine;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Protocol.V1;
+
+namespace Vectron.PlacementDriver.Cli.Commands.Collections;
+
+/// <summary>
+/// <c>collections create NAME</c>: creates a collection, with the cluster's default settings or with custom settings.
+/// </summary>
+internal static class CreateCollectionCommand
+{
+    private static readonly Argument<string> Name = new("name") { Description = "Name of the collection, 1 to 255 bytes" };
+    private static readonly Option<int> Dimension = new("--dimension") { Description = "Components of each vector, 1 to 65536", Required = true };
+    private static readonly Option<string> Distance = new("--distance") { Description = "cosine, euclidean or dot", DefaultValueFactory = _ => "cosine" };
+    private static readonly Option<int?> Shards = new("--shards") { Description = "Number of shards, 1 to 4096 (default: shards_per_collection)" };
+    private static readonly Option<bool> Protect = new("--protect") { Description = "Protect the collection from deletion" };
+    private static readonly Option<bool> Force = new("--force") { Description = "Allow an even replication factor, and fewer suitable workers than replicas" };
+
+    private static readonly Option[] CustomOptions = [Shards, RuleOptions.Factor, RuleOptions.Require, RuleOptions.UseZone, RuleOptions.AvoidZone, Protect];
+
+    /// <summary>Builds the command.</summary>
+    public static Command Build()
+    {
+        var command = new Command("create", "Creates a collection; its shards are placed at once") { Name, Dimension, Distance };
+        foreach (var option in CustomOptions.Append(Force))
+        {
+            command.Options.Add(option);
+        }
+
+        return new Change { BuildRequests = Change.SingleRequest(ToRequest), Execute = ExecuteAsync, ShowsWarnings = true, IsLongRunning = true }.AttachTo(command);
+    }
+
+    // Without custom options, use the call that every version of the driver supports.
+    private static DryRunRequest ToRequest(Session session) => CustomOptions.All(option => session.Parsed.GetResult(option) is null or { Implicit: true })
+        ? new() { CreateCollection = new CreateCollectionRequest { Name = session.GetRequired(Name), Dimension = session.Get(Dimension), Distance = session.Get(Distance) } }
+        : new()
+        {
+            CreateCustomCollection = new CreateCustomCollectionRequest
+            {
+                Name = session.GetRequired(Name),
+                Dimension = session.Get(Dimension),
+                Distance = session.Get(Distance),
+                Shards = ReadCount(session, Shards),
+                Rules = new PlacementRules
+                {
+                    ReplicationFactor = ReadCount(session, RuleOptions.Factor),
+                    RequiredCapabilities = { session.Get(RuleOptions.Require) ?? [] },
+                    UseZones = { session.Get(RuleOptions.UseZone) ?? [] },
+                    AvoidZones = { session.Get(RuleOptions.AvoidZone) ?? [] },
+                },
+                DeleteProtected = session.Get(Protect),
+                Force = session.Get(Force),
+            },
+        };
+
+    // Reject 0, because the driver would treat it as "not set".
+    private static int ReadCount(Session session, Option<int?> option) =>
+        session.Get(option) is 0 ? throw new UsageException($"{option.Name} is 0, must be at least 1") : session.Get(option) ?? 0;
+
+    private static async Task<Change.Done> ExecuteAsync(Session session, DryRunRequest change, CancellationToken cancellationToken)
+    {
+        await (change.CreateCustomCollection is { } custom
+            ? (Task)session.Admin.CreateCustomCollectionAsync(custom, null, cancellationToken)
+            : session.Client.CreateCollectionAsync(change.CreateCollection, null, cancellationToken));
+        var collectionName = session.GetRequired(Name);
+        return new Change.Done(
+            $"{collectionName} is created; to see its shards, run vectron-pd shards {collectionName}",
+            $"shards of {collectionName} without a leader",
+            picture => picture.Shards.Values.Count(shard => shard.Collection == collectionName && !shard.Retiring && shard.LeaderId == 0),
+            $"{collectionName} is created, and all its shards have a leader");
+    }
+}

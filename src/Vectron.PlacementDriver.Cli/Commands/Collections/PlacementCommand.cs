@@ -1,0 +1,82 @@
+using System.CommandLine;
+using Google.Protobuf.Collections;
+using Vectron.PlacementDriver.Cli.Reports;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Cli.Commands.Collections;
+
+/// <summary>
+/// <c>placement COLLECTION</c> and <c>placement set COLLECTION</c>: show and change a collection's replication factor
+/// and placement rules.
+/// </summary>
+internal static class PlacementCommand
+{
+    private const string RequireRule = "require";
+    private const string UseZoneRule = "use-zone";
+    private const string AvoidZoneRule = "avoid-zone";
+
+    /// <summary>Builds the command.</summary>
+    public static Command Build()
+    {
+        var collection = new Argument<string>("collection") { Description = "Name of the collection" };
+        return new Command("placement", "Shows or changes how many replicas a collection has, and which workers may hold them")
+        {
+            Set(),
+            new Command("show", "Shows the rules of a collection") { collection }.Reports(async (session, cancellationToken) =>
+            {
+                var name = session.GetRequired(collection);
+                return PlacementReport.Of(name, "", await GetRulesAsync(session, name, cancellationToken));
+            }),
+        };
+    }
+
+    private static Command Set()
+    {
+        var collection = new Argument<string>("collection") { Description = "Name of the collection" };
+        var (factor, required, allowedZones, forbiddenZones) = (RuleOptions.Factor, RuleOptions.Require, RuleOptions.UseZone, RuleOptions.AvoidZone);
+        var clear = RuleOptions.Many("--clear", $"Rules to remove: {RequireRule}, {UseZoneRule}, {AvoidZoneRule}");
+        clear.CompletionSources.Add(RequireRule, UseZoneRule, AvoidZoneRule);
+        clear.Validators.Add(result =>
+        {
+            foreach (var rule in result.Tokens.Select(token => token.Value).Where(rule => rule is not (RequireRule or UseZoneRule or AvoidZoneRule)))
+            {
+                result.AddError($"--clear is '{rule}', must be {RequireRule}, {UseZoneRule} or {AvoidZoneRule}");
+            }
+        });
+        var force = new Option<bool>("--force") { Description = "Allow an even replication factor, and rules that leave fewer eligible workers than replicas" };
+        return new Command("set", "Changes the given rules only. Replicas then move, one at a time for each shard")
+        {
+            collection, factor, required, allowedZones, forbiddenZones, clear, force, Change.DryRun,
+        }.Reports(async (session, cancellationToken) =>
+        {
+            var name = session.GetRequired(collection);
+            var rules = await GetRulesAsync(session, name, cancellationToken);
+            var clearedRules = session.Get(clear) ?? [];
+            rules.ReplicationFactor = session.Get(factor) ?? rules.ReplicationFactor;
+            Replace(rules.RequiredCapabilities, session.Get(required), clearedRules.Contains(RequireRule));
+            Replace(rules.UseZones, session.Get(allowedZones), clearedRules.Contains(UseZoneRule));
+            Replace(rules.AvoidZones, session.Get(forbiddenZones), clearedRules.Contains(AvoidZoneRule));
+            var request = new SetPlacementRequest { Collection = name, Rules = rules, Force = session.Get(force), RequireEnoughWorkers = !session.Get(force) };
+            if (session.Get(Change.DryRun))
+            {
+                var dryRun = await Change.TryAsync(session, new DryRunRequest { SetPlacement = request, SkipPlan = true }, cancellationToken);
+                return PlacementReport.Of(name, "nothing was changed; the rules would be", rules) with { Warnings = [.. dryRun.Warnings] };
+            }
+
+            var changed = (await session.Admin.SetPlacementAsync(request, null, cancellationToken)).Value;
+            return PlacementReport.Of(name, "changed; to see the moves, run vectron-pd moves", rules) with { Warnings = [.. changed.Warnings] };
+        });
+    }
+
+    private static async Task<PlacementRules> GetRulesAsync(Session session, string collection, CancellationToken cancellationToken) =>
+        (await session.Admin.GetPlacementAsync(new GetPlacementRequest { Collection = collection }, null, cancellationToken)).Value.Clone();
+
+    private static void Replace(RepeatedField<string> rule, string[]? values, bool isCleared)
+    {
+        if (values is { Length: > 0 } || isCleared)
+        {
+            rule.Clear();
+            rule.AddRange(values ?? []);
+        }
+    }
+}

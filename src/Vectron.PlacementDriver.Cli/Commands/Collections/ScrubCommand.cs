@@ -1,0 +1,26 @@
+using System.CommandLine;
+using Vectron.PlacementDriver.Cli.Scrubbing;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Cli.Commands.Collections;
+
+/// <summary>
+/// <c>scrub COLLECTION</c>: compares the copies of each shard by sampling, and marks the copies that lack vectors.
+/// </summary>
+internal static class ScrubCommand
+{
+    /// <summary>Builds the command. The exit code is 7 if a copy has a problem or could not be checked.</summary>
+    public static Command Build()
+    {
+        var collection = new Argument<string>("collection") { Description = "The collection" };
+        return new Command("scrub", "Compares the replicas of a collection by sampling; routes then avoid the replicas that lack vectors")
+        {
+            collection, ScrubOptions.SearchesOption, ScrubOptions.RateOption, Change.DryRun,
+        }.Reports(async (session, cancellationToken) =>
+        {
+            var options = ScrubOptions.Of(session);
+            var listing = await CopyListing.ReadAsync(session.Admin, new DescribeCopiesRequest { Collection = session.GetRequired(collection) }, cancellationToken);
+            return await Scrubber.RunAsync(session.Admin, listing.Shards, options, session.Get(Change.DryRun), cancellationToken);
+        });
+    }
+}

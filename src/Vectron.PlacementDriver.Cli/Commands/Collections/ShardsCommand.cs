@@ -1,0 +1,28 @@
+using System.CommandLine;
+using Vectron.PlacementDriver.Cli.Reports;
+
+namespace Vectron.PlacementDriver.Cli.Commands.Collections;
+
+/// <summary><c>shards [COLLECTION]</c>: lists the shards and the workers that hold their replicas.</summary>
+internal static class ShardsCommand
+{
+    /// <summary>Builds the command.</summary>
+    public static Command Build()
+    {
+        var collection = new Argument<string?>("collection")
+        {
+            Description = "Only the shards of this collection",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        var worker = new Option<ulong?>("--worker") { Description = "Only shards with a replica on this worker" };
+        var problems = new Option<bool>("--problems") { Description = "Only shards with a problem" };
+        return new Command("shards", "Lists the shards: key ranges, leaders, replicas, health") { collection, worker, problems }.Reports(
+            async (session, cancellationToken) =>
+            {
+                var picture = await Pictures.FetchWithHealthAsync(session, cancellationToken);
+                return session.Get(collection) is { } name && !picture.Collections.ContainsKey(name)
+                    ? throw new NotFoundException($"collection '{name}' not found")
+                    : ShardsReport.Of(picture, session.Get(collection), session.Get(worker), session.Get(problems));
+            });
+    }
+}

@@ -1,0 +1,30 @@
+using System.CommandLine;
+using Vectron.PlacementDriver.Cli.Reports;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Cli.Commands.Scheduling;
+
+/// <summary>
+/// <c>explain SHARD</c>: explains why a shard's workers were chosen, why other workers were not, and what the shard is
+/// waiting for.
+/// </summary>
+internal static class ExplainCommand
+{
+    /// <summary>Builds the command.</summary>
+    public static Command Build()
+    {
+        var shard = new Argument<ulong>("shard") { Description = "The shard's id" };
+        var worker = new Option<string>("--worker") { Description = "Explain why the shard is not on this worker" };
+        var revision = new Option<long>("--revision") { Description = "Explain the state at this revision, if the node still has that revision" };
+        return new Command("explain", "Explains why a shard is where it is, and what it waits for") { shard, worker, revision }.Reports(
+            async (session, cancellationToken) => SentencesReport.Of((await session.Admin.ExplainShardAsync(
+                new ExplainShardRequest
+                {
+                    ShardId = session.GetRequired(shard),
+                    WorkerId = session.Get(worker) ?? "",
+                    Revision = session.Get(revision),
+                },
+                null,
+                cancellationToken)).Value));
+    }
+}

@@ -1,0 +1,82 @@
+using System.CommandLine;
+using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Cli.Reports;
+using Vectron.PlacementDriver.Client.Watching;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Cli.Commands.Scheduling;
+
+/// <summary><c>moves</c>: lists the moves in progress, and starts or cancels a move manually.</summary>
+internal static class MovesCommand
+{
+    /// <summary>Builds the command and its subcommands.</summary>
+    public static Command Build() => new Command("moves", "Lists the moves in progress: their phase, what they wait for, and the time left") { Start(), Cancel() }.Reports(
+        async (session, cancellationToken) => MovesReport.Of((await session.Admin.GetProgressAsync(
+            new GetProgressRequest(), null, cancellationToken)).Value));
+
+    private static Command Start()
+    {
+        var shard = Shard();
+        var from = new Option<ulong>("--from") { Description = "The source worker", Required = true };
+        var to = new Option<ulong>("--to") { Description = "The target worker", Required = true };
+        return new Change
+        {
+            BuildRequests = Change.SingleRequest(session => new DryRunRequest
+            {
+                MoveReplica = new MoveReplicaRequest
+                {
+                    ShardId = session.GetRequired(shard),
+                    SourceWorkerId = Sheet.Of(session.Get(from)),
+                    TargetWorkerId = Sheet.Of(session.Get(to)),
+                },
+            }),
+            Execute = async (session, change, cancellationToken) =>
+            {
+                var (id, source, target) = (session.GetRequired(shard), session.Get(from), session.Get(to));
+                var warning = AsSuffix((await session.Admin.MoveReplicaAsync(change.MoveReplica, null, cancellationToken)).Value.Warning);
+                return new Change.Done(
+                    $"shard {id} is moving from worker {source} to worker {target}{warning}",
+                    "moves",
+                    picture => HasMoved(picture.Shards.GetValueOrDefault(id), source, target) ? 0 : 1,
+                    $"shard {id} has moved from worker {source} to worker {target}{warning}")
+                {
+                    FindAbortReason = picture => MoveOf(picture, id) is null ? $"the move of shard {id} ended without moving the replica: see history --shard {id}" : null,
+                };
+            },
+            IsLongRunning = true,
+        }.AttachTo(new Command("start", "Moves one replica, under the same safety rules as balancing") { shard, from, to });
+    }
+
+    private static Command Cancel()
+    {
+        var shard = Shard();
+        DryRunRequest Request(Session session) => new() { CancelMove = new CancelMoveRequest { ShardId = session.GetRequired(shard) } };
+        return new Change
+        {
+            BuildRequests = Change.SingleRequest(Request),
+            DescribeRisk = async (session, cancellationToken) => (await Change.TryAsync(session, Request(session), cancellationToken)).Notes.FirstOrDefault(),
+            Execute = async (session, change, cancellationToken) =>
+            {
+                var id = session.GetRequired(shard);
+                var warning = (await session.Admin.CancelMoveAsync(change.CancelMove, null, cancellationToken)).Value.Warning;
+                return warning.Length == 0
+                    ? new Change.Done($"the move of shard {id} is cancelled")
+                    : new Change.Done(
+                        $"the move of shard {id} is being rolled back{AsSuffix(warning)}",
+                        "rollbacks",
+                        picture => MoveOf(picture, id) is { TargetWorkerId: 0 } ? 1 : 0,
+                        $"the move of shard {id} is rolled back");
+            },
+            IsLongRunning = true,
+        }.AttachTo(new Command("cancel", "Cancels the move of a shard; refused once its old replica is being removed") { shard });
+    }
+
+    private static bool HasMoved(ShardView? shard, ulong source, ulong target) =>
+        shard is not null && shard.Replicas.Contains(target) && !shard.Replicas.Contains(source) && shard.Move?.SourceWorkerId != source;
+
+    private static MoveView? MoveOf(ClusterPicture picture, ulong shardId) => picture.Shards.GetValueOrDefault(shardId)?.Move;
+
+    private static string AsSuffix(string warning) => warning.Length == 0 ? "" : $". {warning}";
+
+    private static Argument<ulong> Shard() => new("shard") { Description = "The shard's id" };
+}

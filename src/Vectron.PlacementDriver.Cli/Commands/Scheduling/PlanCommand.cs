@@ -1,0 +1,59 @@
+using System.CommandLine;
+using System.Globalization;
+using Vectron.PlacementDriver.Cli.Reports;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Cli.Commands.Scheduling;
+
+/// <summary><c>plan</c>: shows what would move. <c>plan apply</c>: starts these moves.</summary>
+internal static class PlanCommand
+{
+    /// <summary>Builds the command and its subcommands.</summary>
+    public static Command Build()
+    {
+        var whole = new Option<bool>("--whole") { Description = "Show all moves, not only those that can start now" };
+        var draining = new Option<string[]>("--drain") { Description = "Assume that this worker is draining; may be repeated" };
+        var down = new Option<string[]>("--down") { Description = "Assume that this worker is gone for good; may be repeated" };
+        return new Command("plan", "Shows what the driver would move") { whole, draining, down, Apply() }.Reports(
+            async (session, cancellationToken) => PlanReport.Of((await session.Admin.PlanMovesAsync(
+                new PlanMovesRequest
+                {
+                    Whole = session.Get(whole),
+                    DrainingWorkerIds = { session.Get(draining) ?? [] },
+                    DownWorkerIds = { session.Get(down) ?? [] },
+                },
+                null,
+                cancellationToken)).Value));
+    }
+
+    private static Command Apply()
+    {
+        var hash = new Argument<string>("hash") { Description = "Hash of the plan, as shown by 'vectron-pd plan'" };
+        return new Change
+        {
+            BuildRequests = Change.SingleRequest(session => new DryRunRequest { ApplyPlan = new ApplyPlanRequest { Hash = session.GetRequired(hash) } }),
+            Execute = async (session, change, cancellationToken) =>
+            {
+                // Fetch the plan before applying it, because a plan omits moves that have already started. The hash
+                // guarantees that the fetched plan is the plan being applied.
+                var plan = session.Get(Waiting.Wait)
+                    ? (await session.Admin.PlanMovesAsync(new PlanMovesRequest(), null, cancellationToken)).Value
+                    : new PlanMovesResponse();
+                var plannedShardIds = plan.Moves.Select(move => move.ShardId).ToHashSet();
+                var answer = await session.Admin.ApplyPlanAsync(change.ApplyPlan, null, cancellationToken);
+                var startedMessage = answer.Value.Begun switch
+                {
+                    0 => "no moves are needed",
+                    1 => "1 move has started",
+                    var moves => string.Create(CultureInfo.InvariantCulture, $"{moves} moves have started"),
+                };
+                return answer.Value.Begun == 0 ? new Change.Done(startedMessage) : new Change.Done(
+                    startedMessage,
+                    "moves of the plan",
+                    picture => picture.Shards.Values.Count(shard => shard.Move is not null && plannedShardIds.Contains(shard.ShardId)),
+                    $"{startedMessage}, and all have finished");
+            },
+            IsLongRunning = true,
+        }.AttachTo(new Command("apply", "Starts the moves of a plan, if the plan is still current") { hash });
+    }
+}

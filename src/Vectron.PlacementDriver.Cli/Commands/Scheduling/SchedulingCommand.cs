@@ -1,0 +1,120 @@
+using System.CommandLine;
+using Vectron.PlacementDriver.Cli.Reports;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Cli.Commands.Scheduling;
+
+/// <summary><c>scheduling</c>: pauses and resumes automatic moves. <c>freeze</c>: stops all changes.</summary>
+internal static class SchedulingCommand
+{
+    /// <summary>Builds the <c>scheduling</c> command and its subcommands.</summary>
+    public static Command Build() => new Command("scheduling", "Shows, pauses or resumes automatic scheduling") { Pause(), Resume() }
+        .Reports(async (session, cancellationToken) => SchedulingReport.Of(await FetchSchedulingAsync(session, cancellationToken)));
+
+    /// <summary>Builds the <c>freeze</c> command and its subcommands.</summary>
+    public static Command BuildFreeze() => new("freeze", "Controls the freeze that protects workers from an outdated state") { Declare(), Leave() };
+
+    private static Command Pause()
+    {
+        var (kind, reason) = (Kind(), Reason());
+        return new Change
+        {
+            BuildRequests = Change.SingleRequest(session => new DryRunRequest
+            {
+                PauseScheduling = new PauseSchedulingRequest { Kind = session.GetRequired(kind), Reason = session.Get(reason) ?? "" },
+            }),
+            Execute = async (session, change, cancellationToken) =>
+            {
+                await session.Admin.PauseSchedulingAsync(change.PauseScheduling, null, cancellationToken);
+                return new Change.Done($"{change.PauseScheduling.Kind} is paused");
+            },
+        }.AttachTo(new Command("pause", "Pauses one kind of move; moves in progress are finished") { kind, reason });
+    }
+
+    private static Command Resume()
+    {
+        var kind = Kind("all");
+        return new Change
+        {
+            BuildRequests = async (session, cancellationToken) =>
+            {
+                var requestedKind = session.GetRequired(kind);
+                var kinds = requestedKind == "all"
+                    ? (await FetchSchedulingAsync(session, cancellationToken)).Pauses.Select(pause => pause.Kind)
+                    : [requestedKind];
+                return [.. kinds.Select(kindName => new DryRunRequest { ResumeScheduling = new ResumeSchedulingRequest { Kind = kindName } })];
+            },
+            Execute = async (session, change, cancellationToken) =>
+            {
+                await session.Admin.ResumeSchedulingAsync(change.ResumeScheduling, null, cancellationToken);
+                return new Change.Done($"{change.ResumeScheduling.Kind} is resumed");
+            },
+            NoChangeMessage = "nothing was paused",
+        }.AttachTo(new Command("resume", "Resumes one kind of move, or all kinds") { kind });
+    }
+
+    private static Command Declare()
+    {
+        var reason = Reason();
+        return new Change
+        {
+            BuildRequests = Change.SingleRequest(session => new DryRunRequest
+            {
+                DeclareRestore = new DeclareRestoreRequest { Reason = session.Get(reason) ?? "" },
+            }),
+            Execute = async (session, change, cancellationToken) =>
+            {
+                await session.Admin.DeclareRestoreAsync(change.DeclareRestore, null, cancellationToken);
+                return new Change.Done("the cluster is frozen");
+            },
+        }.AttachTo(new Command("declare", "Declares that this driver was restored from a backup: workers get empty lists until the freeze ends") { reason });
+    }
+
+    private static Command Leave()
+    {
+        var force = new Option<bool>("--force") { Description = "End the freeze despite the obstacles; data that only lost or unknown members hold may be deleted" };
+        return new Change
+        {
+            BuildRequests = Change.SingleRequest(session => new DryRunRequest { LeaveFreeze = new LeaveFreezeRequest { Force = session.Get(force) } }),
+            DescribeDestruction = (session, cancellationToken) => DescribeConsequencesAsync(session, session.Get(force), cancellationToken),
+            DryRunNotes = async (session, cancellationToken) =>
+                await DescribeConsequencesAsync(session, session.Get(force), cancellationToken) is { } consequences ? [consequences] : [],
+            Execute = async (session, change, cancellationToken) =>
+            {
+                await session.Admin.LeaveFreezeAsync(change.LeaveFreeze, null, cancellationToken);
+                return new Change.Done("the cluster is no longer frozen");
+            },
+        }.AttachTo(new Command("leave", "Ends a freeze; new ids and epochs start above the highest values that workers have reported") { force });
+    }
+
+    private static async Task<GetSchedulingResponse> FetchSchedulingAsync(Session session, CancellationToken cancellationToken) =>
+        (await session.Admin.GetSchedulingAsync(new GetSchedulingRequest(), null, cancellationToken)).Value;
+
+    // Returns null if the driver will refuse the request anyway, so that the operator is not asked to confirm.
+    private static async Task<string?> DescribeConsequencesAsync(Session session, bool isForced, CancellationToken cancellationToken) =>
+        (await FetchSchedulingAsync(session, cancellationToken)).Freeze is { } freeze && (freeze.Obstacles.Count == 0 || isForced)
+            ? DescribeConsequences(freeze)
+            : null;
+
+    private static string DescribeConsequences(ClusterFreeze freeze)
+    {
+        var loss = freeze.Obstacles.Count == 0
+            ? ""
+            : $" Data that only lost or unknown members hold may be deleted: {string.Join("; ", freeze.Obstacles)}.";
+        var adopted = freeze.DivergingShardIds.Count == 0
+            ? ""
+            : $" {freeze.DivergingShardIds.Count} shards adopt the members that their leaders report.";
+        return $"Workers will follow their assignment lists again, and delete the shards that are not listed.{adopted}{loss}";
+    }
+
+    // This list is used only for help and shell completion. The driver decides which kinds exist.
+    private static Argument<string> Kind(params string[] extraKinds)
+    {
+        string[] kinds = ["repair", "drain", "rebalance", "leader-balance", "split", "merge", .. extraKinds];
+        var kind = new Argument<string>("kind") { Description = $"{string.Join(", ", kinds[..^1])} or {kinds[^1]}" };
+        kind.CompletionSources.Add(kinds);
+        return kind;
+    }
+
+    private static Option<string> Reason() => new("--reason") { Description = "Reason to record in the history" };
+}

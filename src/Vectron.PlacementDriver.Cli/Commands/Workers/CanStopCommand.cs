@@ -1,0 +1,24 @@
+using System.CommandLine;
+using Vectron.PlacementDriver.Cli.Reports;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Cli.Commands.Workers;
+
+/// <summary><c>can-stop WORKER...</c>: shows what would be lost if these workers stopped now.</summary>
+internal static class CanStopCommand
+{
+    /// <summary>Builds the command.</summary>
+    public static Command Build()
+    {
+        var workers = new Argument<string[]>("worker") { Description = "Worker ids", Arity = ArgumentArity.ZeroOrMore };
+        var zone = new Option<string>("--zone") { Description = "All workers in this zone" };
+        return new Command("can-stop", "Checks whether workers may stop now: quorums, redundancy, space for their replicas") { workers, zone }
+            .Reports(async (session, cancellationToken) =>
+            {
+                var request = new CanStopRequest { WorkerIds = { session.Get(workers) ?? [] }, Zone = session.Get(zone) ?? "" };
+                return request.WorkerIds.Count == 0 && request.Zone.Length == 0
+                    ? throw new UsageException("specify the workers by their ids, or with --zone")
+                    : SentencesReport.Of((await session.Admin.CanStopAsync(request, null, cancellationToken)).Value);
+            });
+    }
+}

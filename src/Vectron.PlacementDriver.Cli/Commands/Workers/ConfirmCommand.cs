@@ -1,0 +1,87 @@
+using System.Collections.Immutable;
+using System.CommandLine;
+using System.Globalization;
+using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Cli.Reports;
+using Vectron.PlacementDriver.Cli.Scrubbing;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Cli.Commands.Workers;
+
+/// <summary>
+/// <c>worker confirm ID</c>: scrubs a worker's shards, and marks the worker's current copies as complete.
+/// </summary>
+internal static class ConfirmCommand
+{
+    private const string Caveat = "Sampling is not a proof: a few missing vectors can go unnoticed";
+
+    /// <summary>Builds the command.</summary>
+    public static Command Build()
+    {
+        var id = WorkerCommand.Id();
+        return new Command("confirm", "Scrubs a worker's shards, then marks its current copies as complete")
+        {
+            id, ScrubOptions.SearchesOption, ScrubOptions.RateOption, Change.DryRun, Confirmation.Yes,
+        }.Runs((session, cancellationToken) => RunAsync(session, session.GetRequired(id), cancellationToken));
+    }
+
+    private static async Task<ExitCode> RunAsync(Session session, string id, CancellationToken cancellationToken)
+    {
+        var (options, dryRun) = (ScrubOptions.Of(session), session.Get(Change.DryRun));
+        var listing = await CopyListing.ReadAsync(session.Admin, new DescribeCopiesRequest { WorkerId = id }, cancellationToken);
+        var worker = ulong.Parse(id, CultureInfo.InvariantCulture);
+        if (listing.Shards.IsEmpty)
+        {
+            CommandOutput.Show(new MessageReport($"worker {worker} holds no copies, so there is nothing to confirm"), session.Json);
+            return ExitCode.Done;
+        }
+
+        var scrub = await Scrubber.RunAsync(session.Admin, ExcludeOtherSearchOnlyCopies(listing, worker), options, dryRun, cancellationToken);
+        if (scrub.Copies.FirstOrDefault(copy => copy.Failure is not null || (copy.WorkerId == worker && copy.Status != CopyStatus.Ok)) is { } failedCopy)
+        {
+            CommandOutput.Show(scrub, session.Json);
+            CommandOutput.WriteError($"worker {worker} is not confirmed: {failedCopy.Describe()}");
+            return ExitCode.Refused;
+        }
+
+        foreach (var otherCopy in scrub.Copies.Where(copy => copy.Status != CopyStatus.Ok).DistinctBy(copy => copy.WorkerId))
+        {
+            CommandOutput.WriteError($"warning: {otherCopy.Describe()}");
+        }
+
+        var request = new ConfirmCopiesRequest
+        {
+            WorkerId = id,
+            Revision = listing.Revision,
+            Shards = { listing.Shards.Select(shard => new CheckedShard { ShardId = shard.ShardId, Epoch = shard.Epoch }) },
+        };
+        var sampled = scrub.Copies.Where(copy => copy.WorkerId == worker).Sum(copy => (long)copy.Sampled);
+        var finding = $"Worker {worker} has all {sampled} sampled vectors of its {listing.Shards.Length} shards. {Caveat}";
+        CommandOutput.Show(
+            dryRun
+                ? DryRunReport.Of([await Change.TryAsync(session, new DryRunRequest { ConfirmCopies = request }, cancellationToken)], [finding + "."])
+                : await ConfirmAsync(session, request, finding, cancellationToken),
+            session.Json);
+        return ExitCode.Done;
+    }
+
+    private static async Task<Report> ConfirmAsync(Session session, ConfirmCopiesRequest request, string finding, CancellationToken cancellationToken)
+    {
+        Confirmation.Require(session, $"{finding}. Once confirmed, gateways search these copies, and the driver may remove other copies.");
+        var answer = await session.Admin.ConfirmCopiesAsync(request, null, cancellationToken);
+        return new MessageReport($"the {answer.Value.Confirmed} copies on worker {request.WorkerId} count as complete. {finding}");
+    }
+
+    // Leaves out the copies of other search-only workers. They never serve as a reference, so an unreachable
+    // search-only worker must not block the confirmation.
+    private static ImmutableArray<ShardCopies> ExcludeOtherSearchOnlyCopies(CopyListing listing, ulong worker) =>
+    [
+        .. listing.Shards.Select(shard =>
+        {
+            var filteredShard = shard.Clone();
+            filteredShard.Copies.Clear();
+            filteredShard.Copies.AddRange(shard.Copies.Where(copy => !copy.SearchOnly || copy.WorkerId == worker));
+            return filteredShard;
+        }),
+    ];
+}

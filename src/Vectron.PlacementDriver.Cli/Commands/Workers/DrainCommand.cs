@@ -1,0 +1,111 @@
+using System.CommandLine;
+using System.Globalization;
+using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Client.Watching;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Protocol.V1;
+
+namespace Vectron.PlacementDriver.Cli.Commands.Workers;
+
+/// <summary><c>worker drain ID</c>: moves every replica off a worker.</summary>
+internal static class DrainCommand
+{
+    private const int MaxExplainedMoves = 3;
+
+    /// <summary>Builds the command.</summary>
+    public static Command Build()
+    {
+        var worker = new Argument<string>("worker") { Description = "The worker's id" };
+        return new Change
+        {
+            BuildRequests = Change.SingleRequest(session => new DryRunRequest { DrainWorker = new DrainWorkerRequest { WorkerId = session.GetRequired(worker) } }),
+            Execute = async (session, change, cancellationToken) =>
+            {
+                var id = change.DrainWorker.WorkerId;
+                await session.Client.DrainWorkerAsync(change.DrainWorker, null, cancellationToken);
+                var replicas = CountReplicas(await Pictures.FetchAsync(session, cancellationToken), id);
+                if (session.Get(Waiting.Wait))
+                {
+                    await ReportPauseAsync(session, cancellationToken);
+                }
+
+                var worker = ulong.Parse(id, CultureInfo.InvariantCulture);
+                return new Change.Done(
+                    $"worker {id} is draining, {replicas} replicas to move",
+                    $"replicas on worker {id}",
+                    picture => CountHeldReplicas(picture, worker),
+                    $"worker {id} no longer holds replicas: it may be stopped and removed")
+                {
+                    FindAbortReason = DetectUndrain(worker),
+                    ExplainStall = token => ExplainWaitAsync(session, worker, token),
+                };
+            },
+            ShowsWarnings = true,
+            IsLongRunning = true,
+        }.AttachTo(new Command(
+            "drain", "Moves every replica off a worker, which keeps serving until the moves finish. The worker can never hold these shards again under its current id") { worker });
+    }
+
+    // Tells the operator if draining is paused.
+    private static async Task ReportPauseAsync(Session session, CancellationToken cancellationToken)
+    {
+        var scheduling = await session.Admin.GetSchedulingAsync(new GetSchedulingRequest(), null, cancellationToken);
+        if (scheduling.Value.Pauses.FirstOrDefault(paused => paused.Kind == "drain") is { } pause)
+        {
+            CommandOutput.Note($"draining has been paused since {Sheet.Time(pause.SinceUnixMs)}{(pause.Reason.Length > 0 ? $" ({pause.Reason})" : "")}: nothing moves until you run scheduling resume drain");
+        }
+    }
+
+    // Explains what the worker's moves are waiting for. If the worker has no moves, returns the driver's health
+    // findings about the worker.
+    private static async Task<IEnumerable<string>> ExplainWaitAsync(Session session, ulong worker, CancellationToken cancellationToken)
+    {
+        var progress = (await session.Admin.GetProgressAsync(new GetProgressRequest(), null, cancellationToken)).Value;
+        if (progress.Moves.Where(move => move.SourceWorkerId == worker).Take(MaxExplainedMoves).ToArray() is [_, ..] moves)
+        {
+            return moves.Select(move => $"shard {move.ShardId} waits: {move.WaitsFor}");
+        }
+
+        var health = (await session.Admin.GetClusterStatusAsync(null, cancellationToken)).Value.Health;
+        var findings = health?.Findings.Where(finding => finding.WorkerIds.Contains(worker)).ToArray() ?? [];
+        var outlooks = findings.Select(finding => finding.Outlook).Where(outlook => outlook.Length > 0).ToArray();
+        return findings.Where(finding => finding.Degrades).Select(finding => $"{finding.Problem}; {finding.Advice}")
+            .Concat(outlooks.Length > 0 ? outlooks : progress.Sentences);
+    }
+
+    /// <summary>
+    /// Detects that the drain was cancelled. Older drivers report draining only in the worker's state, or not at all.
+    /// </summary>
+    internal static Func<ClusterPicture, string?> DetectUndrain(ulong worker)
+    {
+        var wasDraining = false;
+        return picture =>
+        {
+            if (!picture.Workers.TryGetValue(worker, out var view))
+            {
+                return null;
+            }
+
+            wasDraining |= view.Draining || view.State == "draining";
+            return wasDraining && (view.Health.Length > 0 ? !view.Draining : view.State is "ready" or "joining")
+                ? $"worker {worker} is no longer draining: the drain was cancelled, and {view.Replicas} replicas stay"
+                : null;
+        };
+    }
+
+    /// <summary>
+    /// Counts the replicas that a worker must drop before it can be removed. This includes replicas that have already
+    /// left their shard's member list.
+    /// </summary>
+    internal static int CountHeldReplicas(ClusterPicture picture, ulong worker) =>
+        picture.Workers.TryGetValue(worker, out var view) ? view.Replicas : 0;
+
+    /// <summary>Counts a worker's replicas, excluding the replicas of deleted collections.</summary>
+    /// <param name="picture">The cluster.</param>
+    /// <param name="worker">The id of a current or former worker.</param>
+    public static int CountReplicas(ClusterPicture picture, string worker)
+    {
+        var id = ulong.Parse(worker, CultureInfo.InvariantCulture);
+        return picture.Shards.Values.Count(shard => !shard.Retiring && shard.Replicas.Contains(id));
+    }
+}

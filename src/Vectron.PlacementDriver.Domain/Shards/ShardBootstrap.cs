@@ -1,0 +1,93 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+
+namespace Vectron.PlacementDriver.Domain.Shards;
+
+/// <summary>Finds new shards that can never elect their first leader.</summary>
+/// <remarks>
+/// A shard's initial members cannot change until a leader is reported. Two different member sets could form two Raft
+/// groups, and a worker that started with one set never accepts another. So if most initial members are dead or never
+/// start the shard, the shard cannot elect a leader. A shard that never ran on a majority holds no data, and is
+/// replaced by a shard with a new id. A shard that did run on a majority may hold data, so an operator must decide.
+/// </remarks>
+public static class ShardBootstrap
+{
+    // A worker gets this multiple of the down timeout to start a shard. Starting thousands of shards can take many
+    // minutes, and a worker reports no running shards until it has started all of them.
+    private const int StartTimeoutFactor = 6;
+
+    /// <summary>
+    /// Finds the shards that hold no data and can never elect a leader, in order of id. Scans only shards without a
+    /// leader.
+    /// </summary>
+    public static ImmutableArray<ulong> FindLost(PlacementSnapshot snapshot)
+    {
+        var lost = ImmutableArray.CreateBuilder<ulong>();
+        foreach (var id in snapshot.UnledShards)
+        {
+            if (FindObstacle(snapshot, snapshot.Shards[id]) is null)
+            {
+                lost.Add(id);
+            }
+        }
+
+        return lost.ToImmutable();
+    }
+
+    /// <summary>Explains why a shard may not be replaced by a new shard.</summary>
+    /// <returns>The reason; null if it may be replaced.</returns>
+    public static string? FindObstacle(IPlacementState state, Shard shard)
+    {
+        if (shard.Bootstrapped || shard.Retiring)
+        {
+            return Sentence.Of($"shard {shard.Id} has had a leader or is being deleted");
+        }
+
+        if (shard.IsForming)
+        {
+            return Sentence.Of($"shard {shard.Id} belongs to a split or merge, and the old shards keep serving until it is ready");
+        }
+
+        var alive = 0;
+        foreach (var member in shard.BootstrapMembers)
+        {
+            alive += state.FindWorker(member) is { IsDown: false } worker && !IsIdle(state, shard.Id, worker) ? 1 : 0;
+        }
+
+        var majority = (shard.BootstrapMembers.Length / 2) + 1;
+        return alive >= majority
+            ? Sentence.Of($"shard {shard.Id} has never had a leader, but {alive} of its {shard.BootstrapMembers.Length} initial members are alive and may still elect one")
+            : shard.StartedBy.Length >= majority
+                ? Sentence.Of($"shard {shard.Id} has never reported a leader, but {shard.StartedBy.Length} of its {shard.BootstrapMembers.Length} initial members ran it, so data may exist: bring them back or delete the collection")
+                : null;
+    }
+
+    /// <summary>Whether a worker has run out of time to start a shard.</summary>
+    internal static bool IsIdle(IPlacementState state, ulong shardId, Worker worker) =>
+        state.FeatureLevel >= FeatureLevels.IdleInitialMembers
+        && worker.StoppedSince(shardId) is var since and not 0
+        && worker.LastHeartbeatUnixMs - since >= StartTimeoutFactor * state.Settings.DownAfterMs;
+
+    /// <summary>Records which leaderless shards a worker is running.</summary>
+    internal static void ApplyHeartbeat(PlacementDraft draft, Worker worker, RecordHeartbeat heartbeat)
+    {
+        if (draft.UnledShards.IsEmpty)
+        {
+            return;
+        }
+
+        foreach (var id in heartbeat.RunningShards)
+        {
+            if (draft.UnledShards.Contains(id)
+                && draft.FindShard(id) is { } shard
+                && shard.BootstrapMembers.Contains(worker.Id)
+                && !shard.StartedBy.Contains(worker.Id))
+            {
+                draft.Put(shard with { StartedBy = shard.StartedBy.Add(worker.Id) });
+            }
+        }
+    }
+}

@@ -1,0 +1,41 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Freezing;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.SplitMerge;
+
+/// <summary>
+/// Finds splits and merges that completed after the backup was taken. The restored state still shows them as in
+/// progress, but the workers have deleted the origins, and the successors hold all the vectors.
+/// </summary>
+/// <remarks>
+/// Workers drop an origin only after the split or merge has completed. Workers also start all shards in their list
+/// together. So if a worker runs other shards but not the origin, it has dropped the origin.
+/// </remarks>
+internal static class CompletedReshapes
+{
+    /// <summary>Finds the splits and merges that the workers have already completed, in order of id.</summary>
+    public static ImmutableArray<ShardReshape> Find(IPlacementState state, ClusterFreeze freeze) =>
+        state.FeatureLevel >= FeatureLevels.CompletedReshapes ? [.. state.Reshapes.Values.Where(reshape => WasCompleted(state, freeze, reshape))] : [];
+
+    /// <summary>
+    /// Whether a shard is an unfinished successor whose origins are still serving. If such a shard is gone, the split
+    /// or merge was aborted and no data is lost.
+    /// </summary>
+    public static bool IsSpare(IPlacementState state, Shard shard) => state.FeatureLevel >= FeatureLevels.CompletedReshapes
+        && shard.IsForming
+        && shard.Origins.All(id => state.FindShard(id) is { Reported: not null });
+
+    private static bool WasCompleted(IPlacementState state, ClusterFreeze freeze, ShardReshape reshape) =>
+        reshape.Successors.All(id => state.FindShard(id) is { Reported: not null })
+        && reshape.Origins.All(id => state.FindShard(id) is { Reported: null } origin
+            && origin.Replicas.All(replica => state.FindWorker(replica) is { } worker && HasDropped(worker, origin, freeze)));
+
+    private static bool HasDropped(Worker worker, Shard origin, ClusterFreeze freeze) =>
+        worker.IsServing
+        && worker.LastHeartbeatUnixMs > freeze.SinceUnixMs
+        && worker.StoppedSince(origin.Id) != 0
+        && worker.StoppedShards.Length < worker.Shards.Count;
+}

@@ -1,0 +1,204 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Freezing;
+using Vectron.PlacementDriver.Domain.History;
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Placement.Deciders;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.SplitMerge;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+using Vectron.PlacementDriver.Domain.Workers.Liveness;
+using Vectron.PlacementDriver.Domain.Workers.Replicas;
+
+namespace Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+
+/// <summary>
+/// Records a worker's heartbeat with all its reports. Rejected with <see cref="RejectionReason.NotFound"/> if the id is
+/// unknown, removed or retired. A heartbeat that shows a state newer than the driver's can freeze the cluster, even if
+/// it is rejected.
+/// </summary>
+public sealed record RecordHeartbeat(
+    ulong WorkerId,
+    WorkerLoad Load,
+    ImmutableArray<ulong> RunningShards,
+    ImmutableArray<ShardLeaderReport> Leaders,
+    ImmutableArray<ShardMembershipReport> Memberships,
+    ImmutableArray<ShardProgressReport> Progress) : Command
+{
+    /// <summary>The load of the worker's replicas; empty when not reported.</summary>
+    public ImmutableArray<ShardLoad> ShardLoads { get; init; } = [];
+
+    /// <summary>How far the worker's successor shards have copied from their origins.</summary>
+    public ImmutableArray<OriginReport> Origins { get; init; } = [];
+
+    /// <inheritdoc/>
+    public override string? Validate() =>
+        RunningShards.IsDefault
+        || Leaders.IsDefault
+        || Progress.IsDefault
+        || Memberships.IsDefault
+        || ShardLoads.IsDefault
+        || Origins.IsDefault
+        || Memberships.Any(report => report.Members.IsDefault)
+            ? "a list of reports is missing"
+            : null;
+
+    /// <inheritdoc/>
+    public override int EstimateBytes()
+    {
+        // A 64-bit number with its name.
+        const int Number = 36;
+        var numbers = RunningShards.Length + (2 * Leaders.Length) + (3 * (Progress.Length + ShardLoads.Length));
+        foreach (var report in Memberships)
+        {
+            numbers += 2 + report.Members.Length;
+        }
+
+        return base.EstimateBytes() + (Number * numbers);
+    }
+
+    /// <summary>The cost depends on what the worker reports and hosts, not on the size of the cluster.</summary>
+    internal override CommandOutcome Apply(PlacementDraft draft)
+    {
+        var showsNewerState = FreezeEvidence.Evaluate(draft, this);
+        if (FindSender(draft) is not { } worker)
+        {
+            return CommandOutcome.Rejected(RejectionReason.NotFound, WorkerIdentity.Refuse(draft, WorkerId));
+        }
+
+        var protocol = BasicWorkers.Detect(draft, worker, this);
+        var heartbeat = protocol == WorkerProtocol.Basic ? this with { RunningShards = BasicWorkers.FindRunning(this) } : this;
+        heartbeat.Record(draft, worker, protocol, showsNewerState);
+        return CommandOutcome.Accepted(WorkerId);
+    }
+
+    private void Record(PlacementDraft draft, Worker worker, WorkerProtocol? protocol, bool showsNewerState)
+    {
+        var unassignedShardId = FindUnassignedShard(draft, worker);
+        if ((unassignedShardId != 0 || showsNewerState) != worker.IsHeldBack)
+        {
+            draft.ListChanged(worker.Id);
+        }
+
+        RecordRecovery(draft, worker);
+        var before = worker;
+        worker = worker with
+        {
+            State = WorkerState.Ready,
+            Healthy = true,
+            Protocol = protocol,
+            UnheardSinceMaintenance = null,
+            LastReturn = WorkerReturn.AfterHeartbeat(draft, worker),
+            LastHeartbeatUnixMs = draft.ClockUnixMs,
+            Load = Load.Clamped(),
+            DiskWasFull = DiskSpaceDecider.WasFull(draft, worker, Load.DiskMilliPercent) ? true : null,
+            ShardLoads = ReplicaLoads.Merge(worker, ShardLoads),
+            Indexes = draft.FeatureLevel >= FeatureLevels.CompleteCopies ? ReplicaIndexes.Merge(worker, Progress) : null,
+            StrangeShardId = unassignedShardId,
+            ShowsLaterState = showsNewerState ? true : null,
+            DownSinceUnixMs = 0,
+            MaintenanceUntilUnixMs = draft.ClockUnixMs < worker.MaintenanceUntilUnixMs ? worker.MaintenanceUntilUnixMs : 0,
+            StoppedShards = RunningReplicas.FindStopped(RunningReplicas.ResetAfterSilence(draft, worker), RunningShards, draft.ClockUnixMs),
+            Copies = worker.IsSearchOnly ? FindRunningCopies(draft, worker) : worker.Copies,
+        };
+        draft.Put(worker);
+        CopyEvidence.ApplyHeartbeat(draft, before, RunningShards);
+        RecordLeaderViews(draft, worker);
+        ShardBootstrap.ApplyHeartbeat(draft, worker, this);
+        if (draft.Freeze is null)
+        {
+            // A move step is delivered in the response to the heartbeat that triggered it. During a freeze that
+            // response is empty, so no step may start.
+            MoveEvidence.ApplyHeartbeat(draft, worker, this);
+            ReshapeEvidence.ApplyHeartbeat(draft, worker, this);
+        }
+
+        ShardRetirement.ApplyHeartbeat(draft, worker, this);
+    }
+
+    // A forgotten worker returns with its first heartbeat, because it may never register again on its own.
+    private Worker? FindSender(PlacementDraft draft)
+    {
+        if (draft.FindWorker(WorkerId) is { } known)
+        {
+            return known.IsRetired ? null : known;
+        }
+
+        if (draft.FindAbsent(WorkerId) is not { Removed: false, Worker: var forgotten })
+        {
+            return null;
+        }
+
+        draft.Index(forgotten);
+        return forgotten;
+    }
+
+    private static void RecordRecovery(PlacementDraft draft, Worker before)
+    {
+        if (!before.Healthy && before.State == WorkerState.Ready)
+        {
+            draft.Note(
+                HistorySubject.Worker,
+                (before.IsDown ? MessageCode.WorkerBackFromDown : MessageCode.WorkerBack)
+                    .With(before.Id, (draft.ClockUnixMs - before.LastHeartbeatUnixMs) / 1000),
+                before.Id);
+        }
+    }
+
+    private ImmutableSortedSet<ulong> FindRunningCopies(PlacementDraft draft, Worker worker)
+    {
+        var running = RunningShards.Where(id => draft.FindShard(id) is not null).ToImmutableSortedSet();
+        return worker.Copies.SetEquals(running) ? worker.Copies : running;
+    }
+
+    // Finds a running shard that was never assigned to this worker. Deleted shards and shards that moved away are
+    // expected, because the worker has yet to drop them. A shard whose id a restore skipped is unexpected, because it
+    // may hold data from after the backup. A search-only worker may run any existing shard.
+    private ulong FindUnassignedShard(PlacementDraft draft, Worker worker)
+    {
+        ulong unassignedShardId = 0;
+        foreach (var id in RunningShards)
+        {
+            var known = worker.Shards.Contains(id)
+                || (id > 0 && id < draft.NextShardId
+                    && (worker.IsSearchOnly || IsGone(draft, id) || draft.FindShard(id)?.IsFormerHost(worker.Id) == true));
+            if (!known && (unassignedShardId == 0 || id < unassignedShardId))
+            {
+                unassignedShardId = Math.Max(id, 1);
+            }
+        }
+
+        return unassignedShardId;
+    }
+
+    private static bool IsGone(PlacementDraft draft, ulong shardId) =>
+        draft.FindShard(shardId) is null && !IdRange.Contains(draft.SkippedShardIds, shardId);
+
+    private void RecordLeaderViews(PlacementDraft draft, Worker worker)
+    {
+        var views = LeaderViews.Of(this);
+        foreach (var (shardId, leaderId) in views)
+        {
+            if (draft.FindShard(shardId) is { } shard)
+            {
+                ShardLeadership.RecordView(draft, shard, worker.Id, leaderId);
+            }
+        }
+
+        var next = 0;
+        foreach (var id in worker.Shards)
+        {
+            while (next < views.Count && views[next].ShardId < id)
+            {
+                next++;
+            }
+
+            var isUnreported = next == views.Count || views[next].ShardId != id;
+            if (isUnreported && draft.FindShard(id) is { } shard)
+            {
+                ShardLeadership.RecordView(draft, shard, worker.Id, 0);
+            }
+        }
+    }
+}

@@ -1,0 +1,40 @@
+using Vectron.PlacementDriver.Domain.Messages;
+
+namespace Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+
+/// <summary>
+/// Declares a worker's data disk permanently lost. The worker's id is retired: its heartbeats are rejected, its
+/// replicas are replaced, and a worker that registers with its raft address gets a new id. Without this command or a
+/// changed <c>data_incarnation</c>, a wiped disk looks like a restart.
+/// </summary>
+/// <remarks>
+/// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker. Has no effect if the disk is already
+/// declared lost.
+/// </remarks>
+public sealed record DeclareDiskLost(ulong WorkerId) : Command
+{
+    internal override CommandOutcome Apply(PlacementDraft draft)
+    {
+        var worker = draft.FindWorker(WorkerId) ?? draft.FindAbsent(WorkerId)?.Worker;
+        if (worker is null)
+        {
+            return CommandOutcome.Rejected(RejectionReason.NotFound, WorkerRule.NotFound(WorkerId));
+        }
+
+        if (draft.Freeze is { } freeze)
+        {
+            return freeze.Refuse(MessageCode.DiskLossNotDeclared.With(WorkerId));
+        }
+
+        if (!worker.IsRetired)
+        {
+            WorkerIdentity.Retire(
+                draft,
+                // Clear the incarnation, so that the lost disk can never reclaim this id.
+                worker with { DataIncarnation = "" },
+                MessageCode.DiskDeclaredLost.With(WorkerId));
+        }
+
+        return CommandOutcome.Accepted(WorkerId);
+    }
+}

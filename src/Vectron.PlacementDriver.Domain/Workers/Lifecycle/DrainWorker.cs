@@ -1,0 +1,44 @@
+using Vectron.PlacementDriver.Domain.History;
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Upgrades;
+
+namespace Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+
+/// <summary>
+/// Moves all replicas off a worker. The worker serves each replica until that replica has moved, and gets no new
+/// replicas. The drain continues across restarts until <see cref="UndrainWorker"/>.
+/// </summary>
+/// <remarks>
+/// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker, and with
+/// <see cref="RejectionReason.FailedPrecondition"/> if a replica has nowhere to go.
+/// </remarks>
+public sealed record DrainWorker(ulong WorkerId) : Command
+{
+    internal override CommandOutcome Apply(PlacementDraft draft)
+    {
+        if (draft.FindWorker(WorkerId) is not { } worker)
+        {
+            return CommandOutcome.Rejected(RejectionReason.NotFound, WorkerRule.NotFound(WorkerId));
+        }
+
+        if (worker.IsDraining)
+        {
+            return CommandOutcome.Accepted(WorkerId);
+        }
+
+        if (DrainCheck.FindObstacle(draft, worker) is { } obstacle)
+        {
+            return draft is { Freeze: { } freeze, FeatureLevel: >= FeatureLevels.CodedMessages }
+                ? freeze.Refuse(MessageCode.WorkerNotDrained.With(WorkerId))
+                : CommandOutcome.Rejected(RejectionReason.FailedPrecondition, obstacle);
+        }
+
+        draft.Put(worker with { DrainingSinceUnixMs = draft.ClockUnixMs });
+        draft.Note(
+            HistorySubject.Worker,
+            MessageCode.WorkerDraining.With(WorkerId, worker.Shards.Count),
+            WorkerId);
+        return CommandOutcome.Accepted(WorkerId);
+    }
+}

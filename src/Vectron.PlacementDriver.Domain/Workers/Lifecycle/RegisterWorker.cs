@@ -1,0 +1,123 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.History;
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers.Liveness;
+using Vectron.PlacementDriver.Domain.Workers.Replicas;
+
+namespace Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+
+/// <summary>
+/// Registers a worker, or updates the gRPC address, capabilities, resources and location of a known worker. The outcome
+/// is the worker's id, which is always the same for the same raft address. The worker is joining until its next
+/// heartbeat.
+/// </summary>
+/// <remarks>
+/// A changed <c>data_incarnation</c> means a different worker, and the old id is retired: see
+/// <see cref="WorkerIdentity"/>. Rejected with <see cref="RejectionReason.LimitReached"/> beyond the maximum number of
+/// workers. Rejected with <see cref="RejectionReason.FailedPrecondition"/> if a worker with replicas registers as
+/// search-only (it would drop its replicas), or if a new id is needed while the cluster is frozen.
+/// </remarks>
+public sealed record RegisterWorker(
+    string GrpcAddress,
+    string RaftAddress,
+    ImmutableArray<string> Capabilities,
+    WorkerResources Resources,
+    WorkerLocation Location,
+    string DataIncarnation) : Command
+{
+    /// <inheritdoc/>
+    public override string? Validate() => WorkerRule.Validate(this);
+
+    /// <inheritdoc/>
+    public override int EstimateBytes() => base.EstimateBytes()
+        + (3 * (Capabilities.Sum(capability => capability.Length) + GrpcAddress.Length + RaftAddress.Length + DataIncarnation.Length
+            + Location.Rack.Length + Location.Zone.Length + Location.Region.Length));
+
+    internal override CommandOutcome Apply(PlacementDraft draft)
+    {
+        if (WorkerIdentity.FindKnown(draft, this) is { } known)
+        {
+            return FindConflict(known) is { } conflict
+                ? CommandOutcome.Rejected(RejectionReason.FailedPrecondition, conflict)
+                : Add(draft, known);
+        }
+
+        if (draft.Freeze is { } freeze)
+        {
+            return freeze.Refuse(MessageCode.NoIdForWorker.With(RaftAddress));
+        }
+
+        if (draft.WorkerCount >= draft.Settings.MaxWorkers)
+        {
+            return CommandOutcome.Rejected(
+                RejectionReason.LimitReached,
+                MessageCode.TooManyWorkers.With(draft.WorkerCount, draft.Settings.MaxWorkers));
+        }
+
+        return Add(draft, new Worker { Id = draft.AllocateWorkerId(), GrpcAddress = "", RaftAddress = RaftAddress });
+    }
+
+    private CommandOutcome Add(PlacementDraft draft, Worker before)
+    {
+        WorkerIdentity.RetirePreviousOwner(draft, this, before);
+
+        // A worker that crashes after every registration counts as silent: registering again does not reset its
+        // timeout.
+        var isSilent = draft.FeatureLevel >= FeatureLevels.FailingWorkers && before is { State: WorkerState.Joining, Shards.IsEmpty: false };
+        var worker = before with
+        {
+            GrpcAddress = GrpcAddress,
+            Capabilities = [.. Capabilities.Distinct().Order(StringComparer.Ordinal)],
+            Resources = Resources,
+            Location = Location,
+            DataIncarnation = DataIncarnation.Length == 0 ? before.DataIncarnation : DataIncarnation,
+            State = WorkerState.Joining,
+            RegisteredUnixMs = draft.ClockUnixMs,
+            LastHeartbeatUnixMs = isSilent ? before.LastHeartbeatUnixMs : draft.ClockUnixMs,
+            DownSinceUnixMs = isSilent ? before.DownSinceUnixMs : 0,
+            // Keep the stopped shards across restarts, so that the replicas of a crash-looping worker are eventually
+            // replaced.
+            StoppedShards = draft.FeatureLevel >= FeatureLevels.FailingWorkers && !before.IsDown
+                ? RunningReplicas.ResetAfterSilence(draft, before).StoppedShards
+                : [],
+            HungShards = null,
+            ShardLoads = [],
+            // Until it is clear what the worker missed, keep the indexes from before its first restart.
+            EarlierIndexes = CopyEvidence.IndexesBeforeRestart(draft, before),
+            Indexes = null,
+            RetiredSinceUnixMs = 0,
+            LastReturn = WorkerReturn.AfterRegistration(draft, before),
+        };
+        if (worker.HasFullSnapshots && !before.HasFullSnapshots && !before.Shards.IsEmpty)
+        {
+            CopyEvidence.HandleUpgrade(draft, before);
+        }
+
+        Note(draft, before, worker.Id);
+        draft.Index(worker);
+        MoveEvidence.Forget(draft, worker);
+        if (worker.IsSearchOnly != before.IsSearchOnly)
+        {
+            draft.ListChanged(worker.Id);
+        }
+
+        return CommandOutcome.Accepted(worker.Id);
+    }
+
+    private void Note(PlacementDraft draft, Worker before, ulong id)
+    {
+        var known = before.RegisteredUnixMs != 0;
+        var message = !known ? MessageCode.WorkerRegistered.With(id, GrpcAddress, RaftAddress)
+            : draft.FindWorker(id) is null || before.IsRetired ? MessageCode.WorkerRegisteredAndBack.With(id, GrpcAddress, RaftAddress)
+            : before.GrpcAddress != GrpcAddress
+                ? MessageCode.WorkerRegisteredElsewhere.With(id, GrpcAddress, RaftAddress, before.GrpcAddress)
+            : MessageCode.WorkerRegisteredAgain.With(id, GrpcAddress, RaftAddress);
+        draft.Note(HistorySubject.Worker, message, id);
+    }
+
+    private CodedMessage? FindConflict(Worker known) => !known.Shards.IsEmpty && Capabilities.Contains(WorkerCapability.SearchOnly)
+        ? MessageCode.WorkerCannotBecome.With(known.Id, known.Shards.Count, WorkerCapability.SearchOnly)
+        : null;
+}

@@ -1,0 +1,62 @@
+using Vectron.PlacementDriver.Domain.History;
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Placement;
+
+namespace Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+
+/// <summary>
+/// Removes a worker from the list and refuses its heartbeats until it registers again. If the worker registers with the
+/// same Raft address, it gets the same id, because its disk is bound to that id.
+/// </summary>
+/// <remarks>
+/// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker, and with
+/// <see cref="RejectionReason.FailedPrecondition"/> while the worker holds replicas.
+/// </remarks>
+public sealed record RemoveWorker(ulong WorkerId) : Command
+{
+    internal override CommandOutcome Apply(PlacementDraft draft)
+    {
+        var worker = draft.FindWorker(WorkerId)
+            ?? (draft.FindAbsent(WorkerId) is { Removed: false, Worker: var forgotten } ? forgotten : null);
+        if (worker is null)
+        {
+            return CommandOutcome.Rejected(RejectionReason.NotFound, WorkerRule.NotFound(WorkerId));
+        }
+
+        if (draft.Freeze is { } freeze)
+        {
+            return freeze.Refuse(MessageCode.WorkerNotRemoved.With(WorkerId));
+        }
+
+        if (!worker.Shards.IsEmpty)
+        {
+            return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, ExplainRemainingReplicas(draft, worker));
+        }
+
+        draft.PutAbsent(new AbsentWorker(worker, draft.ClockUnixMs, Removed: true));
+        draft.Note(
+            HistorySubject.Worker,
+            MessageCode.WorkerRemoved.With(WorkerId),
+            WorkerId);
+        return CommandOutcome.Accepted(WorkerId);
+    }
+
+    private static CodedMessage ExplainRemainingReplicas(PlacementDraft draft, Worker worker)
+    {
+        var refusal = worker switch
+        {
+            { IsDown: true } when HoldsCopies(draft, worker) => MessageCode.HoldsCopiesDown,
+            { IsDraining: true } => MessageCode.HoldsReplicasDraining,
+            { IsDown: true } => MessageCode.HoldsReplicasDown,
+            _ => MessageCode.HoldsReplicas,
+        };
+        return refusal.With(worker.Id, worker.Shards.Count, worker.Shards.Min);
+    }
+
+    // Whether a dead worker keeps a replica because its disk may hold a complete copy. Waiting does not help in that
+    // case.
+    private static bool HoldsCopies(PlacementDraft draft, Worker worker) => worker.Shards.Any(id =>
+        draft.FindShard(id) is { Retiring: false } shard
+        && shard.Replicas.Contains(worker.Id)
+        && CopyRule.IsKeptWhileSilent(draft, shard, worker.Id));
+}

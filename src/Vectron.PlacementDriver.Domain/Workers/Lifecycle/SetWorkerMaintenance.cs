@@ -1,0 +1,62 @@
+using Vectron.PlacementDriver.Domain.History;
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Upgrades;
+
+namespace Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+
+/// <summary>
+/// Starts maintenance for a planned restart. Until the given time, the worker keeps its replicas even if it is silent,
+/// and gets no new replicas. Routes leave the worker out if other workers can serve the shard. This also applies to a
+/// worker that is already down. A time of 0 ends maintenance early.
+/// </summary>
+/// <remarks>
+/// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker, with
+/// <see cref="RejectionReason.InvalidArgument"/> if the time is not in the future or too far ahead, and with
+/// <see cref="RejectionReason.FailedPrecondition"/> if the worker's disk is lost.
+/// </remarks>
+/// <param name="WorkerId">The worker.</param>
+/// <param name="UntilUnixMs">0, or a time at most <see cref="MaxDurationMs"/> ahead of the cluster clock.</param>
+public sealed record SetWorkerMaintenance(ulong WorkerId, long UntilUnixMs) : Command
+{
+    /// <summary>Seven days. A worker that is away for longer should be drained instead.</summary>
+    public const long MaxDurationMs = 7L * 24 * 3_600 * 1_000;
+
+    internal override CommandOutcome Apply(PlacementDraft draft)
+    {
+        if (draft.FindWorker(WorkerId) is not { } worker)
+        {
+            return CommandOutcome.Rejected(RejectionReason.NotFound, WorkerRule.NotFound(WorkerId));
+        }
+
+        if (UntilUnixMs != 0 && (UntilUnixMs <= draft.ClockUnixMs || UntilUnixMs - draft.ClockUnixMs > MaxDurationMs))
+        {
+            return CommandOutcome.Rejected(
+                RejectionReason.InvalidArgument,
+                MessageCode.MaintenanceOutOfRange.With(UntilUnixMs, draft.ClockUnixMs, MaxDurationMs));
+        }
+
+        if (worker.IsRetired)
+        {
+            return CommandOutcome.Rejected(
+                RejectionReason.FailedPrecondition,
+                MessageCode.MaintenanceWithoutDisk.With(WorkerId));
+        }
+
+        if (worker.MaintenanceUntilUnixMs != UntilUnixMs)
+        {
+            draft.Put(worker with
+            {
+                MaintenanceUntilUnixMs = UntilUnixMs,
+                DownSinceUnixMs = UntilUnixMs == 0 ? worker.DownSinceUnixMs : 0,
+                UnheardSinceMaintenance = UntilUnixMs == 0 && draft.FeatureLevel >= FeatureLevels.ReturnFromMaintenance ? true : null,
+            });
+            draft.Note(HistorySubject.Worker, Describe(draft.ClockUnixMs), WorkerId);
+        }
+
+        return CommandOutcome.Accepted(WorkerId);
+    }
+
+    private CodedMessage Describe(long nowUnixMs) => UntilUnixMs == 0
+        ? MessageCode.MaintenanceEnded.With(WorkerId)
+        : MessageCode.MaintenanceBegun.With(WorkerId, (UntilUnixMs - nowUnixMs) / 1000);
+}

@@ -1,0 +1,80 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Settings;
+
+namespace Vectron.PlacementDriver.Domain.Workers.Liveness;
+
+/// <summary>Finds workers that have gone silent. Runs on the leader.</summary>
+/// <remarks>
+/// Silence counts only while the leader is able to receive heartbeats. Before that, the driver itself may have been
+/// down, and workers may take minutes to reconnect. So the leader reports a worker only after it has been listening for
+/// the whole timeout.
+/// </remarks>
+public static class LivenessCheck
+{
+    /// <summary>Finds the healthy workers whose last heartbeat is older than the unhealthy timeout.</summary>
+    /// <param name="snapshot">The state.</param>
+    /// <param name="nowUnixMs">The leader's wall clock, Unix milliseconds.</param>
+    /// <param name="listeningSinceUnixMs">
+    /// When the leader could first apply heartbeats in its term, by the same clock.
+    /// </param>
+    /// <returns>In order of their ids; empty when no worker is silent.</returns>
+    public static ImmutableArray<SilentWorker> FindSilent(
+        PlacementSnapshot snapshot, long nowUnixMs, long listeningSinceUnixMs) =>
+        Find(snapshot, nowUnixMs, listeningSinceUnixMs, snapshot.Settings.UnhealthyAfterMs, worker => worker.Healthy);
+
+    /// <summary>
+    /// Finds the workers whose last heartbeat is older than the down timeout, unless they are already down or in
+    /// maintenance.
+    /// </summary>
+    /// <inheritdoc cref="FindSilent"/>
+    public static ImmutableArray<SilentWorker> FindDown(
+        PlacementSnapshot snapshot, long nowUnixMs, long listeningSinceUnixMs) =>
+        Find(
+            snapshot,
+            nowUnixMs,
+            listeningSinceUnixMs,
+            snapshot.Settings.SilenceUntilDownMs,
+            worker => !worker.IsDown && nowUnixMs >= worker.MaintenanceUntilUnixMs);
+
+    /// <summary>
+    /// Finds the workers that can be removed from the worker list. These workers are already down, and forgetting a
+    /// worker is harmless, so the leader only needs to have listened long enough to hear from every live worker.
+    /// </summary>
+    /// <inheritdoc cref="FindSilent"/>
+    public static ImmutableArray<SilentWorker> FindForgettable(
+        PlacementSnapshot snapshot, long nowUnixMs, long listeningSinceUnixMs) =>
+        Find(
+            snapshot,
+            nowUnixMs,
+            listeningSinceUnixMs,
+            snapshot.Settings.UnhealthyAfterMs,
+            worker => MayBeForgotten(worker, nowUnixMs, snapshot.Settings));
+
+    /// <summary>Whether a worker no longer needs to be listed at the given time.</summary>
+    internal static bool MayBeForgotten(Worker worker, long unixMs, ClusterSettings settings) =>
+        worker.IsDown
+        && worker.Shards.IsEmpty
+        && (worker.IsRetired || unixMs - worker.LastHeartbeatUnixMs >= settings.SilenceUntilForgottenMs);
+
+    private static ImmutableArray<SilentWorker> Find(
+        PlacementSnapshot snapshot, long nowUnixMs, long listeningSinceUnixMs, long limitMs, Func<Worker, bool> isCandidate)
+    {
+        var cutoffUnixMs = nowUnixMs - limitMs;
+        if (listeningSinceUnixMs > cutoffUnixMs)
+        {
+            return [];
+        }
+
+        ImmutableArray<SilentWorker>.Builder? silent = null;
+        foreach (var (id, worker) in snapshot.Workers)
+        {
+            if ((worker.LastHeartbeatUnixMs <= cutoffUnixMs || worker.IsRetired) && isCandidate(worker))
+            {
+                silent ??= ImmutableArray.CreateBuilder<SilentWorker>();
+                silent.Add(new SilentWorker(id, worker.LastHeartbeatUnixMs));
+            }
+        }
+
+        return silent?.ToImmutable() ?? [];
+    }
+}

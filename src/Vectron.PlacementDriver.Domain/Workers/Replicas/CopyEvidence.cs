@@ -1,0 +1,252 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Restoring;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
+
+namespace Vectron.PlacementDriver.Domain.Workers.Replicas;
+
+/// <summary>
+/// Uses heartbeats to decide whether a worker's replicas still count as complete. See <see cref="CopyRule"/>.
+/// </summary>
+internal static class CopyEvidence
+{
+    // Long enough for every other member to report after the restart: heartbeats come every 5 s.
+    private const long RestartCheckDelayMs = 10_000;
+
+    /// <summary>The indexes that a worker's replicas had applied before it restarted; null when none is known.</summary>
+    public static ImmutableArray<ReplicaIndex>? IndexesBeforeRestart(PlacementDraft draft, Worker worker)
+    {
+        if (worker.EarlierIndexes is not null || worker.Indexes is null)
+        {
+            return worker.EarlierIndexes;
+        }
+
+        var indexes = ImmutableArray.CreateBuilder<ReplicaIndex>(worker.Shards.Count);
+        foreach (var id in worker.Shards)
+        {
+            if (draft.FindShard(id) is { } shard && FindApplied(draft, worker, shard) is { } applied)
+            {
+                indexes.Add(new ReplicaIndex(id, applied));
+            }
+        }
+
+        return indexes.Count == 0 ? null : indexes.ToImmutable();
+    }
+
+    /// <summary>Evaluates a heartbeat whose report is already in the draft.</summary>
+    /// <param name="draft">The state.</param>
+    /// <param name="before">The worker before the heartbeat.</param>
+    /// <param name="running">The shards that it reports as running.</param>
+    public static void ApplyHeartbeat(PlacementDraft draft, Worker before, ImmutableArray<ulong> running)
+    {
+        var workerId = before.Id;
+        if (draft.FeatureLevel < FeatureLevels.CompleteCopies || draft.FindWorker(workerId) is not { } worker)
+        {
+            return;
+        }
+
+        if (worker.EarlierIndexes is { } earlier && draft.ClockUnixMs - worker.RegisteredUnixMs >= RestartCheckDelayMs)
+        {
+            foreach (var (shardId, applied) in earlier)
+            {
+                CheckMissedEntries(draft, workerId, shardId, applied);
+            }
+
+            draft.Put(draft.FindWorker(workerId)! with { EarlierIndexes = null, Indexes = MergeIndexes(draft, worker, earlier) });
+        }
+
+        // A worker with many shards takes a while to start them all, and the other replicas keep writing in the
+        // meantime.
+        foreach (var stopped in before.StoppedShards)
+        {
+            if (ReplicaIndexes.Find(before.Indexes, stopped.ShardId) is var applied and > 0)
+            {
+                CheckMissedEntries(draft, workerId, stopped.ShardId, applied);
+            }
+        }
+
+        CheckStalledReplicas(draft, before, worker);
+        foreach (var stopped in worker.StoppedShards)
+        {
+            CheckLateStart(draft, worker, stopped.ShardId);
+        }
+
+        foreach (var id in running)
+        {
+            if (draft.FindShard(id) is { } shard && shard.BootstrapMembers.Contains(workerId))
+            {
+                EvaluateCopy(draft, shard, workerId);
+            }
+        }
+
+        foreach (var load in worker.ShardLoads)
+        {
+            if (draft.FindShard(load.ShardId) is { } shard)
+            {
+                EvaluateCopy(draft, shard, workerId);
+            }
+        }
+    }
+
+    /// <summary>
+    /// Handles a worker that has restarted with support for full snapshots. Its previous process may have sent or
+    /// received snapshots without vectors, so recently restarted replicas are checked before the new capability takes
+    /// effect.
+    /// </summary>
+    public static void HandleUpgrade(PlacementDraft draft, Worker before)
+    {
+        foreach (var worker in draft.AllWorkers.Where(worker => worker.EarlierIndexes is not null).ToArray())
+        {
+            foreach (var (shardId, applied) in worker.EarlierIndexes!.Value.Where(index => before.Shards.Contains(index.ShardId)))
+            {
+                CheckMissedEntries(draft, worker.Id, shardId, applied);
+            }
+        }
+    }
+
+    /// <summary>Handles replicas that make no progress although their worker sends heartbeats.</summary>
+    public static void HandleStalledReplicas(PlacementDraft draft, Worker worker, IEnumerable<ulong> shardIds)
+    {
+        foreach (var id in shardIds)
+        {
+            if (draft.FindShard(id) is { } shard)
+            {
+                CheckUnlessLastCopy(draft, worker, shard);
+            }
+        }
+    }
+
+    /// <summary>
+    /// Whether a complete replica may be cut off from its group: its worker sends heartbeats, but the last heartbeat
+    /// reported no leader. Such a replica could get a snapshot without vectors when it reconnects.
+    /// </summary>
+    public static bool MayBeCutOff(IPlacementState state, Shard shard, Worker worker) =>
+        shard.Bootstrapped
+        && shard.LeaderViewOf(worker.Id) == 0
+        && worker.Healthy
+        && shard.IsCompleteOn(worker.Id)
+        && FindApplied(state, worker, shard) is not null
+        && !ReceivesFullSnapshots(state, shard, worker.Id);
+
+    // A hung replica may fall behind only later, when the other replicas accept writes. So check the hung replica for
+    // as long as it makes no progress.
+    private static void CheckStalledReplicas(PlacementDraft draft, Worker before, Worker worker)
+    {
+        if (before.HungShards is { } hung)
+        {
+            HandleStalledReplicas(draft, worker, hung.Where(IsStalled));
+        }
+
+        // A worker that only lost contact with the driver has kept up with its Raft groups. A worker that was offline,
+        // or lost contact with its groups, may have fallen behind.
+        foreach (var id in worker.Shards)
+        {
+            if (draft.FindShard(id) is not { } shard)
+            {
+                continue;
+            }
+
+            if (!before.Healthy && FindApplied(draft, worker, shard) is { } applied)
+            {
+                CheckMissedEntries(draft, worker.Id, id, applied);
+            }
+            else if (MayBeCutOff(draft, shard, worker) && IsStalled(id))
+            {
+                CheckUnlessLastCopy(draft, worker, shard);
+            }
+        }
+
+        bool IsStalled(ulong id) => ReplicaIndexes.Find(before.Indexes, id) == ReplicaIndexes.Find(worker.Indexes, id);
+    }
+
+    // Keep the last complete replica marked as complete: it has the most data, and a failed request is better than an
+    // empty result.
+    private static void CheckUnlessLastCopy(PlacementDraft draft, Worker worker, Shard shard)
+    {
+        if (FindApplied(draft, worker, shard) is { } applied
+            && shard.Replicas.Any(other => other != worker.Id && CopyProof.WasProven(draft, shard, other)))
+        {
+            CheckMissedEntries(draft, worker.Id, shard.Id, applied);
+        }
+    }
+
+    // A worker reports no index until something is written. If the worker has run the shard since the shard was
+    // created, a missing index means 0; otherwise the index is unknown. A basic worker never reports an index.
+    private static ulong? FindApplied(IPlacementState state, Worker worker, Shard shard) =>
+        ReplicaIndexes.Find(worker.Indexes, shard.Id) is var applied and > 0 ? applied
+        : !worker.IsBasic && shard.BootstrapMembers.Contains(worker.Id) && RegisteredBeforeShard(state, worker, shard) ? 0
+        : null;
+
+    // A restarted worker reports no index for a shard until the next write. Until then, keep the index from before the
+    // restart.
+    private static ImmutableArray<ReplicaIndex> MergeIndexes(PlacementDraft draft, Worker worker, ImmutableArray<ReplicaIndex> earlier) =>
+    [
+        .. earlier.Where(index => index.Applied > 0
+            && ReplicaIndexes.Find(worker.Indexes, index.ShardId) == 0
+            && draft.FindShard(index.ShardId) is { } shard
+            && !CopyProof.MayNeedSnapshot(draft, shard, worker.Id, index.Applied))
+            .Concat(worker.Indexes ?? []).OrderBy(index => index.ShardId),
+    ];
+
+    // Skip a joining replica: MoveSteps checks that replica once it has caught up. Until then the replica may be empty,
+    // and the leader that it copies from may change.
+    private static void EvaluateCopy(PlacementDraft draft, Shard shard, ulong workerId)
+    {
+        var isJoining = shard.Move is { Phase: MovePhase.Adding or MovePhase.CatchingUp, TargetId: var target } && target == workerId;
+        if (!isJoining
+            && !shard.Retiring
+            && !shard.IsCompleteOn(workerId)
+            && CopyProof.Prove(draft, shard, workerId) is var judged
+            && judged != shard)
+        {
+            draft.Put(judged);
+        }
+    }
+
+    // An initial member that starts after its shard has begun to serve may get a snapshot instead of the first entries.
+    private static void CheckLateStart(PlacementDraft draft, Worker worker, ulong shardId)
+    {
+        if (draft.FindShard(shardId) is { Bootstrapped: true, Retiring: false } shard
+            && shard.BootstrapMembers.Contains(worker.Id)
+            && shard.IsCompleteOn(worker.Id)
+            && shard.LeaderViewOf(worker.Id) == 0
+            && ReplicaIndexes.Find(worker.Indexes, shardId) == 0
+            && RegisteredBeforeShard(draft, worker, shard)
+            && !ReceivesFullSnapshots(draft, shard, worker.Id))
+        {
+            draft.Put(shard.WithCopy(worker.Id, isComplete: false));
+        }
+    }
+
+    // A snapshot is only as complete as its sender. If this worker is the leader now, any other replica may have been
+    // the sender.
+    private static bool ReceivesFullSnapshots(IPlacementState state, Shard shard, ulong workerId) =>
+        shard.Replicas.All(id => state.FindWorker(id) is { HasFullSnapshots: true }
+            && (id == workerId || (id != shard.LeaderId && workerId != shard.LeaderId) || (shard.IsCompleteOn(id) && !shard.IsMarkedOn(id))));
+
+    // Whether the worker has been running since before the shard existed. After a restore or import, which raise the
+    // epochs, this is unknown.
+    private static bool RegisteredBeforeShard(IPlacementState state, Worker worker, Shard shard) =>
+        shard.Epoch < EpochBump.Step
+        && state.FindCollection(shard.Collection) is { } collection
+        && worker.RegisteredUnixMs < collection.CreatedUnixMs;
+
+    // A member that missed more entries than the log retains gets a snapshot instead, which may contain no vectors.
+    private static void CheckMissedEntries(PlacementDraft draft, ulong workerId, ulong shardId, ulong applied)
+    {
+        if (draft.FindShard(shardId) is { Retiring: false } shard
+            && shard.IsCompleteOn(workerId)
+            && CopyProof.MayNeedSnapshot(draft, shard, workerId, applied)
+            && !ReceivesFullSnapshots(draft, shard, workerId))
+        {
+            var isSender = shard.LeaderId == workerId && shard.Move is { SentVectors: true };
+            draft.Put(shard.WithCopy(workerId, isComplete: false) with
+            {
+                Move = isSender ? shard.Move! with { SentVectors = false } : shard.Move,
+            });
+        }
+    }
+}

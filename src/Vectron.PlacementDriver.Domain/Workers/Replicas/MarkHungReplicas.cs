@@ -1,0 +1,51 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.History;
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Upgrades;
+
+namespace Vectron.PlacementDriver.Domain.Workers.Replicas;
+
+/// <summary>
+/// Records the replicas that do not serve although their workers send heartbeats. Each list replaces the worker's
+/// previous list, so an empty list means that the worker has recovered.
+/// </summary>
+/// <remarks>
+/// Routes use other replicas of these shards, and the worker gets no new replicas. Nothing is moved, because restarting
+/// the worker fixes the hang. A replica that missed more entries than the log retains no longer counts as complete,
+/// even after it recovers.
+/// </remarks>
+public sealed record MarkHungReplicas(ImmutableArray<HungReplicas> Workers) : Command
+{
+    /// <inheritdoc/>
+    public override string? Validate() =>
+        Workers.IsDefault || Workers.Any(worker => worker.Shards.IsDefault) ? "a list is missing" : null;
+
+    /// <inheritdoc/>
+    public override int SinceFeatureLevel() => FeatureLevels.HungReplicas;
+
+    internal override CommandOutcome Apply(PlacementDraft draft)
+    {
+        foreach (var (workerId, shards) in Workers)
+        {
+            if (draft.FindWorker(workerId) is not { } worker)
+            {
+                continue;
+            }
+
+            var hung = shards.Where(worker.Shards.Contains).ToImmutableSortedSet();
+            if (hung.SetEquals(worker.HungShards ?? []))
+            {
+                continue;
+            }
+
+            draft.Put(worker with { HungShards = hung.IsEmpty ? null : hung });
+            draft.Note(
+                HistorySubject.Worker,
+                hung.IsEmpty ? MessageCode.ReplicasServeAgain.With(workerId) : MessageCode.ReplicasHung.With(workerId, hung.Count, hung[0]),
+                workerId);
+            CopyEvidence.HandleStalledReplicas(draft, worker, hung);
+        }
+
+        return CommandOutcome.Accepted();
+    }
+}

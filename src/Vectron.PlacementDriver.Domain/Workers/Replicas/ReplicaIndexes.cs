@@ -1,0 +1,63 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+
+namespace Vectron.PlacementDriver.Domain.Workers.Replicas;
+
+/// <summary>
+/// Tracks the log indexes that a worker's replicas have applied. An index of 0 means unknown, because a worker reports
+/// 0 until its first write.
+/// </summary>
+internal static class ReplicaIndexes
+{
+    /// <summary>Merges a report. The cost depends on what the worker reports and hosts.</summary>
+    /// <param name="worker">The worker before the heartbeat.</param>
+    /// <param name="reported">In any order; reports on shards that the worker does not host are ignored.</param>
+    /// <returns>Ascending by shard, without unknown indexes; the same instance when nothing changed.</returns>
+    public static ImmutableArray<ReplicaIndex>? Merge(Worker worker, ImmutableArray<ShardProgressReport> reported)
+    {
+        var known = worker.Indexes ?? [];
+        var reports = SortByShard(reported);
+        var merged = ImmutableArray.CreateBuilder<ReplicaIndex>(worker.Shards.Count);
+        var (before, next) = (0, 0);
+        foreach (var id in worker.Shards)
+        {
+            while (before < known.Length && known[before].ShardId < id)
+            {
+                before++;
+            }
+
+            while (next < reports.Length && reports[next].ShardId < id)
+            {
+                next++;
+            }
+
+            var applied = before < known.Length && known[before].ShardId == id ? known[before].Applied : 0;
+            applied = next < reports.Length && reports[next] is { AppliedIndex: > 0 } report && report.ShardId == id ? report.AppliedIndex : applied;
+            if (applied > 0)
+            {
+                merged.Add(new ReplicaIndex(id, applied));
+            }
+        }
+
+        return worker.Indexes is not null && merged.Count == known.Length && known.AsSpan().SequenceEqual(merged.ToArray())
+            ? worker.Indexes
+            : merged.ToImmutable();
+    }
+
+    /// <summary>The index of one shard; 0 when unknown.</summary>
+    public static ulong Find(ImmutableArray<ReplicaIndex>? indexes, ulong shardId) =>
+        IOfShard.Find(indexes.GetValueOrDefault().AsSpan(), shardId)?.Applied ?? 0;
+
+    private static ImmutableArray<ShardProgressReport> SortByShard(ImmutableArray<ShardProgressReport> reported)
+    {
+        for (var i = 1; i < reported.Length; i++)
+        {
+            if (reported[i - 1].ShardId > reported[i].ShardId)
+            {
+                return [.. reported.OrderBy(report => report.ShardId)];
+            }
+        }
+
+        return reported;
+    }
+}

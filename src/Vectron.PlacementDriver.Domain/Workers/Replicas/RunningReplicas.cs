@@ -1,0 +1,51 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Upgrades;
+
+namespace Vectron.PlacementDriver.Domain.Workers.Replicas;
+
+/// <summary>Compares the shards that a worker reports as running with the shards that it should host.</summary>
+internal static class RunningReplicas
+{
+    /// <summary>
+    /// Clears the list of stopped shards of a worker that was silent for the down timeout, which gives the worker the
+    /// full time to start its shards again. The worker is not always marked down by then: it may have been in
+    /// maintenance, or the driver's leader may have been elected recently.
+    /// </summary>
+    public static Worker ResetAfterSilence(PlacementDraft draft, Worker worker) =>
+        draft.FeatureLevel >= FeatureLevels.FailingWorkers && draft.ClockUnixMs - worker.LastHeartbeatUnixMs >= draft.Settings.DownAfterMs
+            ? worker with { StoppedShards = [] }
+            : worker;
+
+    /// <summary>Finds the shards that the worker should host but does not run.</summary>
+    /// <param name="worker">The worker before the heartbeat.</param>
+    /// <param name="running">The shards that it reports as running.</param>
+    /// <param name="unixMs">The time of the heartbeat, by the cluster clock.</param>
+    /// <returns>Ascending by shard; the same instance when nothing changed.</returns>
+    public static ImmutableArray<StoppedShard> FindStopped(Worker worker, ImmutableArray<ulong> running, long unixMs)
+    {
+        var hosted = 0;
+        foreach (var id in running)
+        {
+            hosted += worker.Shards.Contains(id) ? 1 : 0;
+        }
+
+        if (hosted == worker.Shards.Count)
+        {
+            return worker.StoppedShards.IsEmpty ? worker.StoppedShards : [];
+        }
+
+        var runningIds = new SortedSet<ulong>(running);
+        var stopped = ImmutableArray.CreateBuilder<StoppedShard>();
+        foreach (var id in worker.Shards)
+        {
+            if (!runningIds.Contains(id))
+            {
+                stopped.Add(new StoppedShard(id, worker.StoppedSince(id) is var since and not 0 ? since : unixMs));
+            }
+        }
+
+        return stopped.Count == worker.StoppedShards.Length && worker.StoppedShards.AsSpan().SequenceEqual(stopped.ToArray())
+            ? worker.StoppedShards
+            : stopped.ToImmutable();
+    }
+}

@@ -1,0 +1,61 @@
+using System.Diagnostics.Metrics;
+using System.Globalization;
+using Vectron.PlacementDriver.Replication.Proposals;
+using Vectron.PlacementDriver.Replication.Raft;
+using Vectron.PlacementDriver.Replication.Transport;
+
+namespace Vectron.PlacementDriver.Replication.Diagnostics;
+
+/// <summary>
+/// The node's gauges for the proposal queue, peers, snapshot and disk. They are read when metrics are collected.
+/// </summary>
+internal sealed class ReplicationGauges : IDisposable
+{
+    private readonly Meter meter = new(ReplicationMetrics.MeterName);
+    private readonly RaftNode node;
+    private readonly string directory;
+
+    public ReplicationGauges(RaftNode node, ProposalQueue queue, string directory)
+    {
+        this.node = node;
+        this.directory = directory;
+        meter.CreateObservableGauge(
+            "vectron.pd.proposal.queue.length", () => queue.Count, "{proposal}", "Writes that wait for a place in the log.");
+        meter.CreateObservableGauge(
+            "vectron.pd.proposal.queue.capacity", () => queue.Capacity, "{proposal}", "Most writes that may wait.");
+        meter.CreateObservableGauge(
+            "vectron.pd.peer.reachable", Reachable, description: "1 for each other member that answered its last call, else 0, by peer; on the leader only.");
+        meter.CreateObservableGauge(
+            "vectron.pd.peer.lag", Lag, "{entry}", "Entries that each other member lacks, by peer; on the leader only.");
+        meter.CreateObservableGauge(
+            "vectron.pd.snapshot.index", () => node.SnapshotIndex, "{entry}", "The last entry that the newest snapshot contains.");
+        meter.CreateObservableGauge(
+            "vectron.pd.snapshot.size", () => node.Snapshots.Current?.Bytes ?? 0, "By", "Size of the newest snapshot's file.");
+        meter.CreateObservableGauge(
+            "vectron.pd.disk.free", DiskFree, "By", "Free space where the data directory is.");
+        meter.CreateObservableGauge(
+            "vectron.pd.disk.size", DiskSize, "By", "Size of the file system where the data directory is.");
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => meter.Dispose();
+
+    // Only a leader calls its peers regularly.
+    private IEnumerable<PeerMember> Peers => node.IsLeader ? node.Engine.Members.Where(member => member.IsRemote) : [];
+
+    private IEnumerable<Measurement<int>> Reachable() =>
+        Peers.Select(peer => new Measurement<int>(peer.IsAnswering ? 1 : 0, Tag(peer)));
+
+    private IEnumerable<Measurement<long>> Lag()
+    {
+        var last = node.LastIndex;
+        return Peers.Select(peer => new Measurement<long>(Math.Max(0, last - peer.MatchIndex), Tag(peer)));
+    }
+
+    private long DiskFree() => new DriveInfo(directory).AvailableFreeSpace;
+
+    private long DiskSize() => new DriveInfo(directory).TotalSize;
+
+    private static KeyValuePair<string, object?> Tag(PeerMember peer) =>
+        ReplicationMetrics.Tag("peer", peer.Identity.NodeId.ToString(CultureInfo.InvariantCulture));
+}

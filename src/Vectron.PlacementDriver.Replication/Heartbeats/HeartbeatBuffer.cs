@@ -1,0 +1,158 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+using Vectron.PlacementDriver.Domain.Workers.Liveness;
+
+namespace Vectron.PlacementDriver.Replication.Heartbeats;
+
+/// <summary>
+/// Buffers the worker heartbeats that needed no log entry, until the leader records many of them with one command. The
+/// buffer is lost when leadership changes, so a new leader waits for heartbeats before it declares a worker silent.
+/// This class is thread-safe.
+/// </summary>
+public sealed class HeartbeatBuffer
+{
+    /// <summary>
+    /// The maximum number of workers in one command. It limits how long that command delays other commands.
+    /// </summary>
+    private const int MaxWorkersPerCommand = 4_096;
+
+    /// <summary>
+    /// The approximate limit on load data in one command. The command must reach each follower in one piece, well
+    /// within an election timeout.
+    /// </summary>
+    private const int MaxBytesPerCommand = 3 << 20;
+
+    /// <summary>Small changes of a worker's load are written only at every third interval.</summary>
+    private const int IntervalsPerLoadWrite = 3;
+
+    private const long MaxIntervalMs = 10_000;
+    private const int IntervalsUntilUnhealthy = 3;
+
+    private readonly ConcurrentDictionary<ulong, Worker> buffered = new();
+    private readonly ConcurrentDictionary<ulong, long> loadWrittenAt = new();
+
+    /// <summary>
+    /// How far a worker's stored heartbeat time may lag behind its latest heartbeat: a third of the unhealthy timeout,
+    /// but at most 10 s.
+    /// </summary>
+    public static long IntervalMs(PlacementSnapshot state) =>
+        Math.Min(state.Settings.UnhealthyAfterMs / IntervalsUntilUnhealthy, MaxIntervalMs);
+
+    /// <summary>Whether the command is full, in which case more workers may be due.</summary>
+    public static bool IsFull(RecordSteadyBeats heartbeats) =>
+        heartbeats.WorkerIds.Length >= MaxWorkersPerCommand || heartbeats.Loads.Sum(load => (long)load.EstimateBytes()) >= MaxBytesPerCommand;
+
+    /// <summary>
+    /// Checks whether a proposal is a steady heartbeat; see <see cref="SteadyHeartbeat.Evaluate"/>. A proposal with an
+    /// idempotency key always goes through the log, because the key must be stored.
+    /// </summary>
+    /// <returns>The worker after its heartbeat; null when the proposal has to go through the log.</returns>
+    public Worker? Evaluate(PlacementSnapshot state, Command command, IdempotencyKey? key, long unixMs) =>
+        key is null && command is RecordHeartbeat heartbeat
+            ? SteadyHeartbeat.Evaluate(state, heartbeat, buffered.GetValueOrDefault(heartbeat.WorkerId), unixMs)
+            : null;
+
+    /// <summary>Records a worker's heartbeat. Call this before answering the worker.</summary>
+    /// <param name="worker">The result of <see cref="Evaluate"/>.</param>
+    /// <returns>The time of the worker's previous heartbeat, or null if this leader has received none.</returns>
+    public long? Record(Worker worker)
+    {
+        var previous = buffered.GetValueOrDefault(worker.Id);
+        buffered[worker.Id] = worker;
+        return previous?.LastHeartbeatUnixMs;
+    }
+
+    /// <summary>
+    /// Filters out the workers that only look silent because their latest heartbeat is still in this buffer. That
+    /// heartbeat must be written first. A buffered heartbeat is ignored if it can no longer be written, because the
+    /// worker has registered again or is already marked as silent.
+    /// </summary>
+    public ImmutableArray<SilentWorker> StillSilent(PlacementSnapshot state, ImmutableArray<SilentWorker> candidates) => candidates.RemoveAll(
+        silent => buffered.TryGetValue(silent.WorkerId, out var worker) && state.FindWorker(silent.WorkerId) is { } written && IsNewer(written, worker));
+
+    /// <summary>
+    /// Builds a command for the heartbeats that are due, starting with the workers whose stored time is oldest. Returns
+    /// null if none is due.
+    /// </summary>
+    /// <param name="state">The current state.</param>
+    /// <param name="unixMs">The current time of the cluster clock.</param>
+    public RecordSteadyBeats? FindDue(PlacementSnapshot state, long unixMs)
+    {
+        var intervalMs = IntervalMs(state);
+        var due = new List<(Worker Written, Worker Heard)>();
+        foreach (var (id, worker) in buffered)
+        {
+            if (state.FindWorker(id) is not { } written)
+            {
+                buffered.TryRemove(id, out _);
+                loadWrittenAt.TryRemove(id, out _);
+            }
+            else if (unixMs - written.LastHeartbeatUnixMs >= intervalMs && IsNewer(written, worker))
+            {
+                due.Add((written, worker));
+            }
+        }
+
+        return due.Count == 0 ? null : BuildCommand(
+            due.OrderBy(pair => pair.Written.LastHeartbeatUnixMs).Take(MaxWorkersPerCommand),
+            unixMs,
+            MaxBytesPerCommand,
+            pair => unixMs - loadWrittenAt.GetValueOrDefault(pair.Heard.Id) >= intervalMs * IntervalsPerLoadWrite);
+    }
+
+    /// <summary>
+    /// Builds a command for the heartbeats that must be written before these proposals. When a worker registers again,
+    /// the state machine needs the last reported progress of its replicas.
+    /// </summary>
+    /// <returns>Null when there is nothing to write.</returns>
+    public RecordSteadyBeats? FindRequiredBefore(PlacementSnapshot state, ImmutableArray<Proposal> proposals, long unixMs)
+    {
+        SortedDictionary<ulong, (Worker Written, Worker Heard)>? needed = null;
+        foreach (var proposal in proposals)
+        {
+            if (proposal.Command is RegisterWorker register
+                && state.WorkerIdsByRaftAddress.TryGetValue(register.RaftAddress, out var id)
+                && buffered.TryGetValue(id, out var worker)
+                && state.FindWorker(id) is { } written
+                && written.WithHeartbeatDataOf(worker) != written)
+            {
+                (needed ??= [])[id] = (written, worker);
+            }
+        }
+
+        return needed is null ? null : BuildCommand(needed.Values, unixMs, long.MaxValue, _ => true);
+    }
+
+    private static bool IsNewer(Worker written, Worker buffered) =>
+        written.IsServing
+        && buffered.RegisteredUnixMs == written.RegisteredUnixMs && buffered.LastHeartbeatUnixMs > written.LastHeartbeatUnixMs;
+
+    // Adds workers in the given order until the command is full.
+    private RecordSteadyBeats BuildCommand(
+        IEnumerable<(Worker Written, Worker Heard)> workers, long unixMs, long remainingBytes,
+        Func<(Worker Written, Worker Heard), bool> includesFullLoad)
+    {
+        var heartbeats = new SortedDictionary<ulong, (long AgeMs, RenewedLoad? Load)>();
+        foreach (var pair in workers.TakeWhile(_ => remainingBytes > 0))
+        {
+            var isFullLoad = includesFullLoad(pair);
+            var load = RenewedLoad.Find(pair.Written, pair.Heard, isFullLoad);
+            heartbeats[pair.Heard.Id] = (Math.Max(0, unixMs - pair.Heard.LastHeartbeatUnixMs), load);
+            remainingBytes -= load?.EstimateBytes() ?? 0;
+            if (isFullLoad)
+            {
+                loadWrittenAt[pair.Heard.Id] = unixMs;
+            }
+        }
+
+        return new RecordSteadyBeats(
+            unixMs,
+            [.. heartbeats.Keys],
+            [.. heartbeats.Values.Select(beat => beat.AgeMs)],
+            [.. heartbeats.Values.Select(beat => beat.Load).OfType<RenewedLoad>()]);
+    }
+}

@@ -1,0 +1,84 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Replication.Heartbeats;
+
+namespace Vectron.PlacementDriver.Replication;
+
+/// <summary>
+/// Proposes commands and serves reads on this node's copy of the replicated state. The real implementation is a Raft
+/// member. Tests of the higher layers use an in-memory implementation.
+/// </summary>
+public interface IReplicationHost
+{
+    /// <summary>This node's current role and progress.</summary>
+    RaftNodeStatus Status { get; }
+
+    /// <summary>The same role as in <see cref="Status"/>, for callers that need nothing else.</summary>
+    RaftRole Role { get; }
+
+    /// <summary>The last state applied on this node, which may lag behind the leader's. Never waits.</summary>
+    PlacementSnapshot Current { get; }
+
+    /// <summary>
+    /// The time in Unix milliseconds that this node would stamp on an entry now if it were the leader: see
+    /// <see cref="ClusterClock"/>.
+    /// </summary>
+    long NowUnixMs { get; }
+
+    /// <summary>The worker heartbeats that this leader has received but not yet written to the log.</summary>
+    HeartbeatBuffer Beats { get; }
+
+    /// <summary>
+    /// Commits a command through a majority, applies it on this node, and returns its outcome. A follower forwards the
+    /// command to the leader. During an election, the call waits briefly for a new leader.
+    /// </summary>
+    /// <param name="command">The command.</param>
+    /// <param name="key">The idempotency key, which prevents the command from running twice; may be null.</param>
+    /// <param name="deadline">
+    /// When the caller stops waiting, UTC; <see cref="DateTime.MaxValue"/> for never. Callers still waiting for a leader get
+    /// the reason shortly before this deadline.
+    /// </param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <exception cref="ReplicationException">
+    /// The command was not carried out, or its outcome is unknown: see the exception's kind.
+    /// </exception>
+    /// <exception cref="OperationCanceledException">
+    /// <paramref name="cancellationToken"/> was cancelled; the command may still be carried out.
+    /// </exception>
+    Task<CommittedCommand> ProposeAsync(Command command, IdempotencyKey? key, DateTime deadline, CancellationToken cancellationToken);
+
+    /// <summary>
+    /// Returns a state that reflects every write acknowledged by any node before this call. Concurrent callers share the work.
+    /// </summary>
+    /// <param name="deadline">As for <see cref="ProposeAsync"/>.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <exception cref="ReplicationException">No leader, or it cannot reach a majority.</exception>
+    /// <exception cref="OperationCanceledException">
+    /// <paramref name="cancellationToken"/> was cancelled. Cancellation may take effect late, but a read always ends
+    /// within 30 seconds.
+    /// </exception>
+    ValueTask<PlacementSnapshot> ReadAsync(DateTime deadline, CancellationToken cancellationToken);
+
+    /// <summary>
+    /// Asks every member for its status and returns the reports sorted by node id. A member that does not answer within
+    /// a second is reported as silent.
+    /// </summary>
+    /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
+    Task<ImmutableArray<MemberReport>> DescribeMembersAsync(CancellationToken cancellationToken);
+
+    /// <summary>
+    /// Calls the observer with the current state, and then with each new state and its changes, in order. If the
+    /// changes are null, the observer must discard what it derived from earlier states. The observer gets each state
+    /// before <see cref="Current"/> and reads return it.
+    /// </summary>
+    /// <param name="observer">Called synchronously while an entry is applied: must be quick and must not throw.</param>
+    void Observe(Action<PlacementSnapshot, StateChanges?> observer);
+
+    /// <summary>
+    /// Calls the observer with every command that this node receives as the leader, before the command is committed.
+    /// That includes forwarded commands and heartbeats that need no commit. A command may be reported twice, and may
+    /// never be committed.
+    /// </summary>
+    /// <param name="observer">Called from several threads: must be quick and must not throw.</param>
+    void ObserveProposals(Action<Command> observer);
+}

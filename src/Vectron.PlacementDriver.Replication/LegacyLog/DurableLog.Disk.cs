@@ -1,0 +1,60 @@
+namespace Vectron.PlacementDriver.Replication.LegacyLog;
+
+/// <summary>Flushes the log, and keeps the replacement of entries safe against power failures.</summary>
+internal sealed partial class DurableLog
+{
+    // Detects failures: WaitForApplyAsync throws as soon as a flush or the state machine has failed.
+    private async Task WatchAsync()
+    {
+        try
+        {
+            while (true)
+            {
+                await WaitForApplyAsync(CancellationToken.None);
+            }
+        }
+#pragma warning disable CA1031 // Any failure must stop the node.
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            _ = failed.TrySetResult(e);
+        }
+    }
+
+    private async ValueTask WaitForDiskAsync(CancellationToken cancellationToken)
+    {
+        await waitingForDisk.WaitAsync(cancellationToken);
+        try
+        {
+            Disk.Begin();
+            await flush(cancellationToken);
+        }
+        finally
+        {
+            Disk.End();
+            _ = waitingForDisk.Release();
+        }
+    }
+
+    // DotNext writes the new entries first and the new end of the log afterwards. After a power failure in between,
+    // leftover old entries would follow the new ones.
+    private async ValueTask PrepareReplacementAsync(long startIndex, CancellationToken cancellationToken)
+    {
+        if (startIndex <= LastEntryIndex)
+        {
+            await WaitForDiskAsync(cancellationToken);
+            seal.BeginReplacement(Math.Max(startIndex - 1, LastCommittedEntryIndex));
+        }
+    }
+
+    // Finishes a replacement, including one that was abandoned or interrupted by a power failure. Until it is finished,
+    // a restart discards the appended entries, so they must not be acknowledged.
+    private async ValueTask SettleAsync(CancellationToken cancellationToken)
+    {
+        if (seal.Current.IsReplacing)
+        {
+            await WaitForDiskAsync(cancellationToken);
+            seal.EndReplacement(LastEntryIndex);
+        }
+    }
+}

@@ -1,0 +1,270 @@
+using System.Diagnostics;
+using DotNext.IO.Log;
+using DotNext.Net.Cluster;
+using DotNext.Net.Cluster.Consensus.Raft;
+using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
+using Microsoft.Extensions.Logging;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Protocol.Peer.V1;
+using Vectron.PlacementDriver.Replication.Diagnostics;
+using Vectron.PlacementDriver.Replication.Proposals;
+using Vectron.PlacementDriver.Replication.Raft;
+using Vectron.PlacementDriver.Replication.Storage;
+using Vectron.PlacementDriver.Replication.Transport;
+
+namespace Vectron.PlacementDriver.Replication.LegacyLog;
+
+/// <summary>
+/// The log format of the first release. Clusters below <see cref="FeatureLevels.SegmentLog"/> keep using it, so that a
+/// node can be rolled back. It is DotNext's log with six extra guarantees. (1) A follower's append returns only after
+/// the whole log is on disk, so acknowledged entries are durable. (2) Terms never decrease within the log, so an old
+/// leader's entry cannot follow a newer leader's entry. (3) No entry is applied until all entries have been verified
+/// against their hashes. (4) The <see cref="LogSeal"/> records what was acknowledged. (5) Replaced entries do not
+/// reappear after a power failure. (6) Any number of callers may wait for a flush. In DotNext's log, a second waiter
+/// crashes the process.
+/// </summary>
+internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEntry>, INodeLog
+{
+    private readonly LibraryStateMachine stateMachine;
+    private readonly Func<CancellationToken, Task> flush;
+    private readonly SemaphoreSlim appendLock = new(1);
+    private readonly SemaphoreSlim waitingForDisk = new(1);
+    private readonly EntryGate copyGate = new();
+    private readonly FreeSpace space;
+    private readonly LogSeal seal;
+    private readonly TaskCompletionSource<Exception> failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly string location;
+    private long lastTerm;
+
+    private DurableLog(
+        Options options, LibraryStateMachine stateMachine, LogSeal seal, DiskMonitor disk, Func<CancellationToken, Task>? beforeFlush)
+        : base(options, stateMachine)
+    {
+        this.stateMachine = stateMachine;
+        this.seal = seal;
+        Disk = disk;
+        location = options.Location;
+        space = new FreeSpace(location);
+        flush = beforeFlush is null ? FlushAsync : async cancellationToken =>
+        {
+            await beforeFlush(cancellationToken);
+            await FlushAsync(cancellationToken);
+        };
+    }
+
+    /// <inheritdoc/>
+    public Task<Exception> Failed => failed.Task;
+
+    /// <inheritdoc/>
+    public DiskMonitor Disk { get; }
+
+    /// <inheritdoc/>
+    public TracedEntries Traced { get; } = new();
+
+    /// <summary>Opens the log of a data directory, or creates it.</summary>
+    /// <param name="directory">The data directory.</param>
+    /// <param name="machine">The state machine, already restored.</param>
+    /// <param name="disk">Measures the flushes.</param>
+    /// <param name="pageSize">The size of the log's pages.</param>
+    /// <param name="logger">Where to log.</param>
+    /// <param name="beforeFlush">Awaited before each flush of a follower's append; may be null.</param>
+    /// <param name="isReading">Opens the log for reading only, without applying entries.</param>
+    /// <exception cref="DataDirectoryException">A file is damaged; the message names it.</exception>
+    public static DurableLog Open(
+        DataDirectory directory, ReplicatedStateMachine machine, DiskMonitor disk, int pageSize, ILogger logger,
+        Func<CancellationToken, Task>? beforeFlush, bool isReading = false)
+    {
+        LogFiles.Prepare(directory.LegacyLogPath, directory.IsMarked);
+        var seal = LogSeal.Open(directory.SealPath);
+        try
+        {
+            LogCheck.Run(directory.LegacyLogPath, seal.Current, logger);
+            return new DurableLog(OptionsFor(directory.LegacyLogPath, pageSize), new LibraryStateMachine(machine, seal, isReading), seal, disk, beforeFlush);
+        }
+        catch
+        {
+            seal.Dispose();
+            throw;
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Voted(long term, ClusterMemberId candidate) => seal.Vote(term, candidate);
+
+    private static Options OptionsFor(string path, int pageSize) => new()
+    {
+        Location = path,
+        ChunkSize = pageSize,
+
+        // Write new data with O_SYNC, to the log and its index in parallel. Memory-mapped pages would be synced whole
+        // and one at a time, which takes several times as long.
+        MemoryManagement = MemoryManagementStrategy.PrivateMemory,
+        HashAlgorithm = IntegrityHashAlgorithm.XxHash3,
+    };
+
+    /// <inheritdoc/>
+    public void RequireSpace()
+    {
+        try
+        {
+            space.Require();
+        }
+        catch (IOException full)
+        {
+            _ = failed.TrySetResult(full);
+            throw;
+        }
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask<bool> CopyAsync(long first, long last, AppendEntriesRequest request, CancellationToken cancellationToken)
+    {
+        if (!copyGate.TryEnter())
+        {
+            throw new OperationCanceledException("the log is closed");
+        }
+
+        try
+        {
+            return await ReadAsync(new EntryCopier(request), first, last, cancellationToken);
+        }
+        finally
+        {
+            copyGate.Leave();
+        }
+    }
+
+    /// <summary>Checks every entry against its hash, and then starts applying the committed entries.</summary>
+    /// <exception cref="DataDirectoryException">An entry is damaged or missing.</exception>
+    public override async Task InitializeAsync(CancellationToken cancellationToken)
+    {
+        // The base class verifies the entries before its first await. So a failure is visible here, before the state
+        // machine is opened.
+        var initialized = base.InitializeAsync(cancellationToken);
+        if (!initialized.IsFaulted)
+        {
+            stateMachine.Open();
+        }
+
+        try
+        {
+            await initialized;
+            if (LastEntryIndex > 0)
+            {
+                lastTerm = await ReadAsync(LastTermReader.Instance, LastEntryIndex, LastEntryIndex, cancellationToken);
+            }
+
+            _ = WatchAsync();
+        }
+        catch (Exception e) when (e is not (OperationCanceledException or DataDirectoryException))
+        {
+            // Damaged metadata makes DotNext throw other exceptions than a hash mismatch.
+            throw LogFailure.Explain(location, e);
+        }
+    }
+
+    // DotNext's log does not wait for readers before it releases its pages, so wait for them here.
+    protected override async ValueTask DisposeAsyncCore()
+    {
+        await copyGate.CloseAsync();
+        await base.DisposeAsyncCore();
+        seal.Dispose();
+    }
+
+    async ValueTask<long> IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(TEntry entry, CancellationToken cancellationToken)
+    {
+        await appendLock.WaitAsync(cancellationToken);
+        try
+        {
+            RequireSpace();
+            await SettleAsync(cancellationToken);
+            if (entry.Term < lastTerm)
+            {
+                throw new StaleTermException(entry.Term, lastTerm);
+            }
+
+            var began = Stopwatch.GetTimestamp();
+            var index = await AppendAsync(entry, cancellationToken);
+            ReplicationMetrics.WalAppendTime.Record(Stopwatch.GetElapsedTime(began).TotalSeconds);
+            if (entry is BinaryLogEntry { Context: PendingBatch { Trace: { } trace } })
+            {
+                Traced.Add(index, trace.Context);
+            }
+
+            lastTerm = entry.Term;
+            return index;
+        }
+        finally
+        {
+            _ = appendLock.Release();
+        }
+    }
+
+    async ValueTask IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(TEntry entry, long startIndex, CancellationToken cancellationToken)
+    {
+        await appendLock.WaitAsync(cancellationToken);
+        try
+        {
+            RequireSpace();
+            await SettleAsync(cancellationToken);
+            if (!entry.IsSnapshot)
+            {
+                await PrepareReplacementAsync(startIndex, cancellationToken);
+            }
+
+            await AppendAsync(entry, startIndex, cancellationToken);
+            lastTerm = Math.Max(lastTerm, entry.Term);
+            await SettleAsync(cancellationToken);
+        }
+        finally
+        {
+            _ = appendLock.Release();
+        }
+    }
+
+    async ValueTask IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(
+        ILogEntryProducer<TEntry> entries, long startIndex, bool skipCommitted, CancellationToken cancellationToken)
+    {
+        int replacements;
+        await appendLock.WaitAsync(cancellationToken);
+        try
+        {
+            await SettleAsync(cancellationToken);
+            if (entries.RemainingCount > 0)
+            {
+                RequireSpace();
+                await PrepareReplacementAsync(startIndex, cancellationToken);
+                var observed = new TermObserver<TEntry>(entries);
+                await AppendAsync(observed, startIndex, skipCommitted, cancellationToken);
+                lastTerm = observed.LastTerm;
+                await SettleAsync(cancellationToken);
+            }
+
+            replacements = seal.Replacements;
+        }
+        finally
+        {
+            _ = appendLock.Release();
+        }
+
+        // Flush even when nothing was new: entries that an earlier, abandoned call appended may not be on disk yet.
+        var (last, commit, term) = (LastEntryIndex, LastCommittedEntryIndex, ((IPersistentState)this).Term);
+        var flushStart = Stopwatch.GetTimestamp();
+        await WaitForDiskAsync(cancellationToken);
+        seal.Reach(last, commit, term, replacements);
+        ReplicationMetrics.WalFlushWaitTime.Record(Stopwatch.GetElapsedTime(flushStart).TotalSeconds);
+    }
+
+    async ValueTask<long> IAuditTrail.CommitAsync(long endIndex, CancellationToken cancellationToken)
+    {
+        await waitingForDisk.WaitAsync(cancellationToken);
+        try
+        {
+            return await CommitAsync(endIndex, cancellationToken);
+        }
+        finally
+        {
+            _ = waitingForDisk.Release();
+        }
+    }
+}

@@ -1,0 +1,68 @@
+using System.Buffers.Binary;
+using DotNext.Net.Cluster;
+using Microsoft.Extensions.Logging;
+using Vectron.PlacementDriver.Replication.Storage;
+
+namespace Vectron.PlacementDriver.Replication.LegacyLog;
+
+/// <summary>Checks the log's checkpoint and state file against the seal before DotNext reads these files.</summary>
+internal static class LogCheck
+{
+    /// <summary>
+    /// Repairs the checkpoint if it is behind the seal, and throws if a file cannot be repaired. A last index that is
+    /// too high is detected later, when the entries are verified. If entries were being replaced, the seal determines
+    /// where the log ends. A commit index above the seal's is lowered. That is harmless, because the leader sends it
+    /// again.
+    /// </summary>
+    /// <exception cref="DataDirectoryException">A file is damaged; the message names it.</exception>
+    public static void Run(string logPath, LogSealRecord seal, ILogger logger)
+    {
+        CheckVote(Path.Combine(logPath, LogFiles.NodeState), seal);
+        RepairCheckpoint(Path.Combine(logPath, LogFiles.Checkpoint), seal, logger);
+    }
+
+    private static void RepairCheckpoint(string path, LogSealRecord seal, ILogger logger)
+    {
+        var bytes = File.ReadAllBytes(path);
+        var version = BinaryPrimitives.ReadUInt32LittleEndian(bytes);
+        var commit = BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(sizeof(uint)));
+        var last = BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(sizeof(uint) + sizeof(long)));
+        if (version != LogFiles.CheckpointVersion)
+        {
+            throw DataDirectoryException.Damaged($"{path} is damaged: it has version {version}, not {LogFiles.CheckpointVersion}");
+        }
+
+        // Entries that are being replaced cannot be committed. If the commit index is higher anyway, the node has since
+        // run the first release, which ignores the IsReplacing flag.
+        if (seal.IsReplacing && commit <= seal.LastIndex)
+        {
+            StorageLog.ReplacementInterrupted(logger, path, seal.LastIndex);
+            last = seal.LastIndex;
+        }
+        else if (last < seal.LastIndex)
+        {
+            StorageLog.CheckpointMended(logger, path, last, seal.LastIndex);
+        }
+
+        LogFiles.WriteCheckpoint(path, Math.Clamp(commit, 0, seal.CommitIndex), Math.Max(last, seal.LastIndex));
+    }
+
+    private static void CheckVote(string path, LogSealRecord seal)
+    {
+        if (!File.Exists(path))
+        {
+            return; // There is no file before the first start. Later, a missing file is an error.
+        }
+
+        var bytes = File.ReadAllBytes(path);
+        var vote = bytes.AsSpan(1, ClusterMemberId.Size);
+        var term = BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(1 + ClusterMemberId.Size));
+        if (bytes[0] > 1 || term < seal.Term
+            || (term == seal.Term && !seal.Vote.IsEmpty && (bytes[0] == 0 || !vote.SequenceEqual(seal.Vote.Span))))
+        {
+            throw new DataDirectoryException(
+                $"{path} is damaged: it lacks this node's vote in term {seal.Term}, and voting again could " +
+                $"elect a second leader. {DataDirectoryException.Advice}");
+        }
+    }
+}

@@ -1,0 +1,97 @@
+using DotNext.IO.Log;
+using DotNext.Net.Cluster.Consensus.Raft;
+using Microsoft.Extensions.Logging;
+using Vectron.PlacementDriver.Replication.Storage;
+using Vectron.PlacementDriver.Replication.Wal;
+
+namespace Vectron.PlacementDriver.Replication.LegacyLog;
+
+/// <summary>
+/// Converts the first release's log to segments. It copies the term, the vote and all entries after the newest
+/// snapshot. The copy is renamed only when it is complete, so an interrupted conversion simply starts over.
+/// </summary>
+internal static class LogConversion
+{
+    // Frames are large because each one costs a synchronous write.
+    private const int BytesPerFrame = 1 << 20;
+
+    private const int EntriesPerRead = 1024;
+
+    /// <summary>Whether the disk has room for both logs. If not, the node keeps using the old log.</summary>
+    public static bool HasRoom(DataDirectory directory, ILogger logger)
+    {
+        var requiredBytes = new DirectoryInfo(directory.LegacyLogPath).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length);
+        if (new FreeSpace(directory.Path).HasRoomFor(requiredBytes))
+        {
+            return true;
+        }
+
+        StorageLog.LogNotConverted(logger, directory.LegacyLogPath, requiredBytes);
+        return false;
+    }
+
+    /// <summary>Converts the log of a data directory. The old log is left in place.</summary>
+    /// <exception cref="DataDirectoryException">The old log is damaged.</exception>
+    public static void Run(DataDirectory directory, ReplicatedStateMachine machine, DiskMonitor disk, int pageSize, ILogger logger) =>
+        Task.Run(() => RunAsync(directory, machine, disk, pageSize, logger)).GetAwaiter().GetResult();
+
+    private static async Task RunAsync(DataDirectory directory, ReplicatedStateMachine machine, DiskMonitor disk, int pageSize, ILogger logger)
+    {
+        var tempFolder = Directory.CreateDirectory(directory.UnfinishedLogPath).FullName;
+        var legacyLog = DurableLog.Open(directory, machine, disk, pageSize, logger, beforeFlush: null, isReading: true);
+        await using (legacyLog)
+        {
+            await legacyLog.InitializeAsync(CancellationToken.None);
+            var content = new LogContent { Vote = LogFiles.ReadVote(directory.LegacyLogPath) };
+            content.Reset(machine.Snapshot?.Index ?? 0, machine.Snapshot?.Term ?? 0);
+            using var segments = LogSegments.Open(tempFolder, known: 0, content, logger);
+            var copier = new Copier(segments, content);
+            for (var index = content.BaseIndex + 1; index <= legacyLog.LastEntryIndex; index += EntriesPerRead)
+            {
+                _ = await legacyLog.ReadAsync(copier, index, Math.Min(legacyLog.LastEntryIndex, index + EntriesPerRead - 1), CancellationToken.None);
+            }
+
+            using var endMarker = new LogEnd(Path.Combine(tempFolder, LogEnd.FileName));
+            endMarker.Reach(segments.End, legacyLog.LastCommittedEntryIndex);
+            endMarker.Synchronize();
+            StorageLog.LogConverted(logger, legacyLog.LastEntryIndex - content.BaseIndex, content.BaseIndex);
+        }
+
+        DurableFile.SynchronizeDirectory(tempFolder);
+        DurableFile.DeleteDirectory(directory.LogPath); // Remove an unused log folder, if there is one.
+        Directory.Move(tempFolder, directory.LogPath);
+        DurableFile.SynchronizeDirectory(directory.Path);
+    }
+
+    private sealed class Copier(LogSegments segments, LogContent content) : ILogEntryConsumer<IRaftLogEntry, long>
+    {
+        private long lastIndex = content.BaseIndex;
+        private long lastTerm = content.BaseTerm;
+
+        /// <summary>Writes the next entries, and returns the last one's index.</summary>
+        public async ValueTask<long> ReadAsync<TEntry, TList>(TList entries, long? snapshotIndex, CancellationToken cancellationToken)
+            where TEntry : IRaftLogEntry
+            where TList : IReadOnlyList<TEntry>
+        {
+            var frame = LogFrame.New();
+            for (var i = 0; i < entries.Count; i++)
+            {
+                if (frame.WrittenCount == LogFrame.HeaderSize && segments.IsFull)
+                {
+                    segments.Begin(new LogStart(lastIndex, lastTerm, content.Vote));
+                }
+
+                var entry = await LogEntry.CopyAsync(entries[i], cancellationToken);
+                LogRecords.Write(frame, ++lastIndex, entry);
+                lastTerm = entry.Term;
+                if (frame.WrittenCount >= BytesPerFrame || i == entries.Count - 1)
+                {
+                    _ = segments.Write(frame);
+                    frame = LogFrame.New();
+                }
+            }
+
+            return lastIndex;
+        }
+    }
+}

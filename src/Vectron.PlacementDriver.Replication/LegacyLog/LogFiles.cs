@@ -1,0 +1,113 @@
+using System.Buffers.Binary;
+using DotNext.Net.Cluster;
+using Vectron.PlacementDriver.Replication.Storage;
+using Vectron.PlacementDriver.Replication.Wal;
+
+namespace Vectron.PlacementDriver.Replication.LegacyLog;
+
+/// <summary>Checks and creates the files that DotNext's log would silently recreate if they were missing.</summary>
+internal static class LogFiles
+{
+    /// <summary>The file that holds a format version, the commit index and the last index.</summary>
+    public const string Checkpoint = "checkpoint";
+
+    /// <summary>The file that holds a vote flag, the id of the member voted for, and the term.</summary>
+    public const string NodeState = "state";
+
+    /// <summary>The checkpoint version that DotNext writes.</summary>
+    public const uint CheckpointVersion = 1;
+
+    private const string Metadata = "metadata";
+
+    private const int CheckpointSize = 4 + 8 + 8;
+    private const int NodeStateSize = 1 + 28 + 8;
+
+    /// <summary>Whether entries were ever stored.</summary>
+    public static bool HasEntries(string logPath)
+    {
+        var metadata = Path.Combine(logPath, Metadata);
+        return Directory.Exists(metadata) && Directory.EnumerateFiles(metadata).Any();
+    }
+
+    /// <summary>
+    /// Creates the checkpoint of an empty log. DotNext writes the checkpoint only at the first flush, and until then an
+    /// empty file would look truncated.
+    /// </summary>
+    /// <param name="logPath">The log's folder.</param>
+    /// <param name="isMarked">
+    /// Whether the directory's marker shows that these files were written completely. Without the marker, a crash may
+    /// have truncated the files, but they hold no data yet.
+    /// </param>
+    public static void Prepare(string logPath, bool isMarked)
+    {
+        _ = Directory.CreateDirectory(logPath);
+        var path = Path.Combine(logPath, Checkpoint);
+        if (!isMarked)
+        {
+            DeleteUnfinished(path, CheckpointSize);
+            DeleteUnfinished(Path.Combine(logPath, NodeState), NodeStateSize);
+        }
+
+        if (!File.Exists(path))
+        {
+            WriteCheckpoint(path, commitIndex: 0, lastIndex: 0);
+        }
+    }
+
+    /// <summary>Reads the newest term and this node's vote in it.</summary>
+    public static LogVote ReadVote(string logPath)
+    {
+        var path = Path.Combine(logPath, NodeState);
+        if (!File.Exists(path))
+        {
+            return default;
+        }
+
+        var bytes = File.ReadAllBytes(path);
+        return new LogVote(
+            BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(1 + ClusterMemberId.Size)),
+            bytes[0] == 0 ? null : new ClusterMemberId(bytes.AsSpan(1, ClusterMemberId.Size)));
+    }
+
+    /// <summary>Writes a checkpoint durably. The log must not be open.</summary>
+    public static void WriteCheckpoint(string path, long commitIndex, long lastIndex)
+    {
+        Span<byte> bytes = stackalloc byte[CheckpointSize];
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes, CheckpointVersion);
+        BinaryPrimitives.WriteInt64LittleEndian(bytes[sizeof(uint)..], commitIndex);
+        BinaryPrimitives.WriteInt64LittleEndian(bytes[(sizeof(uint) + sizeof(long))..], lastIndex);
+        DurableFile.Write(path, bytes);
+    }
+
+    /// <summary>Throws when the log's checkpoint or state file is missing or truncated.</summary>
+    /// <exception cref="DataDirectoryException">The message names the file.</exception>
+    public static void Require(string logPath)
+    {
+        RequireSize(Path.Combine(logPath, NodeState), NodeStateSize);
+        RequireSize(Path.Combine(logPath, Checkpoint), CheckpointSize);
+    }
+
+    private static void DeleteUnfinished(string path, int size)
+    {
+        if (new FileInfo(path) is { Exists: true } file && file.Length < size)
+        {
+            file.Delete();
+        }
+    }
+
+    private static void RequireSize(string path, int size)
+    {
+        var file = new FileInfo(path);
+        if (!file.Exists)
+        {
+            throw new DataDirectoryException(
+                $"{path} is missing: the log would start empty and forget votes and acknowledged writes. " +
+                $"Put it back if you can. {DataDirectoryException.Advice}");
+        }
+
+        if (file.Length < size)
+        {
+            throw DataDirectoryException.Damaged($"{path} is damaged: it has only {file.Length} of {size} bytes");
+        }
+    }
+}

@@ -1,0 +1,207 @@
+using DotNext.Net.Cluster;
+using Microsoft.Win32.SafeHandles;
+using Vectron.PlacementDriver.Replication.Storage;
+
+namespace Vectron.PlacementDriver.Replication.LegacyLog;
+
+/// <summary>
+/// A checksummed second record of the log's last index, commit index and vote. DotNext's checkpoint and state file have
+/// neither a checksum nor a copy. A flipped bit in those files could make a healthy-looking node forget acknowledged
+/// entries, apply uncommitted ones or vote twice.
+/// </summary>
+/// <remarks>
+/// Records alternate between two slots, so at least one is always intact. Normal updates are not flushed, so the seal
+/// may be behind the log after a power failure. The seal is a lower bound: log files that are behind it are damaged.
+/// The exception is a replacement of entries by a new leader. Before a replacement starts, the exact end of the log is
+/// flushed to both slots, and is not updated until the new entries are on disk. After a power failure in between, the
+/// log is cut off at that index, so that old entries cannot reappear after the new ones.
+/// </remarks>
+internal sealed class LogSeal : IDisposable
+{
+    // The slots are in different sectors, so that no torn write can damage both records.
+    private const int SlotSize = 4096;
+    private const int SlotCount = 2;
+
+    private readonly Lock sync = new();
+    private readonly SafeFileHandle file;
+    private readonly SafeFileHandle writeThroughFile;
+    private readonly byte[] buffer = new byte[LogSealRecord.Size];
+    private LogSealRecord current;
+    private int replacements;
+
+    private LogSeal(SafeFileHandle file, SafeFileHandle writeThroughFile, LogSealRecord current)
+    {
+        this.file = file;
+        this.writeThroughFile = writeThroughFile;
+        this.current = current;
+    }
+
+    /// <summary>The newest record.</summary>
+    public LogSealRecord Current
+    {
+        get
+        {
+            lock (sync)
+            {
+                return current;
+            }
+        }
+    }
+
+    /// <summary>The number of replacements since the file was opened.</summary>
+    public int Replacements
+    {
+        get
+        {
+            lock (sync)
+            {
+                return replacements;
+            }
+        }
+    }
+
+    /// <summary>Opens the file and creates it if it does not exist. The data directory checks whether it should exist.</summary>
+    /// <exception cref="DataDirectoryException">Neither record is intact.</exception>
+    public static LogSeal Open(string path)
+    {
+        if (!File.Exists(path))
+        {
+            var content = new byte[SlotCount * SlotSize];
+            LogSealRecord.Empty.Encode(content);
+            DurableFile.Write(path, content);
+        }
+
+        var file = File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+        try
+        {
+            var newest = ReadNewest(file) ?? throw new DataDirectoryException(
+                $"{path} is damaged: neither of its records is intact. {DataDirectoryException.Advice}");
+            return new LogSeal(
+                file, File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite, FileOptions.WriteThrough), newest);
+        }
+        catch
+        {
+            file.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Records the last index on disk and the commit index.</summary>
+    /// <param name="lastIndex">The last index on disk.</param>
+    /// <param name="commitIndex">The last committed index.</param>
+    /// <param name="term">The newest term.</param>
+    /// <param name="since">
+    /// The value of <see cref="Replacements"/> when <paramref name="lastIndex"/> was read. If it has changed since,
+    /// those entries may have been replaced.
+    /// </param>
+    public void Reach(long lastIndex, long commitIndex, long term, int since)
+    {
+        lock (sync)
+        {
+            Reach(since == replacements ? lastIndex : commitIndex, commitIndex, term);
+        }
+    }
+
+    /// <summary>Records that an entry is committed.</summary>
+    public void Commit(long index, long term)
+    {
+        lock (sync)
+        {
+            Reach(index, index, term);
+        }
+    }
+
+    /// <summary>
+    /// Records that a leader's entries will replace those after an index. All entries up to there must be on disk. The record is
+    /// on disk when this returns.
+    /// </summary>
+    /// <exception cref="IOException">The disk reported an error; no entry may be replaced.</exception>
+    public void BeginReplacement(long lastIndex)
+    {
+        lock (sync)
+        {
+            replacements++;
+            WriteThrough(current with { LastIndex = lastIndex, IsReplacing = true });
+        }
+    }
+
+    /// <summary>Records that the new entries are on disk, up to an index. The record is on disk when this returns.</summary>
+    /// <exception cref="IOException">The disk reported an error; the new entries must not be acknowledged.</exception>
+    public void EndReplacement(long lastIndex)
+    {
+        lock (sync)
+        {
+            WriteThrough(current with { LastIndex = lastIndex, IsReplacing = false });
+        }
+    }
+
+    /// <summary>Records this node's vote.</summary>
+    public void Vote(long term, ClusterMemberId candidate)
+    {
+        var vote = new byte[ClusterMemberId.Size];
+        candidate.Format(vote);
+        lock (sync)
+        {
+            if (term > current.Term || (term == current.Term && current.Vote.IsEmpty))
+            {
+                Write(current with { Term = term, Vote = vote });
+            }
+        }
+    }
+
+    /// <inheritdoc />
+    public void Dispose()
+    {
+        file.Dispose();
+        writeThroughFile.Dispose();
+    }
+
+    private static LogSealRecord? ReadNewest(SafeFileHandle file)
+    {
+        LogSealRecord? newest = null;
+        var bytes = new byte[LogSealRecord.Size];
+        for (var slot = 0; slot < SlotCount; slot++)
+        {
+            if (RandomAccess.Read(file, bytes, slot * SlotSize) == bytes.Length
+                && LogSealRecord.Decode(bytes) is { } record
+                && record.Sequence >= (newest?.Sequence ?? 0))
+            {
+                newest = record;
+            }
+        }
+
+        return newest;
+    }
+
+    private void Reach(long lastIndex, long commitIndex, long term)
+    {
+        if (lastIndex > current.LastIndex || commitIndex > current.CommitIndex || term > current.Term)
+        {
+            Write(current with
+            {
+                LastIndex = Math.Max(lastIndex, current.LastIndex),
+                CommitIndex = Math.Max(commitIndex, current.CommitIndex),
+                Term = Math.Max(term, current.Term),
+                Vote = term > current.Term ? ReadOnlyMemory<byte>.Empty : current.Vote,
+            });
+        }
+    }
+
+    private void Write(LogSealRecord next) => Write(next, file);
+
+    private void WriteThrough(LogSealRecord next)
+    {
+        for (var slot = 0; slot < SlotCount; slot++)
+        {
+            Write(next, writeThroughFile);
+        }
+    }
+
+    private void Write(LogSealRecord next, SafeFileHandle handle)
+    {
+        next = next with { Sequence = current.Sequence + 1 };
+        next.Encode(buffer);
+        RandomAccess.Write(handle, buffer, next.Sequence % SlotCount * SlotSize);
+        current = next;
+    }
+}

@@ -1,0 +1,90 @@
+using Grpc.Core;
+using Microsoft.Extensions.Logging;
+using Vectron.PlacementDriver.Replication.Raft;
+
+namespace Vectron.PlacementDriver.Replication.Members;
+
+/// <summary>
+/// Runs on the leader and automatically readmits a member that came back with an empty data directory. All other
+/// members must be serving, so that a majority still has every acknowledged write. The leader also waits for a while
+/// first, in case the old disk is only mounted late.
+/// </summary>
+internal sealed class WipedMemberMonitor(
+    RaftNode node, MemberSurvey survey, MemberAdministration administration, TimeProvider time, ILogger logger)
+{
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ObservationTime = TimeSpan.FromSeconds(20);
+
+    private (PeerIdentity Member, long Since, long Term)? suspect;
+
+    /// <summary>Watches until the node stops.</summary>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        while (!cancellationToken.IsCancellationRequested)
+        {
+            try
+            {
+                await Task.Delay(Period, time, cancellationToken);
+                await CheckAsync(cancellationToken);
+            }
+            catch (OperationCanceledException)
+            {
+                // The node is stopping.
+            }
+#pragma warning disable CA1031 // A failed check is repeated later and must not stop the node's other work.
+            catch (Exception failure)
+#pragma warning restore CA1031
+            {
+                ConsensusLog.WipedMemberNotLookedFor(logger, failure);
+            }
+        }
+    }
+
+    private async Task CheckAsync(CancellationToken cancellationToken)
+    {
+        if (!node.IsLeader || await FindWipedAsync(cancellationToken) is not { } wiped)
+        {
+            suspect = null;
+            return;
+        }
+
+        if (suspect is not { } known || known.Member != wiped || known.Term != node.LeadershipTerm)
+        {
+            suspect = (wiped, time.GetTimestamp(), node.LeadershipTerm);
+            ConsensusLog.MemberWiped(logger, wiped, (long)ObservationTime.TotalSeconds);
+        }
+        else if (time.GetElapsedTime(known.Since) >= ObservationTime)
+        {
+            suspect = null;
+            var result = await administration.ReadmitAsync(wiped.NodeId, wiped.Incarnation, dryRun: false, cancellationToken);
+            ConsensusLog.WipedMemberReadmitted(logger, result.Outcome, result.Message);
+        }
+    }
+
+    // Returns the member's new identity if exactly one member is not serving and that member has a new, empty
+    // directory.
+    private async Task<PeerIdentity?> FindWipedAsync(CancellationToken cancellationToken)
+    {
+        var members = node.Local.Members;
+        var reports = await survey.AskAllAsync(cancellationToken);
+        if (members.Count < 3 || reports.Where(report => report.Status is not { WaitingFor: "" }).ToArray() is not [var silent]
+            || members.Find(silent.NodeId) is not { } member)
+        {
+            return null;
+        }
+
+        try
+        {
+            var answer = (await node.Hello.AskAsync(member.NodeId, member.Address, isEmpty: false, cancellationToken)).Receiver;
+            return answer is { Empty: true } && answer.NodeId == member.NodeId && answer.ClusterNumber == node.Local.ClusterNumber
+                && Guid.TryParseExact(answer.Incarnation, "N", out var incarnation) && incarnation != member.Incarnation
+                ? member with { Incarnation = incarnation }
+                : null;
+        }
+        catch (RpcException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return null;
+        }
+    }
+}

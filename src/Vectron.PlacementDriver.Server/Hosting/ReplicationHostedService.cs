@@ -1,0 +1,49 @@
+using Vectron.PlacementDriver.Replication;
+
+namespace Vectron.PlacementDriver.Server.Hosting;
+
+/// <summary>
+/// Starts replication once the listeners are up, and transfers leadership before the listeners stop. Ends the process
+/// if the log or the state machine fails.
+/// </summary>
+internal sealed partial class ReplicationHostedService(ReplicationHost replication, ILoggerFactory loggers) : IHostedLifecycleService
+{
+    // Keep the category name of the first release: operators filter by it.
+    private readonly ILogger logger = loggers.CreateLogger("Vectron.PlacementDriver.Server.Hosting.ReplicaLife");
+
+    /// <inheritdoc/>
+    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <inheritdoc/>
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <inheritdoc/>
+    public async Task StartedAsync(CancellationToken cancellationToken)
+    {
+        await replication.StartAsync(cancellationToken);
+        _ = ExitOnFailureAsync();
+    }
+
+    /// <inheritdoc/>
+    public Task StoppingAsync(CancellationToken cancellationToken) => replication.StopAsync(cancellationToken);
+
+    /// <inheritdoc/>
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <inheritdoc/>
+    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    // Exits at once, not gracefully: a node that cannot write must not answer another call.
+    private async Task ExitOnFailureAsync()
+    {
+        Log.Broken(logger, await replication.Broken);
+        await global::Serilog.Log.CloseAndFlushAsync();
+        Environment.Exit((int)ServerExitCode.Broken);
+    }
+
+    private static partial class Log
+    {
+        [LoggerMessage(3030, LogLevel.Critical, "The log or the state machine broke; the process ends")]
+        public static partial void Broken(ILogger logger, Exception reason);
+    }
+}

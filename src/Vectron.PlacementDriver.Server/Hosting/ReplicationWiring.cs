@@ -1,0 +1,54 @@
+using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Diagnostics;
+using Vectron.PlacementDriver.Server.Scheduling;
+using Vectron.PlacementDriver.Server.Security;
+using Vectron.PlacementDriver.Server.Settings;
+
+namespace Vectron.PlacementDriver.Server.Hosting;
+
+/// <summary>Connects the program to its Raft replica. Only this class chooses the implementation.</summary>
+internal static class ReplicationWiring
+{
+    /// <summary>Registers the replica, the hosted service that runs it, and the incarnation of its data directory.</summary>
+    /// <remarks>
+    /// Hosted services stop in reverse order of registration, and these services are registered first. So when the
+    /// replica hands over leadership, calls in flight have ended and the listeners are still up.
+    /// </remarks>
+    public static void AddReplica(WebApplicationBuilder builder, PlacementDriverOptions options) =>
+        builder.Services
+            .AddReplication(ToReplication(options), (services, replicationOptions) =>
+            {
+                replicationOptions = replicationOptions with { Notices = services.GetRequiredService<OperatorNotices>().Recent };
+                return services.GetService<PeerTls>() is { } tls
+                    ? replicationOptions with { SecureConnection = tls.Secure, CertificateEnd = () => tls.CertificateEnd }
+                    : replicationOptions;
+            })
+            .AddSingleton(provider => new NodeIncarnation(provider.GetRequiredService<ReplicationHost>().Incarnation))
+            .AddHostedService<ReplicationHostedService>();
+
+    /// <summary>Maps the services that the other nodes call.</summary>
+    public static void MapPeers(IEndpointRouteBuilder endpoints) => ReplicationSetup.MapPeers(endpoints);
+
+    private static ReplicationOptions ToReplication(PlacementDriverOptions options) => new()
+    {
+        NodeId = options.NodeId,
+        ClusterNumber = options.ClusterId,
+        InitialMembers =
+        [
+            .. options.InitialMembers.Select(
+                member => new InitialMember(member.NodeId, PeerAddress.Parse(member.RaftAddress.ToString()))),
+        ],
+        GrpcAddress = options.GrpcAdvertised.ToString(),
+        DataDirectory = options.DataDirectory,
+        Version = ProgramVersion.Text,
+        MaxFeatureLevel = options.MaxFeatureLevel,
+        Timings = new RaftTimings
+        {
+            ElectionTimeoutMin = options.ElectionTimeoutMin,
+            ElectionTimeoutMax = options.ElectionTimeoutMax,
+            HeartbeatInterval = options.HeartbeatInterval,
+        },
+        SnapshotInterval = options.SnapshotInterval,
+        MaxQueue = options.MaxQueue,
+    };
+}

@@ -1,0 +1,59 @@
+using System.Globalization;
+using Grpc.Core;
+using Vectron.PlacementDriver.Domain;
+
+namespace Vectron.PlacementDriver.Server.Rpc.Calls;
+
+/// <summary>Sets the response trailer that holds the log index of the state that a call saw.</summary>
+internal static class AppliedIndexTrailer
+{
+    // Cached, because thousands of responses between two writes carry the same index.
+    private static IndexTrailer newest = new(0);
+
+    /// <summary>Sets the trailer, replacing any previous value.</summary>
+    public static void Set(ServerCallContext call, PlacementSnapshot snapshot)
+    {
+        var trailers = call.ResponseTrailers;
+        for (var i = trailers.Count - 1; i >= 0; i--)
+        {
+            if (trailers[i].Key == RpcMetadata.AppliedIndex)
+            {
+                trailers.RemoveAt(i);
+            }
+        }
+
+        trailers.Add(TrailerOf(snapshot.AppliedIndex));
+    }
+
+    /// <summary>Sets the trailer unless it is already set.</summary>
+    public static void SetDefault(ServerCallContext call, PlacementSnapshot snapshot)
+    {
+        foreach (var trailer in call.ResponseTrailers)
+        {
+            if (trailer.Key == RpcMetadata.AppliedIndex)
+            {
+                return;
+            }
+        }
+
+        call.ResponseTrailers.Add(TrailerOf(snapshot.AppliedIndex));
+    }
+
+    private static Metadata.Entry TrailerOf(long index)
+    {
+        var cached = Volatile.Read(ref newest);
+        if (cached.Index != index)
+        {
+            Volatile.Write(ref newest, cached = new IndexTrailer(index));
+        }
+
+        return cached.Entry;
+    }
+
+    private sealed class IndexTrailer(long index)
+    {
+        public long Index => index;
+
+        public Metadata.Entry Entry { get; } = new(RpcMetadata.AppliedIndex, index.ToString(CultureInfo.InvariantCulture));
+    }
+}

@@ -1,0 +1,72 @@
+using System.Collections.Immutable;
+using Grpc.Core;
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+
+namespace Vectron.PlacementDriver.Server.Rpc.Calls;
+
+/// <summary>Logs the <see cref="ChangeWarnings"/> of a call, and keeps them for its response.</summary>
+internal sealed partial class CallWarnings(TimeProvider time, ILogger logger)
+{
+    // Gateways create collections in bulk and the response to a gateway has no field for warnings, so only a sample of
+    // those calls is checked and logged.
+    private static readonly TimeSpan CreationInterval = TimeSpan.FromSeconds(1);
+
+    private readonly Lock sync = new();
+    private long? creationCheckedAt;
+
+    /// <summary>The warnings about the change that a call made or tried.</summary>
+    public static ImmutableArray<string> Of(ServerCallContext call) =>
+        call.UserState.TryGetValue(typeof(CallWarnings), out var warnings) ? (ImmutableArray<string>)warnings : [];
+
+    /// <summary>Whether a command should be checked for warnings.</summary>
+    public bool ShouldCheck(Command command, ServerCallContext call) => command switch
+    {
+        CreateCollection { Options: null } => DryRunContext.Of(call) is not null || IsCreationDue(),
+        CreateCollection or SetCollectionPlacement or DrainWorker or UndrainWorker => true,
+        _ => false,
+    };
+
+    /// <summary>
+    /// Finds the warnings about an accepted command, and logs the warnings unless the call is a dry run.
+    /// </summary>
+    public void Record(Command command, PlacementSnapshot before, PlacementSnapshot after, ServerCallContext call)
+    {
+        ImmutableArray<string> warnings = [.. ChangeWarnings.Of(command, before, after)];
+        call.UserState[typeof(CallWarnings)] = warnings;
+        if (DryRunContext.Of(call) is null)
+        {
+            foreach (var warning in warnings)
+            {
+                Log.RiskyChange(logger, Describe(command), warning);
+            }
+        }
+    }
+
+    private static string Describe(Command command) => command switch
+    {
+        DrainWorker drain => $"Draining worker {drain.WorkerId}",
+        UndrainWorker undrain => $"Undraining worker {undrain.WorkerId}",
+        SetCollectionPlacement rules => $"Changing the rules of collection '{rules.Name}'",
+        CreateCollection creation => $"Creating collection '{creation.Name}'",
+        _ => command.GetType().Name,
+    };
+
+    private bool IsCreationDue()
+    {
+        lock (sync)
+        {
+            var isDue = creationCheckedAt is not { } last || time.GetElapsedTime(last) >= CreationInterval;
+            creationCheckedAt = isDue ? time.GetTimestamp() : creationCheckedAt;
+            return isDue;
+        }
+    }
+
+    private static partial class Log
+    {
+        [LoggerMessage(3120, LogLevel.Warning, "{Change}: {Warning}")]
+        public static partial void RiskyChange(ILogger logger, string change, string warning);
+    }
+}

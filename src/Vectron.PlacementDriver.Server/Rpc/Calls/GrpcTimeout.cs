@@ -1,0 +1,42 @@
+using System.Globalization;
+using Microsoft.Extensions.Primitives;
+
+namespace Vectron.PlacementDriver.Server.Rpc.Calls;
+
+/// <summary>
+/// The request header with the caller's timeout: up to eight digits and a unit
+/// (https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md).
+/// </summary>
+internal static class GrpcTimeout
+{
+    /// <summary>The header's name.</summary>
+    public const string Header = "grpc-timeout";
+
+    private const int MaxDigits = 8;
+
+    /// <summary>Reads the header.</summary>
+    /// <returns>
+    /// Null if the header is invalid. Zero if the timeout is zero or too short to represent: a client sends one
+    /// nanosecond if its deadline expires while it is sending.
+    /// </returns>
+    public static TimeSpan? Parse(StringValues header)
+    {
+        if (header.Count != 1
+            || header[0] is not { Length: >= 2 and <= MaxDigits + 1 } text
+            || !int.TryParse(text.AsSpan(0, text.Length - 1), NumberStyles.None, CultureInfo.InvariantCulture, out var count))
+        {
+            return null;
+        }
+
+        return text[^1] switch
+        {
+            'H' => TimeSpan.FromTicks(count * TimeSpan.TicksPerHour),
+            'M' => TimeSpan.FromTicks(count * TimeSpan.TicksPerMinute),
+            'S' => TimeSpan.FromTicks(count * TimeSpan.TicksPerSecond),
+            'm' => TimeSpan.FromTicks(count * TimeSpan.TicksPerMillisecond),
+            'u' => TimeSpan.FromTicks(count * TimeSpan.TicksPerMicrosecond),
+            'n' => TimeSpan.FromTicks(count / TimeSpan.NanosecondsPerTick),
+            _ => null,
+        };
+    }
+}

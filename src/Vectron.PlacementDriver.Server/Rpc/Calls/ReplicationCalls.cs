@@ -1,0 +1,115 @@
+using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using System.Text;
+using Google.Protobuf;
+using Grpc.Core;
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Replication;
+
+namespace Vectron.PlacementDriver.Server.Rpc.Calls;
+
+/// <summary>
+/// Performs reads and writes for a gRPC call. Honours the call's deadline, consistency and idempotency key, and sets
+/// the trailer with the applied index.
+/// </summary>
+internal sealed class ReplicationCalls(IReplicationHost replication, TimeProvider time, ILogger<ReplicationCalls> logger)
+{
+    private readonly SharedDeadline sharedDeadline = new(DefaultDeadline, time);
+    private readonly CallWarnings warnings = new(time, logger);
+
+    /// <summary>How long a call without a deadline may take.</summary>
+    public static readonly TimeSpan DefaultDeadline = TimeSpan.FromSeconds(30);
+
+    /// <summary>Reads the state with the consistency that the call asks for.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<PlacementSnapshot> ReadAsync(ServerCallContext call)
+    {
+        var snapshot = RpcMetadata.WantsLocal(call)
+            ? Local()
+            : await replication.ReadAsync(call.Deadline, DeadlineOf(call));
+        AppliedIndexTrailer.Set(call, snapshot);
+        return snapshot;
+    }
+
+    /// <summary>
+    /// Proposes a command and returns its outcome, even a rejection. In a <see cref="DryRunContext"/>, the command runs
+    /// on a copy of the state.
+    /// </summary>
+    public async ValueTask<CommittedCommand> ProposeAsync(Command command, IMessage request, ServerCallContext call)
+    {
+        if (DryRunContext.Of(call) is { } dryRun)
+        {
+            var state = await ReadAsync(call);
+            return dryRun.Run(command, state, time.GetUtcNow().ToUnixTimeMilliseconds());
+        }
+
+        // Writes ignore the consistency header, but an invalid value is still an error.
+        _ = RpcMetadata.WantsLocal(call);
+        var key = KeyOf(request, call);
+        var committed = await replication.ProposeAsync(command, key, call.Deadline, DeadlineOf(call));
+        AppliedIndexTrailer.Set(call, committed.Snapshot);
+        return committed;
+    }
+
+    /// <summary>
+    /// Proposes a command and records its <see cref="CallWarnings"/>. Throws if the command is rejected.
+    /// </summary>
+    public async ValueTask<CommittedCommand> ExecuteCommandAsync(Command command, IMessage request, ServerCallContext call)
+    {
+        var before = warnings.ShouldCheck(command, call) ? replication.Current : null;
+        var committed = await ProposeAsync(command, request, call);
+        if (!committed.Outcome.IsAccepted)
+        {
+            throw RpcStatus.Rejected(committed.Outcome);
+        }
+
+        if (before is not null)
+        {
+            warnings.Record(command, before, committed.Snapshot, call);
+        }
+
+        return committed;
+    }
+
+    // A stopped node must not answer: it has left the cluster, or its state cannot be trusted.
+    private PlacementSnapshot Local() => replication.Status is { Role: RaftRole.Stopped } stopped
+        ? throw new ReplicationException(ReplicationFailure.Unavailable, stopped.WaitingFor)
+        : replication.Current;
+
+    private static IdempotencyKey? KeyOf(IMessage request, ServerCallContext call)
+    {
+        if (RpcMetadata.Key(call) is not { } value)
+        {
+            return null;
+        }
+
+        var key = new IdempotencyKey(value, Digest(call.Method, request));
+        return key.Validate() is { } fault ? throw RpcStatus.InvalidArgument(fault) : key;
+    }
+
+    /// <summary>
+    /// Returns a token that is cancelled at the call's deadline, or after about <see cref="DefaultDeadline"/> if the
+    /// call has no deadline. In that case a disconnect does not cancel the token, because watching for a disconnect
+    /// would cost more than answering the call.
+    /// </summary>
+    /// <exception cref="RpcException">
+    /// The deadline had passed when the call arrived. The gRPC library would treat that as no deadline.
+    /// </exception>
+    public CancellationToken DeadlineOf(ServerCallContext call) =>
+        call.Deadline != DateTime.MaxValue ? call.CancellationToken
+        : GrpcTimeout.Parse(call.GetHttpContext().Request.Headers[GrpcTimeout.Header]) == TimeSpan.Zero ? throw RpcStatus.TooLate()
+        : sharedDeadline.Token;
+
+    /// <summary>Runs an operation with the token from <see cref="DeadlineOf"/>.</summary>
+    public ValueTask<T> WithDeadlineAsync<T>(ServerCallContext call, Func<CancellationToken, ValueTask<T>> work) =>
+        work(DeadlineOf(call));
+
+    private static string Digest(string method, IMessage request)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        hash.AppendData(Encoding.UTF8.GetBytes(method));
+        hash.AppendData([0]);
+        hash.AppendData(request.ToByteArray());
+        return Convert.ToHexStringLower(hash.GetHashAndReset());
+    }
+}

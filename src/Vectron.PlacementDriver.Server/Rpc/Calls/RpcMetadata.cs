@@ -1,0 +1,56 @@
+using Grpc.Core;
+using Vectron.PlacementDriver.Domain.Validation;
+
+namespace Vectron.PlacementDriver.Server.Rpc.Calls;
+
+/// <summary>Request metadata and response trailers.</summary>
+internal static class RpcMetadata
+{
+    /// <summary>Request header: how fresh a read must be, <see cref="Local"/> or <see cref="Linearizable"/>.</summary>
+    public const string Consistency = "consistency";
+
+    /// <summary>The read uses this node's own state, which may lag behind.</summary>
+    public const string Local = "local";
+
+    /// <summary>The read sees every write acknowledged before the call. This is the default.</summary>
+    public const string Linearizable = "linearizable";
+
+    /// <summary>
+    /// Request header: identifies one intended write, 1 to 128 printable ASCII characters without spaces.
+    /// </summary>
+    public const string IdempotencyKey = "idempotency-key";
+
+    /// <summary>Trailer: the log index of the state that the response is based on.</summary>
+    public const string AppliedIndex = "vectron-applied-index";
+
+    /// <summary>Trailer: the role of the node that answered, in lower case.</summary>
+    public const string Role = "vectron-role";
+
+    /// <summary>Trailer of a failed write: <see cref="UnknownOutcome"/> if the write may have been applied.</summary>
+    public const string Outcome = "vectron-outcome";
+
+    /// <summary>Trailer of a call that only the leader serves: the leader's client address.</summary>
+    public const string Leader = "vectron-leader";
+
+    /// <summary>The write may or may not have happened.</summary>
+    public const string UnknownOutcome = "unknown";
+
+    /// <summary>Whether the caller accepts this node's own state.</summary>
+    public static bool WantsLocal(ServerCallContext call) => Single(call, Consistency) switch
+    {
+        null or Linearizable => false,
+        Local => true,
+        var other => throw RpcStatus.InvalidArgument(
+            $"metadata {Consistency} is {QuotedText.Of(other)}: must be {Local} or {Linearizable}"),
+    };
+
+    /// <summary>The caller's idempotency key, or null.</summary>
+    public static string? Key(ServerCallContext call) => Single(call, IdempotencyKey);
+
+    // Avoid ServerCallContext.RequestHeaders: it copies all headers of the call, and the header needed here is rarely
+    // present.
+    private static string? Single(ServerCallContext call, string name) =>
+        !call.GetHttpContext().Request.Headers.TryGetValue(name, out var values) ? null
+        : values.Count == 1 ? values[0]
+        : throw RpcStatus.InvalidArgument($"metadata {name} is given more than once");
+}

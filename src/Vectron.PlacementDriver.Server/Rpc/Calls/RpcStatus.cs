@@ -1,0 +1,63 @@
+using System.Globalization;
+using Grpc.Core;
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Replication;
+
+namespace Vectron.PlacementDriver.Server.Rpc.Calls;
+
+/// <summary>Maps all rejections and failures to gRPC statuses.</summary>
+internal static class RpcStatus
+{
+    /// <summary>The request is invalid, regardless of the cluster's state.</summary>
+    public static RpcException InvalidArgument(string message) => new(new Status(StatusCode.InvalidArgument, message));
+
+    /// <summary>The request names something that does not exist.</summary>
+    public static RpcException NotFound(string message) => new(new Status(StatusCode.NotFound, message));
+
+    /// <summary>The call cannot be served now; trying again, here or on another node, is safe.</summary>
+    public static RpcException Unavailable(string message) => new(new Status(StatusCode.Unavailable, message));
+
+    /// <summary>The deadline had passed before anything was done.</summary>
+    public static RpcException TooLate() =>
+        new(new Status(StatusCode.DeadlineExceeded, "the deadline had passed before the call arrived; nothing was done"));
+
+    /// <summary>The state machine rejected the command.</summary>
+    public static RpcException Rejected(CommandOutcome outcome) => new(new Status(
+        outcome.Reason switch
+        {
+            RejectionReason.InvalidArgument => StatusCode.InvalidArgument,
+            RejectionReason.NotFound => StatusCode.NotFound,
+            RejectionReason.AlreadyExists => StatusCode.AlreadyExists,
+            RejectionReason.FailedPrecondition => StatusCode.FailedPrecondition,
+            RejectionReason.LimitReached => StatusCode.ResourceExhausted,
+            RejectionReason.Outdated => StatusCode.Aborted,
+            _ => throw new InvalidOperationException($"an outcome without a known reason: {outcome}"),
+        },
+        outcome.Message));
+
+    /// <summary>Maps an exception from a handler to a status for the caller.</summary>
+    /// <param name="exception">The exception.</param>
+    /// <param name="call">The call.</param>
+    /// <param name="deadlinePassed">Whether the caller's deadline has passed.</param>
+    public static RpcException From(Exception exception, ServerCallContext call, bool deadlinePassed) => exception switch
+    {
+        RpcException rpcException => rpcException,
+        ReplicationException { Kind: ReplicationFailure.Overloaded } => new(new Status(StatusCode.ResourceExhausted, exception.Message)),
+        ReplicationException { Kind: ReplicationFailure.OutcomeUnknown } => new(
+            new Status(StatusCode.Unavailable, exception.Message),
+            new Metadata { { RpcMetadata.Outcome, RpcMetadata.UnknownOutcome } }),
+        ReplicationException => Unavailable(exception.Message),
+        OperationCanceledException when call.CancellationToken.IsCancellationRequested && !deadlinePassed =>
+            new(new Status(StatusCode.Cancelled, "the caller cancelled; a write may still have happened")),
+        OperationCanceledException => new(new Status(
+            StatusCode.DeadlineExceeded,
+            call.Deadline == DateTime.MaxValue
+                ? string.Create(CultureInfo.InvariantCulture, $"no answer within {ReplicationCalls.DefaultDeadline.TotalSeconds} s, the limit for calls without a deadline; a write may still have happened")
+                : "the deadline passed; a write may still have happened")),
+
+        // The write may already have been applied, if the exception occurred while the response was being built.
+        _ => new(
+            new Status(StatusCode.Internal, "unexpected error, see the log of this node; a write may still have happened"),
+            new Metadata { { RpcMetadata.Outcome, RpcMetadata.UnknownOutcome } }),
+    };
+}

@@ -1,0 +1,109 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Diagnostics;
+using Vectron.PlacementDriver.Server.Health;
+
+namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
+
+/// <summary>The answer to GetClusterStatus.</summary>
+internal static class ClusterDescription
+{
+    /// <summary>The cluster as one node sees it.</summary>
+    /// <param name="state">The state and its health.</param>
+    /// <param name="self">The node that answers.</param>
+    /// <param name="members">What each member reported.</param>
+    public static GetClusterStatusResponse Of(
+        EvaluatedState state, RaftNodeStatus self, ImmutableArray<MemberReport> members)
+    {
+        var snapshot = state.Snapshot;
+        var response = new GetClusterStatusResponse
+        {
+            ClusterNumber = snapshot.Identity?.Number ?? 0,
+            ClusterUid = snapshot.Identity?.Uid ?? "",
+            Revision = snapshot.Revision,
+            AppliedIndex = snapshot.AppliedIndex,
+            ClockUnixMs = snapshot.ClockUnixMs,
+            AssignmentsEpoch = snapshot.AssignmentsEpoch,
+            AnsweringNodeId = self.NodeId,
+            LeaderNodeId = self.LeaderNodeId,
+            Counts = CountsOf(state),
+            Health = HealthDescription.Of(state.Report),
+            FeatureLevel = (uint)snapshot.FeatureLevel,
+            NewestFeatureLevel = FeatureLevels.Newest,
+            Frozen = snapshot.Freeze?.Reason ?? "",
+        };
+        response.Nodes.AddRange(NodesOf(snapshot, members).OrderBy(node => node.NodeId));
+        return response;
+    }
+
+    private static ClusterCounts CountsOf(EvaluatedState state) => new()
+    {
+        Workers = state.Snapshot.Workers.Count,
+        HealthyWorkers = state.Summary.HealthyWorkers,
+        Collections = state.Snapshot.Collections.Count,
+        Shards = state.Report.Shards,
+        LeaderlessShards = state.Report.LeaderlessShards,
+        UnderReplicatedShards = state.Report.UnderReplicatedShards,
+        RetiringShards = state.Summary.RetiringShards,
+        ImpairedWorkers = state.Report.CountOf(WorkerHealth.Impaired),
+        DoubtfulShards = state.Report.DoubtfulShards,
+    };
+
+    private static IEnumerable<NodeStatus> NodesOf(PlacementSnapshot snapshot, ImmutableArray<MemberReport> members) =>
+        members.Select(member => NodeOf(member, snapshot)).Concat(snapshot.Peers.Values
+            .Where(peer => members.All(member => member.NodeId != peer.NodeId))
+            .Select(peer => new NodeStatus
+            {
+                NodeId = peer.NodeId,
+                GrpcAddress = peer.GrpcAddress,
+                RaftAddress = peer.RaftAddress,
+                Incarnation = peer.Incarnation,
+                Version = peer.Version,
+                Problem = "is not a member",
+            }));
+
+    private static NodeStatus NodeOf(MemberReport member, PlacementSnapshot snapshot)
+    {
+        var node = new NodeStatus
+        {
+            NodeId = member.NodeId,
+            GrpcAddress = snapshot.Peers.GetValueOrDefault(member.NodeId)?.GrpcAddress ?? "",
+            RaftAddress = member.RaftAddress,
+            Incarnation = member.Incarnation,
+            Member = true,
+            Problem = member.Problem,
+            Version = member.Version,
+            SnapshotIndex = member.SnapshotIndex,
+            ClockOffsetMs = (long)member.ClockOffset.TotalMilliseconds,
+            RoundTripUs = (long)member.RoundTrip.TotalMicroseconds,
+            DiskFreeBytes = member.DiskFreeBytes,
+            DiskTotalBytes = member.DiskTotalBytes,
+            CertificateEndUnixMs = member.CertificateEndUnixMs,
+            SlowDisk = member.SlowDisk,
+            MaxFeatureLevel = (uint)member.MaxFeatureLevel,
+            ProblemKind = member.ProblemKind switch
+            {
+                MemberProblem.Silent => NodeProblem.Silent,
+                MemberProblem.OtherDirectory => NodeProblem.OtherDirectory,
+                MemberProblem.Certificate => NodeProblem.Certificate,
+                _ => NodeProblem.Unspecified,
+            },
+            Notices = { member.Notices },
+        };
+        if (member.Status is { } status)
+        {
+            node.Role = RoleName.Of(status.Role);
+            node.Term = status.Term;
+            node.LastIndex = status.LastIndex;
+            node.CommitIndex = status.CommitIndex;
+            node.AppliedIndex = status.AppliedIndex;
+            node.WaitingFor = status.WaitingFor;
+        }
+
+        return node;
+    }
+}

@@ -1,0 +1,71 @@
+using Grpc.Core;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Server.Rpc.Calls;
+using CollectionService = Vectron.PlacementDriver.Server.Rpc.Collections.CollectionService;
+using WorkerService = Vectron.PlacementDriver.Server.Rpc.Workers.WorkerService;
+
+namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
+
+/// <summary>
+/// Performs dry runs. Each dry run executes the code of the real call, including all checks, up to the point where
+/// <see cref="ReplicationCalls"/> or <see cref="MemberService"/> would apply the change.
+/// </summary>
+internal sealed class DryRunService(
+    ReplicationCalls calls,
+    PlacementService placement,
+    WorkerService workers,
+    CollectionService collections,
+    OperationsService operations,
+    IServiceProvider services) : Protocol.Admin.V1.DryRunService.DryRunServiceBase
+{
+    /// <inheritdoc/>
+    public override async Task<DryRunResponse> DryRun(DryRunRequest request, ServerCallContext context)
+    {
+        var dryRun = DryRunContext.Begin(context, withPlan: !request.SkipPlan);
+        dryRun.Answer.Revision = (await calls.ReadAsync(context)).Revision;
+        await SimulateAsync(request, context);
+        dryRun.Answer.Warnings.AddRange(CallWarnings.Of(context));
+        return dryRun.Answer;
+    }
+
+    private Task SimulateAsync(DryRunRequest request, ServerCallContext context) => request.ChangeCase switch
+    {
+        DryRunRequest.ChangeOneofCase.CreateCollection => placement.CreateCollection(request.CreateCollection, context),
+        DryRunRequest.ChangeOneofCase.DeleteCollection => placement.DeleteCollection(request.DeleteCollection, context),
+        DryRunRequest.ChangeOneofCase.DrainWorker => placement.DrainWorker(request.DrainWorker, context),
+        DryRunRequest.ChangeOneofCase.RemoveWorker => placement.RemoveWorker(request.RemoveWorker, context),
+        DryRunRequest.ChangeOneofCase.Rebalance => AddNoteAsync(placement.Rebalance(request.Rebalance, context), answer => answer.Message, context),
+        DryRunRequest.ChangeOneofCase.UndrainWorker => workers.UndrainWorker(request.UndrainWorker, context),
+        DryRunRequest.ChangeOneofCase.SetMaintenance => workers.SetMaintenance(request.SetMaintenance, context),
+        DryRunRequest.ChangeOneofCase.DeclareDiskLost => workers.DeclareDiskLost(request.DeclareDiskLost, context),
+        DryRunRequest.ChangeOneofCase.ConfirmCopies => workers.ConfirmCopies(request.ConfirmCopies, context),
+        DryRunRequest.ChangeOneofCase.SetPlacement => collections.SetPlacement(request.SetPlacement, context),
+        DryRunRequest.ChangeOneofCase.CreateCustomCollection => collections.CreateCustomCollection(request.CreateCustomCollection, context),
+        DryRunRequest.ChangeOneofCase.SetDeleteProtection => collections.SetDeleteProtection(request.SetDeleteProtection, context),
+        DryRunRequest.ChangeOneofCase.MoveReplica => AddNoteAsync(operations.MoveReplica(request.MoveReplica, context), answer => answer.Warning, context),
+        DryRunRequest.ChangeOneofCase.CancelMove => AddNoteAsync(operations.CancelMove(request.CancelMove, context), answer => answer.Warning, context),
+        DryRunRequest.ChangeOneofCase.ApplyPlan => operations.ApplyPlan(request.ApplyPlan, context),
+        DryRunRequest.ChangeOneofCase.PauseScheduling => operations.PauseScheduling(request.PauseScheduling, context),
+        DryRunRequest.ChangeOneofCase.ResumeScheduling => operations.ResumeScheduling(request.ResumeScheduling, context),
+        DryRunRequest.ChangeOneofCase.DeclareRestore => operations.DeclareRestore(request.DeclareRestore, context),
+        DryRunRequest.ChangeOneofCase.LeaveFreeze => operations.LeaveFreeze(request.LeaveFreeze, context),
+        DryRunRequest.ChangeOneofCase.ReadmitMember => Members().ReadmitMember(request.ReadmitMember, context),
+        DryRunRequest.ChangeOneofCase.AddMember => Members().AddMember(request.AddMember, context),
+        DryRunRequest.ChangeOneofCase.RemoveMember => Members().RemoveMember(request.RemoveMember, context),
+        DryRunRequest.ChangeOneofCase.TransferLeadership =>
+            Members().TransferLeadership(request.TransferLeadership, context),
+        _ => throw RpcStatus.InvalidArgument("change is required"),
+    };
+
+    private static async Task AddNoteAsync<T>(Task<T> call, Func<T, string> noteOf, ServerCallContext context)
+    {
+        if (noteOf(await call) is { Length: > 0 } note)
+        {
+            DryRunContext.Of(context)!.Answer.Notes.Add(note);
+        }
+    }
+
+    // Create MemberService per call, as the framework does. Unlike the other services, MemberService requires a real
+    // replication host.
+    private MemberService Members() => ActivatorUtilities.CreateInstance<MemberService>(services);
+}

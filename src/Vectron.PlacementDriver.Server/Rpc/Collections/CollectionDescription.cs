@@ -1,0 +1,45 @@
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Protocol.V1;
+using ShardStatus = Vectron.PlacementDriver.Domain.Shards.ShardStatus;
+
+namespace Vectron.PlacementDriver.Server.Rpc.Collections;
+
+/// <summary>The answer to GetCollectionStatus.</summary>
+internal static class CollectionDescription
+{
+    /// <summary>A collection and its shards, in order of their key ranges.</summary>
+    public static GetCollectionStatusResponse Of(PlacementSnapshot snapshot, Collection collection)
+    {
+        var response = new GetCollectionStatusResponse
+        {
+            Name = collection.Name,
+            Dimension = collection.Dimension,
+            Distance = DistanceName.Of(collection.Distance),
+        };
+        foreach (var status in CollectionStatus.Of(snapshot, collection))
+        {
+            response.Shards.Add(Describe(status));
+        }
+
+        return response;
+    }
+
+    private static Protocol.V1.ShardStatus Describe(ShardStatus status)
+    {
+        var shard = status.Shard;
+        var message = new Protocol.V1.ShardStatus
+        {
+            ShardId = checked((uint)shard.Id),
+            LeaderId = shard.LeaderId,
+            Ready = status.IsReady,
+            KeyRangeStart = shard.Range.Start,
+            KeyRangeEnd = shard.Range.End,
+            ShardEpoch = shard.RouteEpoch,
+            LeaderGrpcAddress = status.Leader?.GrpcAddress ?? "",
+        };
+        message.Replicas.AddRange(shard.RouteReplicas);
+        message.ReplicaGrpcAddresses.AddRange(status.Targets.Select(worker => worker.GrpcAddress));
+        return message;
+    }
+}

@@ -1,0 +1,74 @@
+using Grpc.Core;
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Server.Rpc.Calls;
+
+namespace Vectron.PlacementDriver.Server.Rpc.Collections;
+
+/// <summary>Operators' calls about single collections.</summary>
+internal sealed class CollectionService(ReplicationCalls calls) : Protocol.Admin.V1.CollectionService.CollectionServiceBase
+{
+    /// <inheritdoc/>
+    public override async Task<PlacementRules> GetPlacement(GetPlacementRequest request, ServerCallContext context)
+    {
+        var name = CollectionRequests.NameOf(request.Collection);
+        var snapshot = await calls.ReadAsync(context);
+        return snapshot.Collections.TryGetValue(name, out var collection)
+            ? Describe(collection)
+            : throw CollectionRequests.Unknown(name);
+    }
+
+    /// <inheritdoc/>
+    public override async Task<SetPlacementResponse> SetPlacement(SetPlacementRequest request, ServerCallContext context)
+    {
+        var rules = request.Rules ?? throw RpcStatus.InvalidArgument("rules are required");
+        var command = new RequestCheck().Pass(new SetCollectionPlacement(
+            request.Collection,
+            rules.ReplicationFactor,
+            ToPlacement(rules),
+            request.Force));
+        var snapshot = await calls.ReadAsync(context);
+        if (request.RequireEnoughWorkers
+            && snapshot.Collections.ContainsKey(command.Name)
+            && ChangeWarnings.FindTooFewWorkers(snapshot, command.Placement, command.ReplicationFactor) is { } shortage)
+        {
+            throw new RpcException(new Status(
+                StatusCode.FailedPrecondition, $"{shortage.TrimEnd('.')}. Nothing was changed: correct the rules, or add --force"));
+        }
+
+        var committed = await calls.ExecuteCommandAsync(command, request, context);
+        return new SetPlacementResponse { Revision = committed.Snapshot.Revision, Warnings = { CallWarnings.Of(context) } };
+    }
+
+    /// <inheritdoc/>
+    public override async Task<CreateCustomCollectionResponse> CreateCustomCollection(CreateCustomCollectionRequest request, ServerCallContext context)
+    {
+        var (check, rules) = (new RequestCheck(), request.Rules ?? new PlacementRules());
+        var command = check.Pass(new CreateCollection(request.Name, request.Dimension, check.Distance(request.Distance))
+        {
+            Options = new CollectionOptions(request.Shards, rules.ReplicationFactor, ToPlacement(rules), request.DeleteProtected, request.Force),
+        });
+        await CollectionRequests.CreateAsync(calls, command, request, context);
+        return new CreateCustomCollectionResponse { Warnings = { CallWarnings.Of(context) } };
+    }
+
+    /// <inheritdoc/>
+    public override async Task<SetDeleteProtectionResponse> SetDeleteProtection(SetDeleteProtectionRequest request, ServerCallContext context)
+    {
+        var command = new RequestCheck().Pass(new SetDeleteProtection(request.Collection, request.DeleteProtected));
+        await calls.ExecuteCommandAsync(command, request, context);
+        return new SetDeleteProtectionResponse();
+    }
+
+    private static CollectionPlacement ToPlacement(PlacementRules rules) =>
+        new([.. rules.RequiredCapabilities], [.. rules.UseZones], [.. rules.AvoidZones]);
+
+    private static PlacementRules Describe(Collection collection) => new()
+    {
+        ReplicationFactor = collection.ReplicationFactor,
+        RequiredCapabilities = { collection.Placement.RequiredCapabilities },
+        UseZones = { collection.Placement.UseZones },
+        AvoidZones = { collection.Placement.AvoidZones },
+    };
+}

@@ -1,0 +1,80 @@
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.Server.Rpc.Collections;
+
+namespace Vectron.PlacementDriver.Server.Rpc.Workers;
+
+/// <summary>The answer to DescribeCopies.</summary>
+internal static class CopyDescriptions
+{
+    // A page ends after the shard that brings it to this many copies. Such a page fits easily into a 4 MiB message.
+    private const int CopiesPerPage = 3_000;
+
+    /// <summary>Builds one page of the response.</summary>
+    public static DescribeCopiesResponse Page(PlacementSnapshot snapshot, DescribeCopiesRequest request)
+    {
+        var response = new DescribeCopiesResponse { Revision = snapshot.Revision };
+        var copies = 0;
+        foreach (var shard in FindShards(snapshot, request).Where(shard => shard.Id > request.AfterShardId))
+        {
+            if (copies >= CopiesPerPage)
+            {
+                response.More = true;
+                break;
+            }
+
+            response.Shards.Add(Describe(snapshot, shard));
+            copies += response.Shards[^1].Copies.Count;
+        }
+
+        return response;
+    }
+
+    private static IEnumerable<Shard> FindShards(PlacementSnapshot snapshot, DescribeCopiesRequest request)
+    {
+        switch (request.ScopeCase)
+        {
+            case DescribeCopiesRequest.ScopeOneofCase.Collection:
+                var name = CollectionRequests.NameOf(request.Collection);
+                var collection = snapshot.FindCollection(name) ?? throw CollectionRequests.Unknown(name);
+                return collection.Routes.ShardIds.Order().Select(id => snapshot.Shards[id]);
+            case DescribeCopiesRequest.ScopeOneofCase.WorkerId:
+                var check = new RequestCheck();
+                var workerId = check.WorkerId(request.WorkerId);
+                check.Pass();
+                return WorkerCopies.ShardsOf(snapshot, snapshot.FindWorker(workerId) ?? throw RpcStatus.NotFound(WorkerRule.NotFound(workerId)));
+            default:
+                throw RpcStatus.InvalidArgument("collection or worker_id is required");
+        }
+    }
+
+    private static ShardCopies Describe(PlacementSnapshot snapshot, Shard shard) => new()
+    {
+        ShardId = shard.Id,
+        Collection = shard.Collection,
+        Dimension = shard.Dimension,
+        Epoch = shard.Epoch,
+        MissingVectorIds = { (shard.MissingVectors ?? []).Select(vector => vector.Id) },
+        Copies =
+        {
+            shard.Replicas.Select(id => snapshot.Workers[id])
+                .Concat(WorkerCopies.FindSearchOnly(snapshot, shard.Id).Where(worker => !worker.IsDown))
+                .Select(worker => Describe(snapshot, shard, worker)),
+        },
+    };
+
+    private static CopyDescription Describe(PlacementSnapshot snapshot, Shard shard, Worker worker) => new()
+    {
+        WorkerId = worker.Id,
+        GrpcAddress = worker.GrpcAddress,
+        SearchOnly = worker.IsSearchOnly,
+        Proven = !worker.IsSearchOnly && WorkerCopies.IsProven(snapshot, shard, worker),
+        Marked = shard.IsMarkedOn(worker.Id),
+        Obstacle = WorkerCopies.FindObstacleToReading(shard, worker) ?? "",
+        MayBeStopped = worker.MayBeStopped,
+    };
+}

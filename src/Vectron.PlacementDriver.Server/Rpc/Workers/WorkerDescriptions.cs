@@ -1,0 +1,90 @@
+using System.Globalization;
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Server.Rpc.Workers;
+
+/// <summary>The answer to DescribeWorkers.</summary>
+internal static class WorkerDescriptions
+{
+    /// <summary>The maximum number of workers per page. Such a page fits easily into a 4 MiB message.</summary>
+    public const int MaxPerPage = 1_000;
+
+    /// <summary>Builds one page of the response.</summary>
+    /// <param name="snapshot">The state.</param>
+    /// <param name="after">Only workers with an id above this value are returned.</param>
+    /// <param name="limit">The most workers to return; 0 means <see cref="MaxPerPage"/>.</param>
+    /// <param name="absent">
+    /// Whether to return the workers that are no longer listed instead of the listed workers.
+    /// </param>
+    public static DescribeWorkersResponse Page(PlacementSnapshot snapshot, ulong after, int limit, bool absent)
+    {
+        var size = limit == 0 ? MaxPerPage : limit;
+        var response = new DescribeWorkersResponse();
+        var described = absent
+            ? snapshot.AbsentWorkers.Values.Where(absentWorker => absentWorker.Worker.Id > after).Select(absentWorker => Describe(snapshot, absentWorker))
+            : snapshot.Workers.Values.Where(worker => worker.Id > after).Select(worker => Describe(snapshot, worker));
+        foreach (var worker in described.Take(size + 1))
+        {
+            if (response.Workers.Count == size)
+            {
+                response.More = true;
+                break;
+            }
+
+            response.Workers.Add(worker);
+        }
+
+        return response;
+    }
+
+    private static WorkerDescription Describe(PlacementSnapshot snapshot, AbsentWorker absent)
+    {
+        var description = Describe(snapshot, absent.Worker);
+        description.State = absent.Worker.IsRetired ? "retired" : absent.Removed ? "removed" : "forgotten";
+        description.Health = "";
+        description.AbsentSinceUnixMs = absent.SinceUnixMs;
+        return description;
+    }
+
+    private static WorkerDescription Describe(PlacementSnapshot snapshot, Worker worker)
+    {
+        var description = new WorkerDescription
+        {
+            WorkerId = worker.Id.ToString(CultureInfo.InvariantCulture),
+            GrpcAddress = worker.GrpcAddress,
+            RaftAddress = worker.RaftAddress,
+            State = StateOf(worker),
+            Healthy = worker.Healthy,
+            Health = HealthNames.Of(HealthOf.Worker(worker)),
+            RegisteredUnixMs = worker.RegisteredUnixMs,
+            LastHeartbeatUnixMs = worker.LastHeartbeatUnixMs,
+            DownSinceUnixMs = worker.DownSinceUnixMs,
+            DrainingSinceUnixMs = worker.DrainingSinceUnixMs,
+            MaintenanceUntilUnixMs = worker.MaintenanceUntilUnixMs,
+            RetiredSinceUnixMs = worker.RetiredSinceUnixMs,
+            Rack = worker.Location.Rack,
+            Zone = worker.Location.Zone,
+            Region = worker.Location.Region,
+            CpuCores = worker.Resources.CpuCores,
+            MemoryBytes = worker.Resources.MemoryBytes,
+            DiskBytes = worker.Resources.DiskBytes,
+            DataIncarnation = worker.DataIncarnation,
+            Replicas = worker.Shards.Count,
+            Leaders = worker.Shards.Count(id => snapshot.Shards[id].LeaderId == worker.Id),
+            VectorCount = worker.Load.VectorCount,
+            MemoryUsedBytes = worker.Load.MemoryBytes,
+            CpuMilliPercent = worker.Load.CpuMilliPercent,
+            MemoryMilliPercent = worker.Load.MemoryMilliPercent,
+            DiskMilliPercent = worker.Load.DiskMilliPercent,
+            MilliQueriesPerSecond = worker.Load.MilliQueriesPerSecond,
+            StrangeShardId = worker.StrangeShardId,
+        };
+        description.Capabilities.AddRange(worker.Capabilities);
+        return description;
+    }
+
+    private static string StateOf(Worker worker) => WorkerStage.Of(worker) is var stage && stage == "ready" && !worker.Healthy ? "unhealthy" : stage;
+}

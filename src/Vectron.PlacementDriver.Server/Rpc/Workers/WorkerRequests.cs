@@ -1,0 +1,81 @@
+using System.Collections.Immutable;
+using Google.Protobuf.Collections;
+using Vectron.PlacementDriver.Domain.SplitMerge;
+using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+using Vectron.PlacementDriver.Domain.Workers.Replicas;
+using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Server.Rpc.Calls;
+
+namespace Vectron.PlacementDriver.Server.Rpc.Workers;
+
+/// <summary>Maps workers' requests to commands.</summary>
+internal static class WorkerRequests
+{
+    /// <summary>Converts a registration. Ignores <c>timestamp</c>, which comes from the worker's own clock.</summary>
+    public static RegisterWorker ToCommand(RegisterWorkerRequest request)
+    {
+        var check = new RequestCheck();
+        return check.Pass(new RegisterWorker(
+            check.Dialable("worker grpc_address", request.GrpcAddress),
+            check.Dialable("worker raft_address", request.RaftAddress),
+            [.. request.Capabilities],
+            new WorkerResources(request.CpuCores, request.MemoryBytes, request.DiskBytes),
+            new WorkerLocation(request.Rack, request.Zone, request.Region),
+            request.DataIncarnation));
+    }
+
+    /// <summary>
+    /// Converts a heartbeat. Invalid shard metrics are dropped and oversized metrics are capped, so that a bad metric
+    /// does not cause the heartbeat to be rejected. Latencies are ignored because no planner uses them. Leader transfer
+    /// acknowledgements are ignored because the new leader reports the transfer itself.
+    /// </summary>
+    public static RecordHeartbeat ToCommand(HeartbeatRequest request)
+    {
+        var check = new RequestCheck();
+        return check.Pass(new RecordHeartbeat(
+            check.WorkerId(request.WorkerId),
+            new WorkerLoad(
+                check.NotNegative("vector_count", request.VectorCount),
+                check.NotNegative("memory_bytes", request.MemoryBytes),
+                check.MilliPercent("cpu_usage_percent", request.CpuUsagePercent),
+                check.MilliPercent("memory_usage_percent", request.MemoryUsagePercent),
+                check.MilliPercent("disk_usage_percent", request.DiskUsagePercent),
+                check.MilliRate("queries_per_second", request.QueriesPerSecond),
+                check.NotNegative("active_shards", request.ActiveShards)),
+            [.. request.RunningShards.Distinct()], // Running shards are counted, so a duplicate would hide a stopped shard.
+            Map(request.ShardLeaderInfo, info => new ShardLeaderReport(info.ShardId, info.LeaderId)),
+            Map(request.ShardMembership, info => new ShardMembershipReport(info.ShardId, info.ConfigChangeId, [.. info.NodeIds])),
+            Map(request.ShardProgress, info => new ShardProgressReport(info.ShardId, info.AppliedIndex, info.ShardEpoch)))
+        {
+            ShardLoads = request.ShardMetrics.Count == 0 ? [] : [.. request.ShardMetrics.Where(IsValid).Select(ToLoad)],
+            Origins = Map(request.ShardOrigins, info => new OriginReport(info.ShardId, info.OriginId, info.Following, info.SealedEpoch)),
+        });
+    }
+
+    // Unlike LINQ, this allocates only the result.
+    private static ImmutableArray<TResult> Map<T, TResult>(RepeatedField<T> items, Func<T, TResult> map)
+    {
+        if (items.Count == 0)
+        {
+            return [];
+        }
+
+        var mapped = ImmutableArray.CreateBuilder<TResult>(items.Count);
+        for (var i = 0; i < items.Count; i++)
+        {
+            mapped.Add(map(items[i]));
+        }
+
+        return mapped.MoveToImmutable();
+    }
+
+    private static bool IsValid(ShardMetrics metrics) =>
+        metrics.VectorCount >= 0 && metrics.QueriesPerSecond >= 0 && float.IsFinite(metrics.QueriesPerSecond);
+
+    private static ShardLoad ToLoad(ShardMetrics metrics) => new(
+        metrics.ShardId,
+        Math.Min(metrics.VectorCount, ShardLoad.MaxVectors),
+        (long)Math.Min(Math.Round(metrics.QueriesPerSecond * 1000.0), ShardLoad.MaxMilliQueriesPerSecond));
+}

@@ -1,0 +1,84 @@
+using Grpc.Core;
+using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Server.Rpc.Calls;
+
+namespace Vectron.PlacementDriver.Server.Rpc.Workers;
+
+/// <summary>Operators' calls about single workers.</summary>
+internal sealed class WorkerService(ReplicationCalls calls) : Protocol.Admin.V1.WorkerService.WorkerServiceBase
+{
+    /// <inheritdoc/>
+    public override async Task<UndrainWorkerResponse> UndrainWorker(UndrainWorkerRequest request, ServerCallContext context)
+    {
+        var check = new RequestCheck();
+        var command = check.Pass(new UndrainWorker(check.WorkerId(request.WorkerId)));
+        await calls.ExecuteCommandAsync(command, request, context);
+        return new UndrainWorkerResponse { Warnings = { CallWarnings.Of(context) } };
+    }
+
+    /// <inheritdoc/>
+    public override async Task<SetMaintenanceResponse> SetMaintenance(SetMaintenanceRequest request, ServerCallContext context)
+    {
+        var check = new RequestCheck();
+        var command = check.Pass(new SetWorkerMaintenance(check.WorkerId(request.WorkerId), request.UntilUnixMs));
+        await calls.ExecuteCommandAsync(command, request, context);
+        return new SetMaintenanceResponse();
+    }
+
+    /// <inheritdoc/>
+    public override async Task<DeclareDiskLostResponse> DeclareDiskLost(
+        DeclareDiskLostRequest request, ServerCallContext context)
+    {
+        var check = new RequestCheck();
+        var command = check.Pass(new DeclareDiskLost(check.WorkerId(request.WorkerId)));
+        await calls.ExecuteCommandAsync(command, request, context);
+        return new DeclareDiskLostResponse();
+    }
+
+    /// <inheritdoc/>
+    public override async Task<DescribeWorkersResponse> DescribeWorkers(
+        DescribeWorkersRequest request, ServerCallContext context)
+    {
+        var after = 0UL;
+        if (request.AfterWorkerId.Length > 0 && WorkerRule.FindIdFault(request.AfterWorkerId, out after, "after_worker_id") is { } fault)
+        {
+            throw RpcStatus.InvalidArgument(fault);
+        }
+
+        if (request.Limit is < 0 or > WorkerDescriptions.MaxPerPage)
+        {
+            throw RpcStatus.InvalidArgument($"limit {request.Limit} must be from 0 to {WorkerDescriptions.MaxPerPage}");
+        }
+
+        var snapshot = await calls.ReadAsync(context);
+        return WorkerDescriptions.Page(snapshot, after, request.Limit, request.Absent);
+    }
+
+    /// <inheritdoc/>
+    public override async Task<DescribeCopiesResponse> DescribeCopies(DescribeCopiesRequest request, ServerCallContext context) =>
+        CopyDescriptions.Page(await calls.ReadAsync(context), request);
+
+    /// <inheritdoc/>
+    public override async Task<MarkCopiesResponse> MarkCopies(MarkCopiesRequest request, ServerCallContext context)
+    {
+        var check = new RequestCheck();
+        var command = check.Pass(new Domain.Copies.MarkCopies(
+            check.WorkerId(request.WorkerId), [.. request.ShardIds], request.VectorIds.Count == 0 ? null : [.. request.VectorIds]));
+        var committed = await calls.ExecuteCommandAsync(command, request, context);
+        return new MarkCopiesResponse { Marked = (int)committed.Outcome.Id };
+    }
+
+    /// <inheritdoc/>
+    public override async Task<ConfirmCopiesResponse> ConfirmCopies(ConfirmCopiesRequest request, ServerCallContext context)
+    {
+        var check = new RequestCheck();
+        var command = check.Pass(new Domain.Copies.ConfirmCopies(
+            check.WorkerId(request.WorkerId),
+            request.Revision,
+            [.. request.Shards.Select(shard => new Domain.Copies.CheckedShard(shard.ShardId, shard.Epoch))]));
+        var committed = await calls.ExecuteCommandAsync(command, request, context);
+        return new ConfirmCopiesResponse { Confirmed = (int)committed.Outcome.Id };
+    }
+}

@@ -1,0 +1,51 @@
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Replication;
+
+namespace Vectron.PlacementDriver.Server.Scheduling;
+
+/// <summary>Logs an error on every node, once a minute, while the cluster is frozen.</summary>
+internal sealed partial class FreezeMonitor(IReplicationHost replication, TimeProvider time, ILoggerFactory loggers) : IScheduledTask
+{
+    private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
+
+    // The category name of earlier releases, because operators filter by it.
+    private readonly ILogger logger = loggers.CreateLogger("Vectron.PlacementDriver.Server.Scheduling.FreezeWatch");
+
+    private bool hasLogged;
+    private long lastLoggedAt;
+
+    /// <inheritdoc/>
+    public Command? Next()
+    {
+        // Wait until the node has replayed its log: a freeze in the log may have ended long ago.
+        if (replication.Status is not { WaitingFor: "", AppliedIndex: var applied, CommitIndex: var committed } || applied < committed)
+        {
+            return null;
+        }
+
+        if (replication.Current.Freeze is { } freeze)
+        {
+            if (!hasLogged || time.GetElapsedTime(lastLoggedAt) >= Period)
+            {
+                Log.Frozen(logger, freeze.Reason);
+                (hasLogged, lastLoggedAt) = (true, time.GetTimestamp());
+            }
+        }
+        else if (hasLogged)
+        {
+            Log.FrozenNoMore(logger);
+            hasLogged = false;
+        }
+
+        return null;
+    }
+
+    private static partial class Log
+    {
+        [LoggerMessage(3210, LogLevel.Error, "The cluster is frozen: {Reason}. Workers get empty lists and nothing is placed or moved until an operator ends the freeze")]
+        public static partial void Frozen(ILogger logger, string reason);
+
+        [LoggerMessage(3211, LogLevel.Information, "The cluster is no longer frozen")]
+        public static partial void FrozenNoMore(ILogger logger);
+    }
+}

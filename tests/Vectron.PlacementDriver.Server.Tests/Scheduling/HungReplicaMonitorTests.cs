@@ -1,0 +1,92 @@
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+using Vectron.PlacementDriver.Replication.Tests;
+using Vectron.PlacementDriver.Server.Scheduling;
+using Vectron.PlacementDriver.Testing;
+
+namespace Vectron.PlacementDriver.Server.Tests.Scheduling;
+
+public sealed class HungReplicaMonitorTests
+{
+    private static readonly TimeSpan DetectionTime = TimeSpan.FromMinutes(6);
+
+    private readonly SettableTimeProvider time = new(new DateTimeOffset(2026, 1, 2, 3, 4, 5, TimeSpan.Zero));
+    private readonly InMemoryReplicationHost replication;
+    private readonly HungReplicaMonitor monitor;
+
+    public HungReplicaMonitorTests()
+    {
+        replication = new InMemoryReplicationHost(time);
+        monitor = new HungReplicaMonitor(replication, time);
+        replication.Apply(new UpdateSettings([new SettingValue("shards_per_collection", 2)]));
+        for (var id = 1; id <= 3; id++)
+        {
+            replication.Apply(new RegisterWorker($"w{id}:1", $"w{id}:2", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), "")).IsAccepted.Should().BeTrue();
+            replication.Apply(Heartbeat((ulong)id));
+        }
+
+        replication.Apply(new CreateCollection("docs", 4, Distance.Cosine)).IsAccepted.Should().BeTrue();
+    }
+
+    [Fact]
+    public void Next_LeaderStopsReportingOneShard_MarksThatReplicaHungUntilItReports()
+    {
+        RunFor(DetectionTime, reported: [1]);
+        var hungShards = replication.Current.Workers[1].HungShards;
+        RunFor(DetectionTime, reported: [1, 2]);
+
+        hungShards.Should().Equal(2UL);
+        replication.Current.Workers[1].HungShards.Should().BeNull();
+    }
+
+    [Fact]
+    public void Next_WorkersNeverReportMembers_FindsNothing()
+    {
+        RunFor(DetectionTime, reported: []);
+
+        replication.Current.Workers[1].HungShards.Should().BeNull("these workers do not support membership reports");
+    }
+
+    [Fact]
+    public void Next_ReplicaStallsWhileOthersAdvance_MarksItHung()
+    {
+        RunFor(DetectionTime, reported: [1, 2], stalled: 3);
+
+        replication.Current.Workers[3].HungShards.Should().Equal(1UL);
+        replication.Current.Workers[2].HungShards.Should().BeNull();
+    }
+
+    private static RecordHeartbeat Heartbeat(ulong worker) => new(worker, WorkerLoad.None, [], [], [], []);
+
+    // Advances the clock while all workers send heartbeats. Worker 1 leads both shards.
+    private void RunFor(TimeSpan duration, ulong[] reported, ulong stalled = 0)
+    {
+        for (var second = 0; second < duration.TotalSeconds; second++)
+        {
+            time.Advance(TimeSpan.FromSeconds(1));
+            if (second % 5 == 0)
+            {
+                foreach (var id in replication.Current.Workers.Keys)
+                {
+                    replication.Apply(Heartbeat(id) with
+                    {
+                        RunningShards = [1, 2],
+                        Leaders = [new ShardLeaderReport(1, 1), new ShardLeaderReport(2, 1)],
+                        Memberships = id == 1 && second % 15 == 0
+                            ? [.. reported.Select(shard => new ShardMembershipReport(shard, 3, [1, 2, 3]))]
+                            : [],
+                        Progress = [new ShardProgressReport(1, id == stalled ? 500 : 1000 + (ulong)second, 1)],
+                    });
+                }
+            }
+
+            if (monitor.Next() is { } finding)
+            {
+                replication.Apply(finding).IsAccepted.Should().BeTrue();
+            }
+        }
+    }
+}

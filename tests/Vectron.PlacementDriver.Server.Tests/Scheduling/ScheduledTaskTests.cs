@@ -1,0 +1,219 @@
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Peers;
+using Vectron.PlacementDriver.Domain.Rerankers;
+using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+using Vectron.PlacementDriver.Domain.Workers.Liveness;
+using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Replication.Tests;
+using Vectron.PlacementDriver.Server.Scheduling;
+using Vectron.PlacementDriver.Server.Tests.Settings;
+using Vectron.PlacementDriver.Testing;
+
+namespace Vectron.PlacementDriver.Server.Tests.Scheduling;
+
+public sealed class ScheduledTaskTests
+{
+    private static readonly string Incarnation = new('a', 32);
+
+    private readonly SettableTimeProvider time = new(new DateTimeOffset(2026, 1, 2, 3, 4, 5, TimeSpan.Zero));
+    private readonly InMemoryReplicationHost replication;
+
+    public ScheduledTaskTests() => replication = new InMemoryReplicationHost(time);
+
+    [Fact]
+    public void ClusterInitialization_OnTheLeaderOfANewCluster_InitializesTheCluster()
+    {
+        var initialization = new ClusterInitialization(replication, SettingsReading.Read("-cluster-id 7 -max-workers 5").Options);
+
+        var first = initialization.Next().Should().BeOfType<InitializeCluster>().Which;
+        replication.Apply(first);
+
+        first.Identity.Number.Should().Be(7);
+        first.Identity.Uid.Should().MatchRegex("^[0-9a-f]{32}$");
+        first.Settings.MaxWorkers.Should().Be(5);
+        replication.Current.Identity.Should().Be(first.Identity);
+        initialization.Next().Should().BeNull("a cluster is initialized only once");
+    }
+
+    [Fact]
+    public void ClusterInitialization_OnAFollower_DoesNothing()
+    {
+        replication.Become(status => status with { Role = RaftRole.Follower });
+
+        new ClusterInitialization(replication, SettingsReading.Read().Options).Next().Should().BeNull();
+    }
+
+    [Fact]
+    public void PeerAnnouncement_RegistersTheNodeUntilItsEntryIsUpToDate()
+    {
+        var options = SettingsReading.Read().Options;
+        var announcement = new PeerAnnouncement(replication, options, new NodeIncarnation(Incarnation));
+        announcement.Next().Should().BeNull("the cluster is not initialized yet");
+        replication.Apply(new ClusterInitialization(replication, options).Next()!);
+
+        var first = announcement.Next().Should().BeOfType<RegisterPeer>().Which;
+        replication.Apply(first).IsAccepted.Should().BeTrue();
+
+        (first.NodeId, first.GrpcAddress, first.RaftAddress).Should().Be((1, "localhost:6001", "localhost:7001"));
+        announcement.Next().Should().BeNull();
+        new PeerAnnouncement(replication, SettingsReading.Read("-advertise-grpc-addr pd1:6001").Options, new NodeIncarnation(Incarnation))
+            .Next().Should().BeOfType<RegisterPeer>().Which.GrpcAddress.Should().Be("pd1:6001");
+    }
+
+    [Fact]
+    public void HeartbeatWriter_WithMoreWorkersThanFitIntoOneEntry_WritesTheRestAtOnce()
+    {
+        const int Workers = 9_000;
+        replication.Restore(PlacementSnapshot.Empty with { FeatureLevel = FeatureLevels.Newest, Settings = new ClusterSettings { MaxWorkers = Workers } });
+        var heartbeats = new List<RecordHeartbeat>();
+        for (var id = 1; id <= Workers; id++)
+        {
+            replication.Apply(new RegisterWorker($"w:{id}", $"r:{id}", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), ""));
+            heartbeats.Add(new RecordHeartbeat((ulong)id, WorkerLoad.None, [], [], [], []));
+        }
+
+        heartbeats.ForEach(heartbeat => replication.Apply(heartbeat));
+        time.Advance(TimeSpan.FromSeconds(10));
+        heartbeats.ForEach(heartbeat => replication.Apply(heartbeat));
+        var writer = new HeartbeatWriter(replication, time);
+
+        var written = 0;
+        while (writer.Next() is RecordSteadyBeats batch)
+        {
+            written += batch.WorkerIds.Length;
+            replication.Apply(batch);
+        }
+
+        written.Should().Be(Workers);
+    }
+
+    [Fact]
+    public void LivenessMonitor_FindsAWorkerThatWasSilentForTheTimeout()
+    {
+        var monitor = MonitorWithOneWorker();
+
+        AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(29)).Should().BeNull();
+        var command = AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(2));
+
+        replication.Apply(command!).IsAccepted.Should().BeTrue();
+        replication.Current.Workers[1].Healthy.Should().BeFalse();
+        AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(5)).Should().BeNull("the worker is already marked unhealthy");
+    }
+
+    [Fact]
+    public void LivenessMonitor_MarksAWorkerDownOnlyAfterTheFullTimeout()
+    {
+        var monitor = MonitorWithOneWorker();
+        replication.Apply(AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(31))!);
+        replication.Become(status => status with { Term = 2 });
+
+        AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(599)).Should().BeNull("silence during earlier terms does not count");
+        replication.Apply(AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(3))!);
+
+        replication.Current.Workers[1].IsDown.Should().BeTrue();
+        var forgetCommand = AdvanceUntilCommand(monitor, TimeSpan.FromHours(24));
+        replication.Apply(forgetCommand!);
+        replication.Current.AbsentWorkers.Should().ContainKey(1);
+    }
+
+    [Fact]
+    public void LivenessMonitor_SilentWorkersDoNotHideSilentRerankers()
+    {
+        var monitor = MonitorWithOneWorker();
+        replication.Apply(new RegisterReranker("r:1", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", "")));
+
+        var found = new List<Command?> { AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(31)), AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(1)) };
+
+        found.Should().ContainSingle(command => command is MarkWorkersUnhealthy)
+            .And.ContainSingle(command => command is MarkRerankersSilent, "workers and rerankers are checked in turn");
+    }
+
+    [Fact]
+    public void LivenessMonitor_InANewTerm_RestartsTheTimeout()
+    {
+        var monitor = MonitorWithOneWorker();
+        AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(25));
+
+        replication.Become(status => status with { Term = 2 });
+
+        AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(29)).Should().BeNull();
+        AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(2)).Should().BeOfType<MarkWorkersUnhealthy>();
+    }
+
+    [Fact]
+    public void LivenessMonitor_AfterAProcessPause_RestartsTheTimeout()
+    {
+        var monitor = MonitorWithOneWorker();
+        AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(5));
+
+        time.Advance(TimeSpan.FromMinutes(10));
+
+        monitor.Next().Should().BeNull("no heartbeat could arrive while the process was paused");
+        AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(31)).Should().BeOfType<MarkWorkersUnhealthy>();
+    }
+
+    [Fact]
+    public void LivenessMonitor_AfterAWallClockJump_RestartsTheTimeout()
+    {
+        var monitor = MonitorWithOneWorker();
+        AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(5));
+
+        time.SetWall(TimeSpan.FromHours(1));
+
+        AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(29)).Should().BeNull();
+    }
+
+    [Fact]
+    public void LivenessMonitor_AfterAWallClockThatWasAheadIsSetBack_StillFindsSilentWorkers()
+    {
+        time.SetWall(TimeSpan.FromHours(1));
+        var monitor = MonitorWithOneWorker();
+
+        time.SetWall(TimeSpan.FromHours(-1));
+
+        AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(29)).Should().BeNull();
+        var found = AdvanceUntilCommand(monitor, TimeSpan.FromSeconds(6));
+        found.Should().BeOfType<MarkWorkersUnhealthy>();
+        replication.Apply(found!);
+        replication.Current.Workers[1].Healthy.Should().BeFalse();
+    }
+
+    [Fact]
+    public void LivenessMonitor_OnAFollower_DoesNothing()
+    {
+        var monitor = MonitorWithOneWorker();
+        replication.Become(status => status with { Role = RaftRole.Follower });
+
+        AdvanceUntilCommand(monitor, TimeSpan.FromMinutes(2)).Should().BeNull();
+    }
+
+    private LivenessMonitor MonitorWithOneWorker()
+    {
+        replication.Apply(new RegisterWorker(
+            "a:1", "a:2", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), ""));
+        replication.Apply(new RecordHeartbeat(1, WorkerLoad.None, [], [], [], []));
+        replication.Current.Workers[1].Healthy.Should().BeTrue();
+        var monitor = new LivenessMonitor(replication, time);
+        monitor.Next().Should().BeNull();
+        return monitor;
+    }
+
+    // Polls the watch once per simulated second, and returns its first command.
+    private Command? AdvanceUntilCommand(LivenessMonitor monitor, TimeSpan duration)
+    {
+        for (var second = 0; second < duration.TotalSeconds; second++)
+        {
+            time.Advance(TimeSpan.FromSeconds(1));
+            if (monitor.Next() is { } command)
+            {
+                return command;
+            }
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,211 @@
+using System.Buffers;
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Serialization;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Replication.Heartbeats;
+
+namespace Vectron.PlacementDriver.Testing;
+
+/// <summary>
+/// An in-memory, single-node cluster. It uses the real state machine and log entry serialization, but no Raft. It
+/// starts as the leader. Tests can change its role, and make it fail or block.
+/// </summary>
+public sealed class InMemoryReplicationHost : IReplicationHost
+{
+    private readonly PlacementStateMachine machine = new();
+    private readonly ClusterClock clock;
+    private readonly Lock sync = new();
+    private RaftNodeStatus status;
+    private ReplicationException? failure;
+    private readonly List<Action<PlacementSnapshot, StateChanges?>> observers = [];
+    private Action<Command>? proposalObserver;
+    private volatile PlacementSnapshot current;
+    private TaskCompletionSource? pause;
+    private int waitingReads;
+
+    /// <summary>Creates an empty cluster.</summary>
+    /// <param name="time">The clock.</param>
+    /// <param name="nodeId">The node's id.</param>
+    /// <param name="featureLevel">
+    /// The feature level. The default is the newest, which a real cluster reaches soon after its first start.
+    /// </param>
+    public InMemoryReplicationHost(TimeProvider time, ulong nodeId = 1, int featureLevel = FeatureLevels.Newest)
+    {
+        machine.Restore(PlacementSnapshot.Empty with { FeatureLevel = featureLevel });
+        current = machine.Current;
+        clock = new ClusterClock(time, () => current.ClockUnixMs);
+        status = new RaftNodeStatus(nodeId, RaftRole.Leader, 1, nodeId, 0, 0, 0, "");
+    }
+
+    /// <summary>Raised after each applied command, with the states before and after it.</summary>
+    public event Action<PlacementSnapshot, PlacementSnapshot>? Applied;
+
+    public RaftNodeStatus Status
+    {
+        get
+        {
+            lock (sync)
+            {
+                return status;
+            }
+        }
+    }
+
+    public RaftRole Role => Status.Role;
+
+    public PlacementSnapshot Current => current;
+
+    public long NowUnixMs => clock.NowUnixMs;
+
+    public HeartbeatBuffer Beats { get; private set; } = new();
+
+    /// <summary>The highest feature level that the node claims to support.</summary>
+    public int MaxFeatureLevel { get; set; } = FeatureLevels.Newest;
+
+    /// <summary>The idempotency key of the last proposal.</summary>
+    public IdempotencyKey? LastKey { get; private set; }
+
+    /// <summary>The number of pending reads. Proposals are not counted, because the node also makes its own.</summary>
+    public int WaitingReads => Volatile.Read(ref waitingReads);
+
+    /// <summary>Changes the node's reported status.</summary>
+    public void Become(Func<RaftNodeStatus, RaftNodeStatus> change)
+    {
+        lock (sync)
+        {
+            var term = status.Term;
+            status = change(status);
+
+            // The leader of a new term has not received any heartbeats yet.
+            Beats = status.Term == term ? Beats : new HeartbeatBuffer();
+        }
+    }
+
+    /// <summary>Makes proposals and reads fail with the given exception. Null makes them succeed again.</summary>
+    public void FailWith(ReplicationException? exception) => failure = exception;
+
+    /// <summary>Makes proposals and reads wait until <see cref="Resume"/>.</summary>
+    public void Pause() => pause = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Unblocks proposals and reads.</summary>
+    public void Resume()
+    {
+        var waiting = pause;
+        pause = null;
+        waiting?.TrySetResult();
+    }
+
+    public async Task<CommittedCommand> ProposeAsync(
+        Command command, IdempotencyKey? key, DateTime deadline, CancellationToken cancellationToken)
+    {
+        LastKey = key;
+        await ApplyFaultsAsync(cancellationToken).ConfigureAwait(false);
+        return Apply(command, key);
+    }
+
+    public async ValueTask<PlacementSnapshot> ReadAsync(DateTime deadline, CancellationToken cancellationToken)
+    {
+        Interlocked.Increment(ref waitingReads);
+        try
+        {
+            await ApplyFaultsAsync(cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            Interlocked.Decrement(ref waitingReads);
+        }
+
+        return current;
+    }
+
+    public Task<ImmutableArray<MemberReport>> DescribeMembersAsync(CancellationToken cancellationToken) =>
+        Task.FromResult<ImmutableArray<MemberReport>>(
+            [new MemberReport(Status.NodeId, "node-1.test:7001", new string('a', 32)) { Status = Status, Version = "0.0.0", MaxFeatureLevel = MaxFeatureLevel }]);
+
+    public void Observe(Action<PlacementSnapshot, StateChanges?> observer)
+    {
+        lock (sync)
+        {
+            observer(current, null);
+            observers.Add(observer);
+        }
+    }
+
+    public void ObserveProposals(Action<Command> observer) => proposalObserver += observer;
+
+    /// <summary>Applies a command immediately, regardless of the node's role.</summary>
+    public CommandOutcome Apply(Command command) => Apply(command, key: null).Outcome;
+
+    /// <summary>
+    /// Replaces the state, as happens when a backup is restored or the leader's snapshot is installed.
+    /// </summary>
+    public void Restore(PlacementSnapshot snapshot)
+    {
+        lock (sync)
+        {
+            machine.Restore(snapshot);
+            observers.ForEach(observer => observer(snapshot, null));
+            current = snapshot;
+        }
+    }
+
+    private CommittedCommand Apply(Command command, IdempotencyKey? key)
+    {
+        lock (sync)
+        {
+            proposalObserver?.Invoke(command);
+            if (Beats.Evaluate(current, command, key, clock.NowUnixMs) is { } worker)
+            {
+                Beats.Record(worker);
+                return new CommittedCommand(CommandOutcome.Accepted(worker.Id), current);
+            }
+
+            if (Beats.FindRequiredBefore(current, [new Proposal(Guid.Empty, command)], clock.NowUnixMs) is { } needed)
+            {
+                ApplyEntry(needed, key: null);
+            }
+
+            return ApplyEntry(command, key);
+        }
+    }
+
+    private CommittedCommand ApplyEntry(Command command, IdempotencyKey? key)
+    {
+        lock (sync)
+        {
+            var batch = new CommandBatch(
+                clock.NowUnixMs, [new Proposal(Guid.NewGuid(), command, key)]);
+            var index = status.LastIndex + 1;
+            var before = machine.Current;
+            var outcome = machine.Apply(RoundTrip(batch, machine.Current.FeatureLevel), index)[0];
+            observers.ForEach(observer => observer(machine.Current, machine.LastChanges));
+            current = machine.Current;
+            Applied?.Invoke(before, machine.Current);
+            status = status with { LastIndex = index, CommitIndex = index, AppliedIndex = index };
+            return new CommittedCommand(outcome, current);
+        }
+    }
+
+    private async Task ApplyFaultsAsync(CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        if (pause is { } waiting)
+        {
+            await waiting.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        if (failure is { } exception)
+        {
+            throw new ReplicationException(exception.Kind, exception.Message, exception);
+        }
+    }
+
+    private static CommandBatch RoundTrip(CommandBatch batch, int featureLevel)
+    {
+        var bytes = new ArrayBufferWriter<byte>();
+        CommandBatchCodec.Write(batch, featureLevel, bytes);
+        return CommandBatchCodec.Read(new ReadOnlySequence<byte>(bytes.WrittenMemory));
+    }
+}
