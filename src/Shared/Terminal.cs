@@ -22,7 +22,7 @@ internal static class Terminal
     /// <summary>Whether standard error is an interactive terminal, so that progress can be shown.</summary>
     public static bool ShowsProgress => !Console.IsErrorRedirected && Errors.Profile.Capabilities.Interactive;
 
-    /// <summary>Whether standard input is a terminal too, so that the user can answer prompts.</summary>
+    /// <summary>Whether both standard error and standard input are terminals, so that the user can answer prompts.</summary>
     public static bool IsInteractive => ShowsProgress && !Console.IsInputRedirected;
 
     /// <summary>Creates a console for a writer.</summary>

@@ -19,7 +19,7 @@ internal static class VisibleText
 
     private static readonly SearchValues<char> DisruptiveValues = SearchValues.Create(Disruptive);
 
-    private static readonly SearchValues<char> Escaped = SearchValues.Create(
+    private static readonly SearchValues<char> CharsToEscape = SearchValues.Create(
         [.. Disruptive, ByteOrderMark, .. Enumerable.Range(0, 0xa0).Select(code => (char)code).Where(char.IsControl)]);
 
     /// <summary>Whether a text contains line separators or direction marks; other control characters are not checked.</summary>
@@ -35,7 +35,7 @@ internal static class VisibleText
 
     private static string Escape(string text, bool keepLines)
     {
-        if (!text.AsSpan().ContainsAny(Escaped))
+        if (!text.AsSpan().ContainsAny(CharsToEscape))
         {
             return text;
         }
@@ -44,7 +44,7 @@ internal static class VisibleText
         for (var index = 0; index < text.Length; index++)
         {
             var character = text[index];
-            if (!Escaped.Contains(character) || (keepLines && IsPartOfLineEnd(text, index)))
+            if (!CharsToEscape.Contains(character) || (keepLines && IsPartOfLineEnd(text, index)))
             {
                 result.Append(character);
             }

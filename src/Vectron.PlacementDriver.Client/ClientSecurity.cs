@@ -13,8 +13,8 @@ public sealed record ClientSecurity
     public required string CaFile { get; init; }
 
     /// <summary>
-    /// The client's certificate, whose URI name states its cluster and role; null to connect without a certificate. Set
-    /// this together with <see cref="KeyFile"/>.
+    /// The client's certificate, or null to connect without one. Its URI subject alternative name states the client's
+    /// cluster and role. Set this together with <see cref="KeyFile"/>.
     /// </summary>
     public string? CertificateFile { get; init; }
 
@@ -22,8 +22,8 @@ public sealed record ClientSecurity
     public string? KeyFile { get; init; }
 
     /// <summary>
-    /// A file with a bearer token to send with each call, or null. The token identifies the client instead of the
-    /// certificate. The file is reread after five seconds.
+    /// A file with a bearer token to send with each call, or null. If set, the client is identified by the token,
+    /// not by its certificate. The file is reread after five seconds.
     /// </summary>
     public string? TokenFile { get; init; }
 }

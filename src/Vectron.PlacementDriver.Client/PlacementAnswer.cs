@@ -4,7 +4,7 @@ namespace Vectron.PlacementDriver.Client;
 /// <typeparam name="T">The response message.</typeparam>
 /// <param name="Value">The response.</param>
 /// <param name="Node">The address of the node that answered, as written in the options.</param>
-/// <param name="Attempts">How often the call was sent, at least 1.</param>
+/// <param name="Attempts">How many times the call was sent, at least 1.</param>
 public sealed record PlacementAnswer<T>(T Value, string Node, int Attempts)
 {
     /// <summary>The log index that the answer reflects, or null if the node did not report it.</summary>

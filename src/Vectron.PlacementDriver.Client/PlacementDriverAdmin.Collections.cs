@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Client;
 
-/// <content>Calls about single collections, and the import from another driver.</content>
+/// <content>Calls that manage individual collections or import another driver's state.</content>
 public sealed partial class PlacementDriverAdmin
 {
     /// <summary>The placement rules for a collection's replicas.</summary>

@@ -45,8 +45,8 @@ public sealed partial class PlacementDriverAdmin
             cancellationToken);
 
     /// <summary>
-    /// Shows what a change would do without making it. Fails as the change itself would. Membership changes are checked
-    /// by the leader, which the client finds from any node.
+    /// Shows what a change would do without making it. If the change would fail, this call fails the same way.
+    /// Membership changes are checked by the leader, which the client finds from any node.
     /// </summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<DryRunResponse>> DryRunAsync(

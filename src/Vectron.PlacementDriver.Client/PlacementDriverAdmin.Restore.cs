@@ -39,8 +39,8 @@ public sealed partial class PlacementDriverAdmin
         {
             var reason = string.Create(
                 CultureInfo.InvariantCulture,
-                $"the backup was made at feature level {version}, and this cluster runs the first release, which supports level 1: " +
-                $"run a newer version on every node, or restore a backup that the first release's vectron-pd has taken");
+                $"the backup was made at feature level {version}, but this cluster runs the first release, which supports only level 1: " +
+                $"run a newer version on every node, or restore a backup taken with the first release of vectron-pd");
             throw new PlacementDriverException(reason, StatusCode.FailedPrecondition, reason) { Node = answer.Node };
         }
 

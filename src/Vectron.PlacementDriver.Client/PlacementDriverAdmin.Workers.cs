@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Client;
 
-/// <content>Calls about the life cycle of single workers.</content>
+/// <content>Calls that manage the life cycle of individual workers.</content>
 public sealed partial class PlacementDriverAdmin
 {
     /// <summary>Stops draining a worker, so that it keeps its replicas; sent with an idempotency key.</summary>

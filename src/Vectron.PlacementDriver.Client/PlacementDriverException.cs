@@ -24,7 +24,7 @@ public sealed class PlacementDriverException : Exception
     /// <summary>The address of the last node that failed; empty if no node was called.</summary>
     public string Node { get; internal init; } = "";
 
-    /// <summary>How often the call was sent.</summary>
+    /// <summary>How many times the call was sent.</summary>
     public int Attempts { get; internal init; }
 
     /// <summary>Builds the message from the failure, its status and the detail. A timeout has no detail.</summary>

@@ -15,5 +15,5 @@ public sealed record IdempotencyKey(string Value, string RequestDigest)
     public string? Validate() =>
         Value.Length is < 1 or > MaxLength || !Value.All(character => character is >= '!' and <= '~')
             ? $"idempotency-key {QuotedText.Of(Value)} must be 1 to 128 printable ASCII characters without spaces"
-            : TextRule.FindHexFault("idempotency-key digest", RequestDigest, 64);
+            : TextRule.ValidateHex("idempotency-key digest", RequestDigest, 64);
 }

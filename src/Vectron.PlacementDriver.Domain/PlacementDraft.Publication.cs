@@ -17,7 +17,7 @@ internal sealed partial class PlacementDraft
     /// <summary>Marks the lists of a shard's hosts as changed.</summary>
     /// <param name="shard">The shard, with the hosts whose lists changed.</param>
     /// <param name="instructions">True if the hosts must act on the change; false if it is only informational.</param>
-    public void ListsChanged(Shard shard, bool instructions)
+    public void MarkListsChanged(Shard shard, bool instructions)
     {
         foreach (var host in shard.Hosts)
         {
@@ -29,7 +29,7 @@ internal sealed partial class PlacementDraft
     }
 
     /// <summary>Marks the whole list of one worker as changed.</summary>
-    public void ListChanged(ulong workerId)
+    public void MarkListChanged(ulong workerId)
     {
         changedLists.Add(workerId);
         instructionsChanged = true;
@@ -42,7 +42,7 @@ internal sealed partial class PlacementDraft
     {
         if (Freeze is null)
         {
-            AllListsChanged();
+            MarkAllListsChanged();
         }
 
         changed |= Freeze != freeze;
@@ -54,7 +54,7 @@ internal sealed partial class PlacementDraft
     /// <param name="nextShardId">The next shard's id; the skipped ids are remembered.</param>
     /// <param name="assignmentsEpochMargin">By how much to raise the assignments epoch.</param>
     /// <param name="discardsLostShards">
-    /// Whether to discard the shards that only the lost state knew. If so, the skipped ids are not remembered.
+    /// Whether to discard the shards that existed only in the lost state. If so, the skipped ids are not remembered.
     /// </param>
     public void LeaveFreeze(ulong nextWorkerId, ulong nextShardId, ulong assignmentsEpochMargin, bool discardsLostShards)
     {
@@ -64,12 +64,12 @@ internal sealed partial class PlacementDraft
         NextShardId = nextShardId;
         AssignmentsEpoch += assignmentsEpochMargin;
         changed = true;
-        AllListsChanged();
+        MarkAllListsChanged();
     }
 
     private ulong FindCopySource(Shard shard) => CopyProof.FindCopySource(this, shard);
 
-    private void AllListsChanged()
+    private void MarkAllListsChanged()
     {
         changedLists.UnionWith(workers.Keys);
         instructionsChanged = true;

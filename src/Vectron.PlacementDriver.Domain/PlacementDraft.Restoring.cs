@@ -45,7 +45,7 @@ internal sealed partial class PlacementDraft
         if (Freeze is { SeenWorkerId: 0, SeenShardId: 0, SeenShardEpoch: 0 } freeze && freeze.Reason.Is(MessageCode.BackupBeingRestored))
         {
             Freeze = null;
-            AllListsChanged();
+            MarkAllListsChanged();
         }
     }
 

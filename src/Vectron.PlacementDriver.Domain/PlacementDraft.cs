@@ -116,7 +116,7 @@ internal sealed partial class PlacementDraft : IPlacementState
     public AbsentWorker? FindAbsent(ulong id) => absentWorkers.GetValueOrDefault(id);
 
     /// <summary>Finds the worker, listed or absent, that owns a Raft address.</summary>
-    public Worker? FindIdentity(string raftAddress) =>
+    public Worker? FindByRaftAddress(string raftAddress) =>
         workerIds.TryGetValue(raftAddress, out var id) ? FindWorker(id) ?? absentWorkers[id].Worker : null;
 
     /// <summary>Finds the retired worker that had this Raft address and data disk. Scans all workers.</summary>
@@ -209,10 +209,10 @@ internal sealed partial class PlacementDraft : IPlacementState
     /// </summary>
     public void ReserveUnregisteredId(ulong id)
     {
-        var known = StrangerIds ?? [];
-        if (id >= NextWorkerId && known.Length < MaxReservedIds && !known.Contains(id))
+        var reservedIds = StrangerIds ?? [];
+        if (id >= NextWorkerId && reservedIds.Length < MaxReservedIds && !reservedIds.Contains(id))
         {
-            StrangerIds = [.. known.Append(id).Order()];
+            StrangerIds = [.. reservedIds.Append(id).Order()];
             changed = true;
         }
     }
@@ -239,7 +239,7 @@ internal sealed partial class PlacementDraft : IPlacementState
         changed = true;
     }
 
-    /// <summary>Converts a message to the form that this cluster stores.</summary>
+    /// <summary>Converts a message to the form in which it is stored at the cluster's feature level.</summary>
     public CodedMessage Keep(CodedMessage message) => message.At(FeatureLevel);
 
     /// <summary>Adds an event and its reason to the history.</summary>

@@ -30,7 +30,7 @@ public sealed record PlacementSnapshot : IPlacementState
     public long Revision { get; init; }
 
     /// <summary>
-    /// The cluster's clock: the highest leader time applied, Unix milliseconds. Never runs backwards.
+    /// The cluster clock: the latest leader timestamp of any applied entry, in Unix milliseconds. Never runs backwards.
     /// </summary>
     public long ClockUnixMs { get; init; }
 
@@ -40,7 +40,7 @@ public sealed record PlacementSnapshot : IPlacementState
     /// <summary>The identity of the cluster; null until its first command was applied.</summary>
     public ClusterIdentity? Identity { get; init; }
 
-    /// <summary>Settings that decisions depend on.</summary>
+    /// <summary>The settings that affect placement decisions.</summary>
     public ClusterSettings Settings { get; init; } = ClusterSettings.Default;
 
     /// <summary>The most recent changes to the settings, oldest first.</summary>
@@ -66,7 +66,7 @@ public sealed record PlacementSnapshot : IPlacementState
     /// <summary>Ids of the search-only workers. Their lists contain every shard.</summary>
     public ImmutableSortedSet<ulong> SearchOnlyWorkerIds { get; init; } = [];
 
-    /// <summary>Collections by name, ordinal.</summary>
+    /// <summary>Collections by name, in ordinal order.</summary>
     public ImmutableSortedDictionary<string, Collection> Collections { get; init; } =
         ImmutableSortedDictionary.Create<string, Collection>(StringComparer.Ordinal);
 
@@ -77,7 +77,7 @@ public sealed record PlacementSnapshot : IPlacementState
     public ImmutableSortedDictionary<ulong, Reranker> Rerankers { get; init; } =
         ImmutableSortedDictionary<ulong, Reranker>.Empty;
 
-    /// <summary>Reranker ids by gRPC address, ordinal.</summary>
+    /// <summary>Reranker ids by gRPC address, in ordinal order.</summary>
     public ImmutableSortedDictionary<string, ulong> RerankerIdsByGrpcAddress { get; init; } =
         ImmutableSortedDictionary.Create<string, ulong>(StringComparer.Ordinal);
 

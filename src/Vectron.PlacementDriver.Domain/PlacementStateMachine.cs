@@ -64,9 +64,9 @@ public sealed class PlacementStateMachine
             return Execute(proposal.Command, draft);
         }
 
-        if (key.Validate() is { } fault)
+        if (key.Validate() is { } error)
         {
-            return CommandOutcome.Rejected(RejectionReason.InvalidArgument, fault);
+            return CommandOutcome.Rejected(RejectionReason.InvalidArgument, error);
         }
 
         if (draft.Idempotency.FindOutcome(key) is { } first)
@@ -76,9 +76,9 @@ public sealed class PlacementStateMachine
 
         // An invalid command is invalid on every retry, so its outcome need not be stored under the key. Older feature
         // levels still store it.
-        if (draft.FeatureLevel >= FeatureLevels.CodedMessages && proposal.Command.Validate() is { } known)
+        if (draft.FeatureLevel >= FeatureLevels.CodedMessages && proposal.Command.Validate() is { } commandError)
         {
-            return CommandOutcome.Rejected(RejectionReason.InvalidArgument, known);
+            return CommandOutcome.Rejected(RejectionReason.InvalidArgument, commandError);
         }
 
         var outcome = Execute(proposal.Command, draft);
@@ -88,9 +88,9 @@ public sealed class PlacementStateMachine
 
     private static CommandOutcome Execute(Command command, PlacementDraft draft)
     {
-        if (command.Validate() is { } fault)
+        if (command.Validate() is { } error)
         {
-            return CommandOutcome.Rejected(RejectionReason.InvalidArgument, fault);
+            return CommandOutcome.Rejected(RejectionReason.InvalidArgument, error);
         }
 
         var outcome = command.Apply(draft);

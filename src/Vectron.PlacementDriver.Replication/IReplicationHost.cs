@@ -69,7 +69,7 @@ public interface IReplicationHost
     /// <summary>
     /// Calls the observer with the current state, and then with each new state and its changes, in order. If the
     /// changes are null, the observer must discard what it derived from earlier states. The observer gets each state
-    /// before <see cref="Current"/> and reads return it.
+    /// before it becomes visible through <see cref="Current"/> or <see cref="ReadAsync"/>.
     /// </summary>
     /// <param name="observer">Called synchronously while an entry is applied: must be quick and must not throw.</param>
     void Observe(Action<PlacementSnapshot, StateChanges?> observer);

@@ -54,7 +54,7 @@ public sealed class CommandLineTests(ClusterFixture cluster)
         var run = await CliProcess.RunAsync("worker", "drain", "1", "--dry-run", "--address", olderDriver.Address);
 
         run.ExitCode.Should().Be((int)ExitCode.Refused);
-        run.Errors.Trim().Should().Be($"vectron-pd: {olderDriver.Address} does not know this call: it runs another version, or this is not its gRPC address; nothing was changed");
+        run.Errors.Trim().Should().Be($"vectron-pd: {olderDriver.Address} does not support this call: it runs a different version, or this is not its gRPC address; nothing was changed");
     }
 
     [Theory]

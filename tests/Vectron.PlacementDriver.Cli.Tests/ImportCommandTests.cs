@@ -63,7 +63,7 @@ public sealed class ImportCommandTests(ClusterFixture scene)
     [InlineData("shard id 2 is listed twice", 9)]
     [InlineData("worker 3 holds replicas and is not alive", 10)]
     [InlineData("is led by worker 9, which is not one of its replicas", 11)]
-    [InlineData("worker 2 is listed with [articles, products]", 12)]
+    [InlineData("worker 2 has collections [articles, products]", 12)]
     [InlineData("dimension 0 must be from 1 to 65536", 13)]
     public async Task Import_OfAnUnsafeState_IsRefusedWithTheReason(string expected, int alteration)
     {

@@ -122,7 +122,7 @@ public sealed class ScrubCommandTests
 
         (await scene.ScrubAsync()).Should().Be((7, "3:stale"));
 
-        (await scene.RunAsync("scrub", "docs")).Output.Should().Contain("were really deleted");
+        (await scene.RunAsync("scrub", "docs")).Output.Should().Contain("Some vectors exist on only some replicas");
         (await scene.RoutedWorkerIdsAsync()).Should().Equal(1, 2, 3);
     }
 

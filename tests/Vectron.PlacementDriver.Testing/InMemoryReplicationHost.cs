@@ -162,7 +162,7 @@ public sealed class InMemoryReplicationHost : IReplicationHost
                 return new CommittedCommand(CommandOutcome.Accepted(worker.Id), current);
             }
 
-            if (Beats.FindRequiredBefore(current, [new Proposal(Guid.Empty, command)], clock.NowUnixMs) is { } needed)
+            if (Beats.FindHeartbeatsToWriteFirst(current, [new Proposal(Guid.Empty, command)], clock.NowUnixMs) is { } needed)
             {
                 ApplyEntry(needed, key: null);
             }

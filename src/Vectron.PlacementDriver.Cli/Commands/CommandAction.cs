@@ -75,7 +75,7 @@ internal static class CommandAction
         ExitCode.Unreachable => failure.MayHaveHappened
             ? $"{failure.Message}; it may still have been applied: check before you retry"
             : failure.Message,
-        _ when failure.StatusCode == StatusCode.Unimplemented => $"{failure.Node} does not know this call: it runs another version, or this is not its gRPC address; nothing was changed",
+        _ when failure.StatusCode == StatusCode.Unimplemented => $"{failure.Node} does not support this call: it runs a different version, or this is not its gRPC address; nothing was changed",
         _ => failure.Detail.Length > 0 ? failure.Detail : failure.Message,
     };
 

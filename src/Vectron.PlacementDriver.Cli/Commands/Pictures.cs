@@ -21,7 +21,7 @@ internal static class Pictures
         var picture = await session.Client.GetPictureAsync(new WatchRequest { ShardHealth = true }, null, cancellationToken);
         if (LacksHealth(picture))
         {
-            CommandOutput.WriteError($"warning: {ReportedHealth.TooOld}: {ReportedHealth.Upgrade}");
+            CommandOutput.WriteError($"warning: {ReportedHealth.OldVersionProblem}: {ReportedHealth.Upgrade}");
         }
 
         return picture;

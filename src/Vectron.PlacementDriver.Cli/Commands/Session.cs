@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 /// <summary>One run of a command: its command line and a client of the driver.</summary>
 internal sealed record Session(ParseResult Parsed, PlacementDriverClient Client)
 {
-    /// <summary>The client's calls for operators.</summary>
+    /// <summary>The client's admin API.</summary>
     public PlacementDriverAdmin Admin => Client.Admin;
 
     /// <summary>Whether to write JSON, for scripts.</summary>

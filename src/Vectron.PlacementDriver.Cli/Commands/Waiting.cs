@@ -91,7 +91,7 @@ internal static class Waiting
     {
         var option = new Option<string>("--wait-timeout")
         {
-            Description = "Time limit of --wait; the change then continues, and the exit code is 8",
+            Description = "Time limit for --wait. On timeout, the command exits with code 8, but the change continues",
             DefaultValueFactory = _ => "1h",
         };
         option.Validators.Add(result => Durations.Check("--wait-timeout", result));

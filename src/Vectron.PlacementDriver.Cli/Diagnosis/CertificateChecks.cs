@@ -19,14 +19,14 @@ internal static class CertificateChecks
     /// Checks when a node's certificate chain expires. The expiry time is 0 if the node has no certificate.
     /// </summary>
     public static DoctorFinding? CheckNode(string name, long expiryUnixMs, long nowUnixMs) => expiryUnixMs == 0 ? null : CheckExpiry(
-        $"the certificate of {name}", expiryUnixMs, nowUnixMs, "without a valid certificate, clients and other nodes refuse it", NodeRemedy);
+        $"the certificate of {name}", expiryUnixMs, nowUnixMs, "without a valid certificate, clients and other nodes reject this node", NodeRemedy);
 
     /// <summary>
     /// Checks the operator's own certificate. The file name is null if the operator uses no certificate.
     /// </summary>
     public static IEnumerable<DoctorFinding> CheckCaller(string? certificateFile, long nowUnixMs) =>
         certificateFile is not null && TryReadExpiry(certificateFile) is { } expiry
-        && CheckExpiry($"your certificate {certificateFile}", expiry, nowUnixMs, "without a valid certificate, every node refuses you", "request a new certificate") is { } finding
+        && CheckExpiry($"your certificate {certificateFile}", expiry, nowUnixMs, "without a valid certificate, every node rejects your calls", "request a new certificate") is { } finding
             ? [finding]
             : [];
 

@@ -28,7 +28,7 @@ internal static class NodeChecks
             yield return new DoctorFinding(
                 DoctorSeverity.Warning,
                 "node-count",
-                $"the driver has {members.Length} nodes: an even number tolerates no more failures than one node fewer",
+                $"the driver has {members.Length} nodes, an even number, so it tolerates no more failures than it would with one node fewer",
                 members.Length == 2 ? "add a third node" : "remove a node, or finish the replacement that is under way");
         }
 
@@ -39,7 +39,7 @@ internal static class NodeChecks
             yield return new DoctorFinding(
                 DoctorSeverity.Error,
                 "node-redundancy",
-                $"{servingCount} of {members.Length} nodes serve: one more failure stops the driver",
+                $"{servingCount} of {members.Length} nodes are serving: one more failure would stop the driver",
                 "restart the nodes that are down; see vectron-pd members");
         }
 
@@ -55,7 +55,7 @@ internal static class NodeChecks
         if (status.LeaderNodeId == 0)
         {
             yield return new DoctorFinding(
-                DoctorSeverity.Error, "leader", "no node leads, so writes and linearizable reads fail",
+                DoctorSeverity.Error, "leader", "there is no leader, so writes and linearizable reads fail",
                 "check that a majority of the nodes are running and can reach each other; their logs say what they are waiting for");
         }
     }
@@ -87,7 +87,7 @@ internal static class NodeChecks
             yield return new DoctorFinding(
                 DoctorSeverity.Error,
                 "clock",
-                string.Create(CultureInfo.InvariantCulture, $"the clock of {name} is {node.ClockOffsetMs / 1000.0:0.0} s off from the clock of the node that answered; routes are leased for 20 s"),
+                string.Create(CultureInfo.InvariantCulture, $"the clock of {name} is {node.ClockOffsetMs / 1000.0:0.0} s off from the clock of the node that answered; this could make the 20 s route leases expire early or late"),
                 "synchronize the machines' clocks, for example with chrony");
         }
 
@@ -96,8 +96,8 @@ internal static class NodeChecks
             yield return new DoctorFinding(
                 node.DiskFreeBytes < MinFreeBytes ? DoctorSeverity.Error : DoctorSeverity.Warning,
                 "disk",
-                $"the disk of {name} has {Output.Sheet.Bytes(node.DiskFreeBytes)} of {Output.Sheet.Bytes(node.DiskTotalBytes)} free; the node stops when it is full",
-                "free space, or give its data directory a larger disk");
+                $"the disk of {name} has {Output.Sheet.Bytes(node.DiskFreeBytes)} of {Output.Sheet.Bytes(node.DiskTotalBytes)} free; the node will stop if the disk fills up",
+                "free up space, or move the node's data directory to a larger disk");
         }
 
         if (node.SlowDisk.Length > 0)
@@ -106,7 +106,7 @@ internal static class NodeChecks
                 DoctorSeverity.Warning,
                 "disk-slow",
                 $"the disk of {name} is slow: {node.SlowDisk}",
-                "give its data directory a faster disk, or raise -election-timeout-min and -election-timeout-max on all nodes");
+                "move the node's data directory to a faster disk, or raise -election-timeout-min and -election-timeout-max on all nodes");
         }
 
         foreach (var notice in node.Notices)
@@ -176,7 +176,7 @@ internal static class NodeChecks
             yield return new DoctorFinding(
                 DoctorSeverity.Warning,
                 "feature-level",
-                $"the cluster stays at feature level {level}, although this version has level {newest}: no node offers a higher level",
+                $"the cluster stays at feature level {level}, although this version supports level {newest}: every node is limited to the current level",
                 "once you no longer need to downgrade, restart all nodes without -max-feature-level (VECTRON_PD_MAX_FEATURE_LEVEL)");
         }
     }

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Cli.Diagnosis;
 
 /// <summary>
-/// Converts the driver's health findings about workers and shards for display. The command line does not evaluate their
+/// Converts the driver's health findings about workers and shards for display. The CLI does not evaluate
 /// health itself.
 /// </summary>
 internal static class ReportedHealth
@@ -12,15 +12,15 @@ internal static class ReportedHealth
     public const string Unknown = "unknown";
 
     /// <summary>The reason for <see cref="Unknown"/>.</summary>
-    public const string TooOld = "the node that answered is too old to report the health of workers and shards";
+    public const string OldVersionProblem = "the node that answered runs a version that is too old to report the health of workers and shards";
 
-    /// <summary>What to do about <see cref="TooOld"/>.</summary>
+    /// <summary>What to do about <see cref="OldVersionProblem"/>.</summary>
     public const string Upgrade = "ask an upgraded node with --address, or use the vectron-pd version that matches the old node";
 
     /// <summary>Converts the driver's findings.</summary>
     /// <param name="health">The reported health; null if the node's version is too old to report health.</param>
     public static IEnumerable<DoctorFinding> FindingsOf(ClusterHealth? health) =>
-        health?.Findings.Select(Convert) ?? [new DoctorFinding(DoctorSeverity.Warning, "health-unknown", TooOld, Upgrade)];
+        health?.Findings.Select(Convert) ?? [new DoctorFinding(DoctorSeverity.Warning, "health-unknown", OldVersionProblem, Upgrade)];
 
     private static DoctorFinding Convert(HealthFinding finding) =>
         new(finding.Severity == "warning" ? DoctorSeverity.Warning : DoctorSeverity.Error, finding.Check, finding.Problem, finding.Advice)

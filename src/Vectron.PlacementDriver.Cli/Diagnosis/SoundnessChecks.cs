@@ -40,7 +40,7 @@ internal static class SoundnessChecks
         var workers = picture.Workers.Values
             .Where(worker => reference.Workers.GetValueOrDefault(worker.WorkerId) is { } counterpart
                 && (counterpart.RaftAddress != worker.RaftAddress) && isSameRevision)
-            .Select(worker => MismatchFinding($"worker {worker.WorkerId} is at {worker.RaftAddress} on {node}, but at {reference.Workers[worker.WorkerId].RaftAddress} on {other}"));
+            .Select(worker => MismatchFinding($"worker {worker.WorkerId} is at {worker.RaftAddress} according to {node}, but at {reference.Workers[worker.WorkerId].RaftAddress} according to {other}"));
         var membershipFindings = isSameRevision && !(picture.Shards.Keys.SequenceEqual(reference.Shards.Keys)
             && picture.Workers.Keys.SequenceEqual(reference.Workers.Keys)
             && picture.Collections.Keys.SequenceEqual(reference.Collections.Keys))

@@ -45,7 +45,7 @@ internal static class ChangeLines
         Add(differences, "", StatusOf(before), StatusOf(after));
         Add(differences, "", before.Draining ? "draining" : "not draining", after.Draining ? "draining" : "not draining");
         Add(differences, "", before.InMaintenance ? "in maintenance" : "in service", after.InMaintenance ? "in maintenance" : "in service");
-        Add(differences, "clients ", before.GrpcAddress, after.GrpcAddress);
+        Add(differences, "gRPC address ", before.GrpcAddress, after.GrpcAddress);
         Add(differences, "replicas ", $"{before.Replicas}", $"{after.Replicas}");
         return differences.Count == 0 ? "" : Escape($"worker {after.WorkerId}: {string.Join(", ", differences)}");
     }
@@ -61,7 +61,7 @@ internal static class ChangeLines
         var differences = new List<string>();
         Add(differences, "leader ", before.LeaderId == 0 ? "-" : $"{before.LeaderId}", $"{after.LeaderId}");
         Add(differences, "replicas ", string.Join(',', before.Replicas), replicas);
-        Add(differences, "lacks vectors on ", MarkedWorkers(before), MarkedWorkers(after));
+        Add(differences, "workers missing vectors ", MarkedWorkers(before), MarkedWorkers(after));
         Add(differences, "epoch ", $"{before.Epoch}", $"{after.Epoch}");
         Add(differences, "", Of(before.Move), Of(after.Move));
         Add(differences, "", before.Retiring ? "retiring" : "serving", after.Retiring ? "retiring" : "serving");

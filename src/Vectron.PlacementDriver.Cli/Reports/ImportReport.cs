@@ -133,8 +133,8 @@ internal sealed record ImportReport : Report
         (_, false) => $"all of this could be imported from {Source} now",
         _ => $"""
             imported from {Source}, revision {Revision}
-            Stop the old driver now. Then start the workers with the addresses of this cluster, one after the other, and after
-            them the gateways. Scheduling is paused. Once all workers are healthy, run "vectron-pd scheduling resume all".
+            Stop the old driver now. Point the workers at this cluster and start them one at a time.
+            Then start the gateways. Scheduling is paused. Once all workers are healthy, run "vectron-pd scheduling resume all".
             """,
     };
 

@@ -54,8 +54,8 @@ internal sealed record MembersReport(ulong LeaderNodeId, ImmutableArray<MembersR
     }
 
     /// <summary>
-    /// One node. The feature level is null if this node does not answer, or if the reporting node predates feature
-    /// levels.
+    /// One node. The feature level is null if the node does not answer, or if the node that sent the status is too
+    /// old to report feature levels.
     /// </summary>
     internal sealed record NodeRow(
         ulong NodeId,

@@ -26,7 +26,7 @@ internal sealed record RestoreReport(BackupSummary Backup, ulong ClusterNumber, 
 
         console.WriteLine($"now       revision {restored.Revision}, next worker {restored.NextWorkerId}, next shard {restored.NextShardId}, assignments epoch {restored.AssignmentsEpoch}");
         console.WriteLine("The cluster is frozen: workers get empty lists, which they ignore, and nothing is placed, moved or removed.");
-        console.WriteLine("Point workers and gateways at the cluster. When 'scheduling' shows no more obstacles, run: freeze leave");
+        console.WriteLine("Point workers and gateways at the cluster. When the 'scheduling' command shows no more obstacles, run: freeze leave");
     }
 
     /// <summary>A restored state.</summary>

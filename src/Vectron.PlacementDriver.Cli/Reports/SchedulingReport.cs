@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Cli.Reports;
 
 /// <summary>What is paused, and whether the cluster is frozen.</summary>
-/// <param name="Pauses">Kinds that are paused.</param>
+/// <param name="Pauses">The kinds of scheduling that are paused.</param>
 /// <param name="Frozen">Why the cluster is frozen; empty if it is not frozen.</param>
 /// <param name="DivergingShardIds">The shards whose leaders report members that differ from the frozen state.</param>
 /// <param name="UnheardShards">The number of shards whose leaders have not reported their members since the freeze.</param>
@@ -42,7 +42,7 @@ internal sealed record SchedulingReport(
 
         if (!DivergingShardIds.IsEmpty)
         {
-            console.WriteLine($"The leaders of shards {Sheet.Of(DivergingShardIds)} report members that differ from this state. The driver adopts the reported members when the freeze ends.");
+            console.WriteLine($"The leaders of shards {Sheet.Of(DivergingShardIds)} report different members than the driver has on record. The driver adopts the reported members when the freeze ends.");
         }
 
         foreach (var obstacle in Obstacles)

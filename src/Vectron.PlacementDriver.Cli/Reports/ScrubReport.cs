@@ -58,7 +58,7 @@ internal sealed record ScrubReport(bool DryRun, int Shards, ImmutableArray<CopyR
         if (lacking.Length > 0)
         {
             yield return DryRun ? "Dry run: nothing was marked."
-                : MarkFailure is not null ? $"Not all of these copies could be marked, so gateways may still be sent to them: {MarkFailure}"
+                : MarkFailure is not null ? $"Not all of these copies could be marked, so gateways may still use them: {MarkFailure}"
                 : "The copies that lack vectors are marked. Routes avoid them as long as their shards have a better replica.";
         }
 
@@ -70,7 +70,7 @@ internal sealed record ScrubReport(bool DryRun, int Shards, ImmutableArray<CopyR
         if (Clean)
         {
             var sampled = Copies.GroupBy(copy => copy.ShardId).Sum(copies => copies.Max(copy => (long)copy.Sampled));
-            yield return $"No copy of the {Shards} shards lacks any of {sampled} sampled vectors. Sampling cannot prove that a copy is complete.";
+            yield return $"Checked {sampled} sampled vectors in {Shards} shards: none is missing from any copy. Sampling cannot prove that a copy is complete.";
             foreach (var worker in Copies.Where(copy => copy.Marked).Select(copy => copy.WorkerId).Distinct().Order())
             {
                 yield return $"Worker {worker} is still marked by an earlier scrub. If you have refilled it, run vectron-pd worker confirm {worker}.";
@@ -87,13 +87,13 @@ internal sealed record ScrubReport(bool DryRun, int Shards, ImmutableArray<CopyR
             .Where(shard => shard.All(copy => copy.Status == CopyStatus.Lacking)).Select(shard => shard.Key).ToArray();
         if (unrepairable.Length > 0)
         {
-            yield return $"In {unrepairable.Length} shards every replica lacks vectors, for example in shard {unrepairable[0]}. Gateways are routed to all of these replicas. Do not refill them: write the vectors again, or delete them again if they were deleted.";
+            yield return $"In {unrepairable.Length} shards every replica lacks vectors (for example, in shard {unrepairable[0]}). Gateways still use all of these replicas. Do not refill the replicas. Instead, write the missing vectors again, or repeat the delete if they should no longer exist.";
         }
         else if (replicas.Any(copy => copy.Status is CopyStatus.Lacking or CopyStatus.Stale))
         {
             if (replicas.Any(copy => copy.Stale > 0))
             {
-                yield return "Check that the vectors which only some replicas hold were really deleted. If not, write them again first: a refill removes them.";
+                yield return "Some vectors exist on only some replicas, and a refill will remove them. If they were not meant to be deleted, write them again first.";
             }
 
             yield return replicas.Any(copy => copy.Failure is not null)
@@ -103,7 +103,7 @@ internal sealed record ScrubReport(bool DryRun, int Shards, ImmutableArray<CopyR
 
         if (Copies.Any(copy => copy is { SearchOnly: true, Status: CopyStatus.Lacking }))
         {
-            yield return "A search-only worker gets only the writes since it joined. Write the vectors again, then run vectron-pd worker confirm ID.";
+            yield return "A search-only worker receives only the writes made after it joined. Write the vectors again, then run vectron-pd worker confirm ID.";
         }
     }
 }

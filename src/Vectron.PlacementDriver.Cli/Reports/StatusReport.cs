@@ -34,7 +34,7 @@ internal sealed record StatusReport(
     private const string Error = "error";
     private const int MaxShown = 10;
 
-    /// <summary>The problems, and the risks that do not degrade the cluster, with the same severities as in <c>doctor</c>.</summary>
+    /// <summary>All problems, plus risks that do not degrade the cluster. The severities match those of <c>doctor</c>.</summary>
     public ImmutableArray<StatusFinding> Findings { get; init; } = [];
 
     /// <summary>The number of workers with each status, best first; empty if the node reports no health.</summary>
@@ -128,7 +128,7 @@ internal sealed record StatusReport(
         // Newer nodes report a freeze as a finding.
         if (status is { Health: null, Frozen.Length: > 0 })
         {
-            yield return new(Error, $"the cluster is frozen, and nothing is placed, moved or removed: {status.Frozen}; see scheduling", Degrades: true);
+            yield return new(Error, $"the cluster is frozen, and nothing is placed, moved or removed: {status.Frozen}; run vectron-pd scheduling for details", Degrades: true);
         }
 
         foreach (var node in members.Where(node => node.Problem.Length > 0 || node.WaitingFor.Length > 0))
@@ -138,7 +138,7 @@ internal sealed record StatusReport(
 
         if (status.Health is null)
         {
-            yield return new("warning", $"{ReportedHealth.TooOld}: {ReportedHealth.Upgrade}", Degrades: false);
+            yield return new("warning", $"{ReportedHealth.OldVersionProblem}: {ReportedHealth.Upgrade}", Degrades: false);
         }
 
         foreach (var finding in status.Health?.Findings ?? [])

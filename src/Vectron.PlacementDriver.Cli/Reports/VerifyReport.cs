@@ -41,7 +41,7 @@ internal sealed record VerifyReport(
             console.WriteLine($"and {Findings.Length - MaxShown} more; use --output json to see all");
         }
 
-        console.WriteLine($"nodes {string.Join(", ", Nodes)} compared at {(EqualRevision ? "one revision" : "nearby revisions, so only shards with equal epochs were compared")}");
+        console.WriteLine($"nodes {string.Join(", ", Nodes)} compared at {(EqualRevision ? "one revision" : "slightly different revisions, so only shards with equal epochs were compared")}");
         console.WriteLine($"{Collections} collections, {Shards} shards and {Workers} workers checked, revision {Revision}");
         console.MarkupLine(Sound ? "[green]sound[/]" : "[red]not sound[/]");
     }

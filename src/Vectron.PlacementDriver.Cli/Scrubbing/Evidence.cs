@@ -19,7 +19,7 @@ internal sealed class Evidence
     /// <summary>Whether at least one difference was confirmed.</summary>
     public bool IsProven => Count > 0;
 
-    /// <summary>Whether the next difference must be read again before it is added.</summary>
+    /// <summary>Whether the next difference must be confirmed by further reads before it is added.</summary>
     public bool NeedsProof => examples.Count < MaxExamples;
 
     /// <summary>Adds a vector.</summary>

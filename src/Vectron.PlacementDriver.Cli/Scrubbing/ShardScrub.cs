@@ -12,9 +12,9 @@ internal static class ShardScrub
     /// <summary>The most ids that a worker returns for one segment of its index.</summary>
     public const int MaxResults = 100;
 
-    // How often a difference is read before it counts. Reads are linearizable, so a difference caused by a concurrent
-    // write normally disappears on the next read. Concurrent writes are very unlikely to cause the same difference this
-    // many times in a row.
+    // How many reads must show a difference before it counts. Reads are linearizable, so a difference caused by a
+    // concurrent write normally disappears on the next read. Concurrent writes are very unlikely to cause the same
+    // difference this many times in a row.
     private const int ConfirmationReads = 16;
 
     private const int SearchOnlyVectorsPerSearch = 16;
@@ -24,24 +24,24 @@ internal static class ShardScrub
         IReadOnlyList<CopyProbe> probes, ShardCopies shard, ScrubOptions options, TimeProvider time, CancellationToken cancellationToken)
     {
         CopyProbe[] replicas = [.. probes.Where(probe => !probe.Copy.SearchOnly)];
-        var existing = new List<Vector>();
+        var existingVectors = new List<Vector>();
         var sample = await SampleAsync(replicas, shard.Dimension, options.Searches, cancellationToken);
         foreach (var id in shard.MissingVectorIds.Union(sample, StringComparer.Ordinal))
         {
-            if (await CompareAsync(replicas, id, cancellationToken) is { } vector && existing.Count < SearchOnlyVectorsPerSearch * options.Searches)
+            if (await CompareAsync(replicas, id, cancellationToken) is { } vector && existingVectors.Count < SearchOnlyVectorsPerSearch * options.Searches)
             {
-                existing.Add(vector);
+                existingVectors.Add(vector);
             }
         }
 
-        foreach (var replica in replicas.Where(replica => existing.Count > 0 && !replica.Missing.IsProven))
+        foreach (var replica in replicas.Where(replica => existingVectors.Count > 0 && !replica.Missing.IsProven))
         {
-            await CheckIndexAsync(replica, existing[0], cancellationToken);
+            await CheckIndexAsync(replica, existingVectors[0], cancellationToken);
         }
 
         foreach (var copy in probes.Where(probe => probe.Copy.SearchOnly))
         {
-            await SearchOnlyCheck.RunAsync(copy, replicas, existing, time, cancellationToken);
+            await SearchOnlyCheck.RunAsync(copy, replicas, existingVectors, time, cancellationToken);
         }
     }
 
@@ -77,7 +77,7 @@ internal static class ShardScrub
     private static async Task<Vector?> CompareAsync(CopyProbe[] replicas, string id, CancellationToken cancellationToken)
     {
         var comparison = await VectorComparison.ReadAsync(replicas, id, cancellationToken);
-        for (var reading = 1; reading < ConfirmationReads && FindEvidence(comparison).Any(evidence => evidence.NeedsProof); reading++)
+        for (var readCount = 1; readCount < ConfirmationReads && FindEvidence(comparison).Any(evidence => evidence.NeedsProof); readCount++)
         {
             comparison = comparison.Intersect(await VectorComparison.ReadAsync(replicas, id, cancellationToken));
         }

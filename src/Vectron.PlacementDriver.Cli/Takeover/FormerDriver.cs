@@ -6,8 +6,8 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Cli.Takeover;
 
 /// <summary>
-/// Reads a running driver through ordinary client calls. It changes nothing, and never registers or sends heartbeats as
-/// a worker.
+/// Reads a running driver through ordinary client calls. It changes nothing: it never registers as a worker or sends
+/// heartbeats.
 /// </summary>
 internal static class FormerDriver
 {
@@ -27,8 +27,8 @@ internal static class FormerDriver
         await using var scope = client;
         var unsupported = ImmutableArray.CreateBuilder<string>();
         var workers = await client.ListWorkersAsync(new ListWorkersRequest(), null, cancellationToken);
-        var listed = await client.ListCollectionsAsync(new ListCollectionsRequest(), null, cancellationToken);
-        ImmutableArray<string> names = [.. listed.Value.Collections.Order(StringComparer.Ordinal)];
+        var collectionList = await client.ListCollectionsAsync(new ListCollectionsRequest(), null, cancellationToken);
+        ImmutableArray<string> names = [.. collectionList.Value.Collections.Order(StringComparer.Ordinal)];
         var statuses = await ForEachAsync(names, name => client.GetCollectionStatusAsync(
             new GetCollectionStatusRequest { Name = name }, null, cancellationToken), cancellationToken);
         var liveCollections = FindLiveCollections(workers.Value.Workers, statuses.Select(status => status.Value));

@@ -147,7 +147,7 @@ internal sealed class TakeoverChecks
         collectionsByWorker.TryAdd(id, new SortedSet<string>(StringComparer.Ordinal));
         if (collectionsByWorker[id].Count == 0)
         {
-            CheckHost(worker);
+            CheckReplicaHolder(worker);
         }
 
         collectionsByWorker[id].Add(collection);
@@ -157,11 +157,11 @@ internal sealed class TakeoverChecks
         }
     }
 
-    private void CheckHost(WorkerInfo worker)
+    private void CheckReplicaHolder(WorkerInfo worker)
     {
         if (!worker.Healthy)
         {
-            Refuse($"worker {worker.WorkerId} holds replicas and is not alive, last heartbeat at {Output.Sheet.Time(worker.LastHeartbeat * 1000)}: start it again, or have its replicas replaced first");
+            Refuse($"worker {worker.WorkerId} holds replicas and is not alive (last heartbeat at {Output.Sheet.Time(worker.LastHeartbeat * 1000)}): restart it, or have its replicas replaced first");
         }
 
         if (worker.State == WorkerState.Draining)
@@ -174,7 +174,7 @@ internal sealed class TakeoverChecks
         }
     }
 
-    // The driver lists the addresses of replicas that it can reach, and of workers that only serve searches.
+    // For each shard, the old driver lists the addresses of its reachable replicas and of search-only workers.
     private void CompareAddresses(string name, ShardStatus shard)
     {
         if (workers.TryGetValue(shard.LeaderId, out var leader) && shard.LeaderGrpcAddress.Length > 0 && shard.LeaderGrpcAddress != leader.GrpcAddress)
@@ -208,7 +208,7 @@ internal sealed class TakeoverChecks
             var heldCollections = collectionsByWorker.GetValueOrDefault(id) ?? [];
             if (worker.Collections.Count > 0 && !heldCollections.SetEquals(worker.Collections))
             {
-                Refuse($"worker {id} is listed with [{string.Join(", ", worker.Collections.Order(StringComparer.Ordinal))}], but holds shards of [{string.Join(", ", heldCollections)}]");
+                Refuse($"the old driver says that worker {id} has collections [{string.Join(", ", worker.Collections.Order(StringComparer.Ordinal))}], but the worker's shards belong to [{string.Join(", ", heldCollections)}]");
             }
         }
 
@@ -217,7 +217,7 @@ internal sealed class TakeoverChecks
             var name = cluster.Names[i];
             foreach (var address in cluster.Addresses.Value[i].Where(address => !IsExpected(address, id => collectionsByWorker.GetValueOrDefault(id)?.Contains(name) == true)))
             {
-                Refuse($"collection '{name}' is listed at {address}, where it has no replica");
+                Refuse($"the old driver lists {address} as serving collection '{name}', but the collection has no replica there");
             }
         }
     }
@@ -237,7 +237,7 @@ internal sealed class TakeoverChecks
 
         foreach (var (id, worker) in workers.Where(worker => !collectionsByWorker.ContainsKey(worker.Key) && !worker.Value.Healthy))
         {
-            notes.Add(string.Create(CultureInfo.InvariantCulture, $"worker {id} at {worker.RaftAddress} is not alive and holds nothing: it keeps its id"));
+            notes.Add(string.Create(CultureInfo.InvariantCulture, $"worker {id} at {worker.RaftAddress} is not alive and holds no replicas; it keeps its id after the import"));
         }
     }
 

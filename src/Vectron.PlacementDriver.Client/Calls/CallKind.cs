@@ -10,7 +10,7 @@ internal enum CallKind
     Report,
 
     /// <summary>
-    /// A call that changes state. It can be retried with its idempotency key, or if nothing was written.
+    /// A call that changes state. It can be retried if it has an idempotency key, or if nothing was written.
     /// </summary>
     Write,
 }

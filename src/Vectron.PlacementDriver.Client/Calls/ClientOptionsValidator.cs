@@ -81,7 +81,7 @@ internal static class ClientOptionsValidator
         if (options.MaxBackoff < options.InitialBackoff || options.MaxBackoff > MaxTimeout)
         {
             yield return $"{nameof(options.MaxBackoff)} is {options.MaxBackoff}, "
-                + $"must be {nameof(options.InitialBackoff)} to {MaxTimeout}";
+                + $"must be between {nameof(options.InitialBackoff)} and {MaxTimeout}";
         }
 
         if (options.KeepAlivePingDelay < MinPingTime || options.KeepAlivePingTimeout < MinPingTime)

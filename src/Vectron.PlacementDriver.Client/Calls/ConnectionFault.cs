@@ -19,7 +19,7 @@ internal static class ConnectionFault
         : IsRefused(failure) ? "nothing listens there: is the node running?"
         : ServerIsPlainText(failure) ? "it answers in plain text, and this client speaks TLS"
         : HasHttp2Error(failure, InadequateSecurity) ? "it speaks TLS, and this client speaks plain text"
-        : ServerIsHttp1(failure) ? "it does not speak HTTP/2 there: is this its gRPC address?"
+        : ServerIsHttp1(failure) ? "it does not speak HTTP/2: is this the node's gRPC address?"
         : EndsWithoutAnswer(failure) ? "it closed the connection without an answer"
         : CertificateRejection(failure);
 

@@ -9,7 +9,7 @@ internal sealed class NodeRing(IEnumerable<string> addresses, Func<string, Drive
 {
     private readonly DriverNode[] nodes = [.. addresses.Select(connect)];
 
-    // Connections to leaders that we were redirected to and that are not in the client's options, by address.
+    // Leaders that are known only from redirects, not from the client's options. Keyed by address.
     private readonly ConcurrentDictionary<string, Lazy<DriverNode>> leaders = new(StringComparer.OrdinalIgnoreCase);
 
     private int position;

@@ -27,8 +27,8 @@ public sealed class RouteCache : IAsyncDisposable
         if (this.options.MaxStaleness <= this.options.ProgressInterval)
         {
             throw new ArgumentException(
-                $"{nameof(RouteCacheOptions.MaxStaleness)} is {this.options.MaxStaleness}, must be above "
-                + $"{nameof(RouteCacheOptions.ProgressInterval)}, {this.options.ProgressInterval}",
+                $"{nameof(RouteCacheOptions.MaxStaleness)} is {this.options.MaxStaleness}, but must be greater than "
+                + $"{nameof(RouteCacheOptions.ProgressInterval)} ({this.options.ProgressInterval})",
                 nameof(options));
         }
 
@@ -51,7 +51,7 @@ public sealed class RouteCache : IAsyncDisposable
 
     /// <summary>Finds the shard that owns a vector, using the newest table.</summary>
     /// <param name="collection">The collection's name.</param>
-    /// <param name="vectorId">Any text.</param>
+    /// <param name="vectorId">The vector's id; any string is valid.</param>
     /// <returns>Null if there is no such collection.</returns>
     /// <exception cref="StaleRoutesException">The table is older than <see cref="RouteCacheOptions.MaxStaleness"/>.</exception>
     public CollectionShard? Find(string collection, string vectorId) =>

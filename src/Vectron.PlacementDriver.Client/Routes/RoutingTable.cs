@@ -15,7 +15,7 @@ public sealed record RoutingTable(
 {
     /// <summary>The shard that owns a vector.</summary>
     /// <param name="collection">The collection's name.</param>
-    /// <param name="vectorId">Any text.</param>
+    /// <param name="vectorId">The vector's id; any string is valid.</param>
     /// <param name="shard">The vector's shard; send requests to its <see cref="CollectionShard.ServingAddress"/>.</param>
     /// <returns>False if there is no such collection at this revision.</returns>
     public bool TryFind(string collection, string vectorId, [NotNullWhen(true)] out CollectionShard? shard)

@@ -29,9 +29,9 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
         {
             var node = nodes.Current;
             (lastNode, attempts) = (node.Address, attempts + 1);
-            using var silence = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            using var call = node.Watching.Watch(place.Request, cancellationToken: silence.Token);
-            while (await NextAsync(call, silence, cancellationToken).ConfigureAwait(false) is { } response)
+            using var silenceTimeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            using var call = node.Watching.Watch(place.Request, cancellationToken: silenceTimeout.Token);
+            while (await NextAsync(call, silenceTimeout, cancellationToken).ConfigureAwait(false) is { } response)
             {
                 if (!place.TryAdvance(response))
                 {
@@ -68,13 +68,13 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
 
     // Silence counts as a failure, because the node must report progress at regular intervals.
     private async Task<WatchResponse?> NextAsync(
-        AsyncServerStreamingCall<WatchResponse> call, CancellationTokenSource silence, CancellationToken cancellationToken)
+        AsyncServerStreamingCall<WatchResponse> call, CancellationTokenSource silenceTimeout, CancellationToken cancellationToken)
     {
         using var timer = time.CreateTimer(
-            static state => ((CancellationTokenSource)state!).Cancel(), silence, maxSilence, Timeout.InfiniteTimeSpan);
+            static state => ((CancellationTokenSource)state!).Cancel(), silenceTimeout, maxSilence, Timeout.InfiniteTimeSpan);
         try
         {
-            return await call.ResponseStream.MoveNext(silence.Token).ConfigureAwait(false) ? call.ResponseStream.Current : null;
+            return await call.ResponseStream.MoveNext(silenceTimeout.Token).ConfigureAwait(false) ? call.ResponseStream.Current : null;
         }
         catch (RpcException failure) when (IsTransient(failure))
         {

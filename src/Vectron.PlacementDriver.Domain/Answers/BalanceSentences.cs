@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 /// <summary>Explains why balancing moves nothing, using the same rules as <see cref="RebalancePlanner"/>.</summary>
 public static class BalanceSentences
 {
-    /// <summary>Describes a state for which no balancing move is planned.</summary>
+    /// <summary>Explains why no balancing move is planned for the given state.</summary>
     public static string Of(PlacementSnapshot snapshot)
     {
         var planning = new MovePlanning(snapshot, isLimited: true);
@@ -22,7 +22,7 @@ public static class BalanceSentences
         }
 
         var target = pool.LeastLoaded;
-        if (pool.All.Where(candidate => candidate.IsRelievedBy(target)).Max(LoadOrder.Instance) is not { } donor)
+        if (pool.All.Where(candidate => candidate.CanOffloadTo(target)).Max(LoadOrder.Instance) is not { } donor)
         {
             var (fewest, most) = (pool.All.Min(candidate => candidate.Load), pool.All.Max(candidate => candidate.Load));
             return Sentence.Of($"the replicas are balanced{(pool.IsUniform ? "" : " by capacity")}: {pool.Count} eligible workers hold ")
@@ -32,7 +32,7 @@ public static class BalanceSentences
 
         return Sentence.Of($"worker {donor.Id} holds {donor.Load} replicas and worker {target.Id} holds {target.Load}, but none can move: ")
             + (planning.IsBalancingLimitReached
-                ? Sentence.Of($"{planning.Context.InFlight.Total} moves are in progress, and balancing leaves half of max_moves to repairs and drains")
+                ? Sentence.Of($"{planning.Context.InFlight.Total} moves are in progress, and half of max_moves is reserved for repairs and drains")
                 : FindObstacle(planning, donor, target));
     }
 
@@ -55,13 +55,13 @@ public static class BalanceSentences
             .OrderBy(shard => shard.IsHost(target.Id))
             .Select(shard => FindObstacle(planning, shard, donor, target))
             .FirstOrDefault(obstacle => obstacle is not null)
-        ?? "the best target is busy with other moves, or a move would bring the replicas of a shard closer together";
+        ?? "the best target is busy with other moves, or a move would spread a shard's replicas less widely";
 
     private static string? FindObstacle(MovePlanning planning, Shard shard, Candidate donor, Candidate target)
     {
         var question = new PlacementQuestion(planning.Context, target.Worker, shard, MoveKind.Rebalance, donor.Id);
         return MoveStartRule.FindObstacle(planning.Snapshot, shard)
-            ?? MoveStartRule.FindDamage(planning.Snapshot, shard)
+            ?? MoveStartRule.ExplainIfNotIntact(planning.Snapshot, shard)
             ?? DeciderChain.FindRefusal(question)?.Explain(question);
     }
 }

@@ -24,7 +24,7 @@ public static class Explainer
         sentences.Add(DescribeShard(snapshot, shard));
         if (!shard.PlacementReason.IsEmpty)
         {
-            sentences.Add($"When it was created: {shard.PlacementReason}.");
+            sentences.Add($"Initial placement: {shard.PlacementReason}.");
         }
 
         sentences.AddRange(shard.Hosts.Select(id => DescribeHost(snapshot, shard, id)));
@@ -63,7 +63,7 @@ public static class Explainer
             _ => "",
         };
         return Sentence.Of($"Worker {id} ({role}{zone}{stage}) {DescribeReplica(snapshot, shard, worker)}.{copy}")
-            + (FindReasonForNoList(snapshot, worker) is { } reason ? $" It gets no list, {reason}." : "");
+            + (FindReasonForNoList(snapshot, worker) is { } reason ? $" It gets no assignment list, {reason}." : "");
     }
 
     private static string DescribeReplica(PlacementSnapshot snapshot, Shard shard, Worker worker)
@@ -98,8 +98,8 @@ public static class Explainer
         if (shard.IsHost(candidate.Id))
         {
             return (
-                snapshot.Freeze is not null ? Sentence.Of($"Worker {candidate.Id} should hold it, but gets empty lists while the cluster is frozen.")
-                    : FindReasonForNoList(snapshot, candidate) is { } reason ? Sentence.Of($"Worker {candidate.Id} should hold it, but gets no list, {reason}.")
+                snapshot.Freeze is not null ? Sentence.Of($"Worker {candidate.Id} should hold the shard, but gets empty assignment lists while the cluster is frozen.")
+                    : FindReasonForNoList(snapshot, candidate) is { } reason ? Sentence.Of($"Worker {candidate.Id} should hold the shard, but gets no assignment list, {reason}.")
                     : Sentence.Of($"Worker {candidate.Id} has the shard in its assignment list."),
                 []);
         }
@@ -114,7 +114,7 @@ public static class Explainer
         var decisions = DeciderChain.Explain(question);
         return decisions.FirstOrDefault(decision => decision.Verdict != Verdict.Yes) is { } refusal
             ? ($"Not on worker {Sentence.Of($"{candidate.Id}")}{(refusal.Verdict == Verdict.Throttle ? " now" : "")}: {refusal.Sentence}.", decisions)
-            : (Sentence.Of($"Worker {candidate.Id} may take it, and holds {context.InFlight.ReplicasOf(candidate)} replicas. When a replica has to move, it goes to the eligible worker with the least load for its capacity."), decisions);
+            : (Sentence.Of($"Worker {candidate.Id} is eligible for this shard and currently holds {context.InFlight.ReplicasOf(candidate)} replicas. When a replica has to move, it goes to the eligible worker with the least load for its capacity."), decisions);
     }
 
     // The most urgent reason to place a replica on another worker.

@@ -18,9 +18,9 @@ internal static class LoadSentences
         var mean = loads.MeanMilliQueriesPerSecond;
         var queryRate = loads.MilliQueriesOf(shard.Id);
         yield return Sentence.Of(
-            $"It holds {loads.VectorsOf(shard.Id)} vectors, {Wording.Bytes(loads.BytesOf(shard.Id))}, and answers {Wording.Rate(queryRate)}")
+            $"It holds {loads.VectorsOf(shard.Id)} vectors ({Wording.Bytes(loads.BytesOf(shard.Id))}) and answers {Wording.Rate(queryRate)}")
             + (loads.IsHot(shard.Id)
                 ? Sentence.Of($": it is hot, with {queryRate / Math.Max(mean, 1)} times the mean of {Wording.Rate(mean)}.")
-                : Sentence.Of($", the mean is {Wording.Rate(mean)}."));
+                : Sentence.Of($"; the mean is {Wording.Rate(mean)}."));
     }
 }

@@ -19,7 +19,7 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 /// <param name="Moves">The most urgent first.</param>
 public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveStart> Moves)
 {
-    /// <summary>Moves that may start now, including those that operators paused.</summary>
+    /// <summary>The moves that could start now, ignoring any pauses that operators have set.</summary>
     public static MovePlan Next(PlacementSnapshot snapshot) =>
         Of(snapshot, snapshot.Freeze is null ? MovePlanner.Plan(snapshot with { Pauses = [] }) : []);
 
@@ -51,7 +51,7 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
             sentences.Add(Sentence.Of($"A {ReshapeName.Of(start)} will start: {start.Reason}."));
         }
 
-        if (ReshapePlanner.FindWaiting(snapshot, loads) is var (waiting, obstacle))
+        if (ReshapePlanner.FindBlockedReshape(snapshot, loads) is var (waiting, obstacle))
         {
             sentences.Add(Sentence.Of($"A {ReshapeName.Of(waiting)} waits: {obstacle}."));
         }

@@ -26,7 +26,7 @@ public sealed record MoveProgress(
         ImmutableArray<Shard> moving = [.. snapshot.MovingShards.Select(id => snapshot.Shards[id]).Where(shard => shard.IsMoving)];
         var wanted = MovePlan.Whole(snapshot).Moves;
         var (completed, pace) = (CountCompleted(snapshot), MovePace.Of(snapshot, RecentPeriodMs));
-        var left = moving.Length + wanted.Length;
+        var remainingMoves = moving.Length + wanted.Length;
         var bytes = moving.Where(shard => shard.Move!.TargetId != 0).Sum(shard => BytesOf(snapshot, shard.Id))
             + wanted.Where(move => move.TargetId != 0).Sum(move => BytesOf(snapshot, move.ShardId));
         return new MoveProgress(
@@ -35,7 +35,7 @@ public sealed record MoveProgress(
             wanted.Length,
             completed,
             bytes,
-            left == 0 ? 0 : pace.Completed == 0 || (moving.IsEmpty && !snapshot.Pauses.IsEmpty) ? -1 : Math.Max(left * pace.ElapsedMs / pace.Completed, 1_000));
+            remainingMoves == 0 ? 0 : pace.Completed == 0 || (moving.IsEmpty && !snapshot.Pauses.IsEmpty) ? -1 : Math.Max(remainingMoves * pace.ElapsedMs / pace.Completed, 1_000));
     }
 
     /// <summary>Describes the progress in sentences.</summary>
@@ -60,7 +60,7 @@ public sealed record MoveProgress(
 
         foreach (var reshape in snapshot.Reshapes.Values)
         {
-            sentences.Add(Sentence.Of($"The {ReshapeName.Of(reshape)} has been {ReshapeName.Of(reshape.Phase)} for {Wording.Duration(snapshot.ClockUnixMs - reshape.PhaseSinceUnixMs)} and waits: {ReshapeObstacle.Find(snapshot, reshape)}."));
+            sentences.Add(Sentence.Of($"The {ReshapeName.Of(reshape)} has been {ReshapeName.Of(reshape.Phase)} for {Wording.Duration(snapshot.ClockUnixMs - reshape.PhaseSinceUnixMs)} and is waiting: {ReshapeObstacle.Find(snapshot, reshape)}."));
         }
 
         foreach (var pause in snapshot.Pauses)

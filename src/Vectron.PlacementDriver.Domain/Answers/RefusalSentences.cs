@@ -10,8 +10,8 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 /// <summary>Says why no worker may take a replica, by counting the objections of the deciders.</summary>
 internal static class RefusalSentences
 {
-    /// <summary>Explains a wait for a target.</summary>
-    public static string Of(PlacementSnapshot snapshot, Wait wait) => Find(snapshot, wait) ?? "A worker may take it, but other moves come first.";
+    /// <summary>Explains why a replica is still waiting for a target worker.</summary>
+    public static string Of(PlacementSnapshot snapshot, Wait wait) => Find(snapshot, wait) ?? "An eligible worker exists, but other moves come first.";
 
     /// <summary>Explains why no worker may take the replica; null if one may.</summary>
     public static string? Find(PlacementSnapshot snapshot, Wait wait)
@@ -21,7 +21,7 @@ internal static class RefusalSentences
         foreach (var worker in snapshot.Workers.Values)
         {
             var refusal = wait.Shard.IsHost(worker.Id) ? MessageCode.WorkersHavingShard.With()
-                : !Topology.IsBelow(snapshot, wait.Shard, worker.Location, wait.WorkerId, wait.NeighbourLimit) ? MessageCode.WorkersTooClose.With()
+                : !Topology.IsBelowNeighbourLimit(snapshot, wait.Shard, worker.Location, wait.WorkerId, wait.NeighbourLimit) ? MessageCode.WorkersTooClose.With()
                 : DeciderChain.FindRefusal(new PlacementQuestion(context, worker, wait.Shard, wait.Kind, wait.WorkerId))?.Short;
             if (refusal is null)
             {

@@ -24,7 +24,7 @@ internal static class ShardOutlook
     {
         if (snapshot.Freeze is { } freeze)
         {
-            return [$"It waits for an operator to end the freeze of the cluster: {freeze.Reason}."];
+            return [$"It is waiting for an operator to unfreeze the cluster: {freeze.Reason}."];
         }
 
         if (shard.Retiring)
@@ -38,7 +38,7 @@ internal static class ShardOutlook
             return
             [
                 $"A {ReshapeName.Of(reshape)} started {Ago(reshape.StartedUnixMs)}, because {reshape.Reason}.",
-                $"The phase {ReshapeName.Of(reshape.Phase)} started {Ago(reshape.PhaseSinceUnixMs)} and waits: {ReshapeObstacle.Find(snapshot, reshape)}.",
+                $"The {ReshapeName.Of(reshape.Phase)} phase started {Ago(reshape.PhaseSinceUnixMs)} and is waiting: {ReshapeObstacle.Find(snapshot, reshape)}.",
                 shard.IsForming ? "It gets no requests until then." : shard.Sealed ? "It takes no writes until then." : "It serves meanwhile.",
             ];
         }
@@ -47,7 +47,7 @@ internal static class ShardOutlook
             ?
             [
                 $"A {MoveName.Of(shard.Id, move)} started {Ago(move.StartedUnixMs)}, because {move.Reason}.",
-                $"The phase {MoveName.Of(move.Phase)} started {Ago(move.PhaseSinceUnixMs)} and waits: {MoveObstacle.Find(snapshot, shard) ?? "for the next heartbeat of the shard's leader"}.",
+                $"The {MoveName.Of(move.Phase)} phase started {Ago(move.PhaseSinceUnixMs)} and is waiting: {MoveObstacle.Find(snapshot, shard) ?? "the shard's leader has yet to send its next heartbeat"}.",
             ]
             : shard.Bootstrapped ? null : [WaitSentences.ExplainLeaderless(snapshot, shard)];
 

@@ -22,7 +22,7 @@ public static class StopCheck
         ImmutableArray<Worker> others = [.. context.Eligible.Where(worker => !workerIds.Contains(worker.Id))];
         var affected = new SortedSet<ulong>(workerIds.SelectMany(id => snapshot.Workers[id].Shards));
         var (losesQuorum, losesRedundancy, withoutQuorum, cannotRefill, keepsReplicas) = (NewIdList(), NewIdList(), NewIdList(), NewIdList(), NewIdList());
-        var (shards, losesWithMaintenance) = (0, 0);
+        var (shards, losesQuorumWithMaintenance) = (0, 0);
         foreach (var id in affected)
         {
             if (snapshot.Shards[id] is not { Retiring: false } shard)
@@ -36,8 +36,8 @@ public static class StopCheck
             var majority = (shard.MemberCount / 2) + 1;
             var list = live < majority ? withoutQuorum : liveAfterStop < majority ? losesQuorum : liveAfterStop < live ? losesRedundancy : null;
             list?.Add(id);
-            var staying = CountServing(snapshot, shard, member => !workerIds.Contains(member) && !snapshot.Workers[member].MayBeStopped);
-            losesWithMaintenance += live >= majority && staying < majority ? 1 : 0;
+            var liveOutsideMaintenance = CountServing(snapshot, shard, member => !workerIds.Contains(member) && !snapshot.Workers[member].MayBeStopped);
+            losesQuorumWithMaintenance += live >= majority && liveOutsideMaintenance < majority ? 1 : 0;
             if (shard.Replicas.Any(member => workerIds.Contains(member) && CopyRule.IsKeptWhileSilent(snapshot, shard, member)))
             {
                 keepsReplicas.Add(id);
@@ -58,7 +58,7 @@ public static class StopCheck
             CannotRefill = cannotRefill.ToImmutable(),
             KeepsReplicas = keepsReplicas.ToImmutable(),
             Routed = CountRouted(snapshot, workerIds),
-            LosesQuorumWithMaintenance = losesWithMaintenance,
+            LosesQuorumWithMaintenance = losesQuorumWithMaintenance,
             Sentences = [],
         };
         return forecast with { Sentences = StopSentences.Of(snapshot, forecast, others) };
@@ -73,15 +73,15 @@ public static class StopCheck
 
     private static int CountServing(PlacementSnapshot snapshot, Shard shard, Func<ulong, bool> isCounted)
     {
-        var serving = shard.LeavingId != 0 && Serves(shard.LeavingId) && isCounted(shard.LeavingId) ? 1 : 0;
+        var serving = shard.LeavingId != 0 && IsServing(shard.LeavingId) && isCounted(shard.LeavingId) ? 1 : 0;
         foreach (var replica in shard.Replicas)
         {
-            serving += Serves(replica) && isCounted(replica) ? 1 : 0;
+            serving += IsServing(replica) && isCounted(replica) ? 1 : 0;
         }
 
         return serving;
 
-        bool Serves(ulong id) => snapshot.IsLive(shard, id);
+        bool IsServing(ulong id) => snapshot.IsLive(shard, id);
     }
 
     private static bool CanRefill(

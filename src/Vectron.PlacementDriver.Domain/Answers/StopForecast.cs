@@ -24,7 +24,7 @@ public sealed record StopForecast
     public required ImmutableArray<ulong> CannotRefill { get; init; }
 
     /// <summary>
-    /// Shards whose replicas would stay on these workers, because new replicas might be empty, ascending.
+    /// Shards whose replicas would stay on these workers because new replicas might be empty. Sorted by id.
     /// </summary>
     public required ImmutableArray<ulong> KeepsReplicas { get; init; }
 

@@ -28,7 +28,7 @@ internal static class StopSentences
 
         if (forecast.Routed > 0)
         {
-            sentences.Add($"Gateways are routed to these workers for {Wording.Count(forecast.Routed, "shard")}. To stop a worker without failed calls, first run worker maintenance ID TIME --wait.");
+            sentences.Add($"Gateways send requests to these workers for {Wording.Count(forecast.Routed, "shard")}. To stop a worker without failed calls, first run worker maintenance ID TIME --wait.");
         }
 
         sentences.AddRange(DescribeRefill(snapshot, forecast, others));
@@ -54,8 +54,8 @@ internal static class StopSentences
         }
 
         yield return forecast.CannotRefill.IsEmpty
-            ? Sentence.Of($"If they did not return, the {others.Length} other eligible workers could take over every {(forecast.KeepsReplicas.IsEmpty ? "lost" : "other")} replica.")
-            : Sentence.Of($"If they did not return, {Wording.Shards(forecast.CannotRefill)} could not be refilled: {others.Length} other workers are eligible, and too few of them may hold these shards.");
+            ? Sentence.Of($"If they did not return, the {others.Length} other eligible workers could take over every {(forecast.KeepsReplicas.IsEmpty ? "lost" : "remaining")} replica.")
+            : Sentence.Of($"If they did not return, {Wording.Shards(forecast.CannotRefill)} could not be repaired: too few of the {others.Length} other eligible workers are allowed to hold these shards.");
         var stopping = forecast.WorkerIds.Select(id => snapshot.Workers[id]).ToArray();
         if (stopping.All(HasKnownDisk) && others.Length > 0 && others.All(HasKnownDisk))
         {
@@ -71,7 +71,7 @@ internal static class StopSentences
         if (!forecast.CanStop)
         {
             return forecast.WorkerIds.Length == 1
-                ? "Do not stop this worker: wait until the shards have their replicas again, or drain the worker first."
+                ? "Do not stop this worker: wait until the missing replicas are back, or drain the worker first."
                 : "Do not stop them together: stop one after the other, or drain them first.";
         }
 
@@ -80,7 +80,7 @@ internal static class StopSentences
             ? "They may stop."
             : forecast.KeepsReplicas.Length == forecast.Shards
             ? "They may stop. To remove them for good, drain them first."
-            : Sentence.Of($"They may stop. Before a restart, announce maintenance, or their replicas are replaced after {seconds} s of silence. To remove them for good, drain them first.");
+            : Sentence.Of($"They may stop. Before a restart, put them in maintenance; otherwise their replicas are replaced after {seconds} s of silence. To remove them for good, drain them first.");
     }
 
     private static bool HasKnownDisk(Worker worker) => worker.Resources.DiskBytes > 0 && worker.Load.DiskMilliPercent > 0;

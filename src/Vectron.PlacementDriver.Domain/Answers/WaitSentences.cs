@@ -8,7 +8,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Answers;
 
-/// <summary>Explains why no move can fix a shard now, and when or how the wait ends.</summary>
+/// <summary>Explains why no move can fix a shard now, and what has to happen first.</summary>
 internal static class WaitSentences
 {
     /// <summary>Explains a wait in one or more sentences.</summary>
@@ -33,11 +33,11 @@ internal static class WaitSentences
             WaitReason.NeedsOperator => "A replica hangs or may lack vectors, and the driver does not replace running replicas.",
             WaitReason.CopyKept => ExplainKeptReplica(snapshot, shard, id),
             WaitReason.NoTarget => RefusalSentences.Of(snapshot, wait),
-            _ => "Such moves start once all driver nodes are upgraded.",
+            _ => "This kind of move cannot start until all driver nodes are upgraded.",
         };
     }
 
-    /// <summary>Explains the wait of a shard that has never had a leader.</summary>
+    /// <summary>Explains what a shard that has never had a leader is waiting for.</summary>
     public static string ExplainLeaderless(PlacementSnapshot snapshot, Shard shard) =>
         "Its members cannot change before it has elected a leader. "
         + Wording.AsSentence(ShardBootstrap.FindObstacle(snapshot, shard) ?? "most initial members are dead or never started it, so a new shard will replace it");
@@ -61,16 +61,16 @@ internal static class WaitSentences
             return $"{cause}If it does not return, its replica cannot be replaced. {noTarget}";
         }
 
-        if (FindFreezeOrPause(snapshot, SchedulingKind.Repair) is { } hold)
+        if (FindFreezeOrPause(snapshot, SchedulingKind.Repair) is { } freezeOrPause)
         {
-            return cause + hold;
+            return cause + freezeOrPause;
         }
 
         var repairUnixMs = HealthOf.DeadFromUnixMs(snapshot, shard, worker);
         return cause + (repairUnixMs > snapshot.ClockUnixMs
                 ? $"Unless it returns, repair starts in {TimeUntil(snapshot, repairUnixMs)}{(repairUnixMs == worker.MaintenanceUntilUnixMs ? ", when its maintenance ends" : "")}."
                 : $"Repair starts once the driver's current leader has not heard from it for {Wording.Duration(snapshot.Settings.SilenceUntilDownMs)}.")
-            + (worker.Healthy || worker.IsInMaintenance ? "" : Sentence.Of($" If it is gone for good, vectron-pd worker disk-lost {worker.Id} starts the repair now."));
+            + (worker.Healthy || worker.IsInMaintenance ? "" : Sentence.Of($" If it is gone for good, run vectron-pd worker disk-lost {worker.Id} to start the repair now."));
     }
 
     private static string ExplainKeptReplica(PlacementSnapshot snapshot, Shard shard, ulong workerId) =>

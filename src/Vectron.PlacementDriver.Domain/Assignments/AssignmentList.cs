@@ -20,7 +20,7 @@ namespace Vectron.PlacementDriver.Domain.Assignments;
 /// </remarks>
 public static class AssignmentList
 {
-    private const int DigitsOfMaxValue = 20;
+    private const int MaxIdDigits = 20;
 
     /// <summary>Writes the list of one worker.</summary>
     /// <param name="snapshot">The state.</param>
@@ -69,7 +69,7 @@ public static class AssignmentList
         json.WriteStartObject();
         WriteInfo(json, shard, shard.LeaderId);
         json.WriteStartObject("initial_members"u8);
-        Span<char> key = stackalloc char[DigitsOfMaxValue];
+        Span<char> key = stackalloc char[MaxIdDigits];
         foreach (var member in shard.Replicas.Sort())
         {
             member.TryFormat(key, out var length, default, CultureInfo.InvariantCulture);

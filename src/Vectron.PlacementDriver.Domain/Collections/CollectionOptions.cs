@@ -17,6 +17,6 @@ public sealed record CollectionOptions(int Shards, int ReplicationFactor, Collec
     /// <summary>Returns an error message for the first invalid value; null when all are valid.</summary>
     internal string? Validate() =>
         (Shards == 0 ? null : SettingsRule.Validate([new SettingValue(ShardsSetting, Shards)])?.Replace(ShardsSetting, "shards", StringComparison.Ordinal))
-        ?? (ReplicationFactor == 0 ? null : CollectionRule.FindFactorFault(ReplicationFactor, Forced))
+        ?? (ReplicationFactor == 0 ? null : CollectionRule.ValidateReplicationFactor(ReplicationFactor, Forced))
         ?? Placement.Validate();
 }

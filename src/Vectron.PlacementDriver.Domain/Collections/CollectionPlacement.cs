@@ -72,7 +72,7 @@ public sealed record CollectionPlacement(
 
         foreach (var word in words)
         {
-            if (TextRule.FindRequiredFault(what, word ?? "") is { } fault)
+            if (TextRule.ValidateRequired(what, word ?? "") is { } fault)
             {
                 return fault;
             }

@@ -12,11 +12,11 @@ public static class CollectionRule
 
     /// <summary>Checks a name: 1 to 255 UTF-8 bytes, no control characters.</summary>
     /// <returns>An error message with the field, the value and the bound; null when valid.</returns>
-    public static string? FindNameFault(string name) => TextRule.FindRequiredFault("collection name", name);
+    public static string? ValidateCollectionName(string name) => TextRule.ValidateRequired("collection name", name);
 
     /// <summary>Checks a dimension: 1 to <see cref="MaxDimension"/>.</summary>
     /// <returns>An error message with the field, the value and the bound; null when valid.</returns>
-    public static string? FindDimensionFault(int dimension) => dimension is >= 1 and <= MaxDimension
+    public static string? ValidateDimension(int dimension) => dimension is >= 1 and <= MaxDimension
         ? null
         : string.Create(CultureInfo.InvariantCulture, $"dimension {dimension} must be from 1 to {MaxDimension}");
 
@@ -24,7 +24,7 @@ public static class CollectionRule
     public static CodedMessage NotFound(string name) => MessageCode.CollectionNotFound.With(name);
 
     /// <summary>Returns an error message for an invalid replication factor; null when it is valid.</summary>
-    internal static string? FindFactorFault(int factor, bool isForced) =>
+    internal static string? ValidateReplicationFactor(int factor, bool isForced) =>
         factor is < 1 or > 7 ? Sentence.Of($"replication_factor {factor} must be from 1 to 7")
         : factor % 2 == 0 && !isForced ? Sentence.Of($"replication_factor {factor} must be odd: an even number of replicas adds no safety; force it if you must")
         : null;

@@ -26,8 +26,8 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
 
     /// <inheritdoc/>
     public override string? Validate() =>
-        CollectionRule.FindNameFault(Name)
-        ?? CollectionRule.FindDimensionFault(Dimension)
+        CollectionRule.ValidateCollectionName(Name)
+        ?? CollectionRule.ValidateDimension(Dimension)
         ?? (Enum.IsDefined(Distance) ? null : $"distance must be {DistanceName.Allowed}")
         ?? Options?.Validate();
 
@@ -78,7 +78,7 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
         }
 
         var sets = ReplicaPlacer.Place(
-            SteadyDecider.Prefer(draft, suitable, GetReplicationFactor(draft)),
+            SteadyDecider.PreferSteadyWorkers(draft, suitable, GetReplicationFactor(draft)),
             GetShardCount(draft),
             GetReplicationFactor(draft),
             draft.FindShard,
@@ -126,7 +126,7 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
             var shard = ToShard(draft.AllocateShardId(), ranges[i], sets[i], draft);
             routes[i] = (shard.Id, shard.Range);
             draft.Put(shard);
-            draft.ListsChanged(shard, instructions: true);
+            draft.MarkListsChanged(shard, instructions: true);
         }
 
         draft.Put(new Collection

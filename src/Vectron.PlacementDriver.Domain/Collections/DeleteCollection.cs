@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Domain.Collections;
 public sealed record DeleteCollection(string Name) : Command
 {
     /// <inheritdoc/>
-    public override string? Validate() => CollectionRule.FindNameFault(Name);
+    public override string? Validate() => CollectionRule.ValidateCollectionName(Name);
 
     /// <inheritdoc/>
     public override bool IsBulk() => true;
@@ -40,7 +40,7 @@ public sealed record DeleteCollection(string Name) : Command
         {
             if (reshape.Collection == Name)
             {
-                ReshapeSteps.Dissolve(draft, reshape);
+                ReshapeSteps.RetireSuccessors(draft, reshape);
             }
         }
 

@@ -20,7 +20,7 @@ public sealed record SetCollectionPlacement(
 {
     /// <inheritdoc/>
     public override string? Validate() =>
-        CollectionRule.FindNameFault(Name) ?? CollectionRule.FindFactorFault(ReplicationFactor, Forced) ?? Placement.Validate();
+        CollectionRule.ValidateCollectionName(Name) ?? CollectionRule.ValidateReplicationFactor(ReplicationFactor, Forced) ?? Placement.Validate();
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Domain.Collections;
 public sealed record SetDeleteProtection(string Name, bool IsProtected) : Command
 {
     /// <inheritdoc/>
-    public override string? Validate() => CollectionRule.FindNameFault(Name);
+    public override string? Validate() => CollectionRule.ValidateCollectionName(Name);
 
     /// <inheritdoc/>
     public override int SinceFeatureLevel() => FeatureLevels.CollectionOptions;

@@ -11,8 +11,8 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>
 /// Records an operator's confirmation that the current copies on one worker are complete, after a scrub found nothing
-/// missing. This clears the marks on those copies. Copies that the worker gets later are not covered. The outcome is
-/// the number of copies.
+/// missing. This clears the marks on those copies. Copies that the worker gets later are not covered. Returns
+/// the number of confirmed copies.
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker. Rejected with

@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 internal static class CopyMarks
 {
     /// <summary>The first marked replica of a shard; 0 for none.</summary>
-    public static ulong FindReplica(Shard shard)
+    public static ulong FindMarkedReplica(Shard shard)
     {
         foreach (var id in shard.MarkedCopies ?? [])
         {
@@ -31,7 +31,7 @@ internal static class CopyMarks
     /// </summary>
     public static bool MayLeave(IPlacementState state, Shard shard, ulong workerId)
     {
-        if (FindReplica(shard) == 0 || state.FindWorker(workerId) is not { IsRetired: false })
+        if (FindMarkedReplica(shard) == 0 || state.FindWorker(workerId) is not { IsRetired: false })
         {
             return true;
         }
@@ -49,5 +49,5 @@ internal static class CopyMarks
 
     /// <summary>Explains why the marks prevent a replica's removal; null if they do not.</summary>
     public static CodedMessage? FindObstacleToLeaving(IPlacementState state, Shard shard, ulong workerId) =>
-        MayLeave(state, shard, workerId) ? null : MessageCode.ShardHasMarkedReplica.With(FindReplica(shard), shard.Id);
+        MayLeave(state, shard, workerId) ? null : MessageCode.ShardHasMarkedReplica.With(FindMarkedReplica(shard), shard.Id);
 }

@@ -126,7 +126,7 @@ public static class CopyProof
     /// <summary>
     /// Whether a complete replica reports its number of vectors, which allows a comparison with a new replica.
     /// </summary>
-    internal static bool CountsVectors(IPlacementState state, Shard shard)
+    internal static bool HasReferenceVectorCount(IPlacementState state, Shard shard)
     {
         foreach (var id in shard.Replicas)
         {

@@ -8,8 +8,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>
-/// Marks the copies on one worker in which a scrub found vectors missing. Skips shards that the worker no longer holds.
-/// The outcome is the number of new marks. Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker.
+/// Marks a worker's copies as incomplete after a scrub found missing vectors. Skips shards that the worker no longer holds.
+/// Returns the number of new marks. Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker.
 /// </summary>
 /// <param name="WorkerId">The worker; may be search-only.</param>
 /// <param name="ShardIds">The shards.</param>

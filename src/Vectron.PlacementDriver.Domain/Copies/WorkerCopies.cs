@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 public static class WorkerCopies
 {
     /// <summary>
-    /// The shards of which a worker holds a copy, in order of id. Excludes deleted shards and shards that serve no keys
+    /// The shards that a worker has a copy of, in order of id. Excludes deleted shards and shards that serve no keys
     /// yet.
     /// </summary>
     public static IEnumerable<Shard> ShardsOf(IPlacementState state, Worker worker) =>

@@ -41,7 +41,7 @@ internal static class FreezeEvidence
                 return false;
             }
 
-            // The sender may be one of the workers in the backup.
+            // A restore is in progress, so continue: the sender may be one of the workers in the backup.
         }
 
         var workerId = UnassignedIdOrZero(heartbeat.WorkerId, draft.NextWorkerId);
@@ -119,10 +119,10 @@ internal static class FreezeEvidence
     }
 
     // The message includes the Raft address, because a worker's credentials are tied to that address.
-    private static CodedMessage WithSender(PlacementDraft draft, ulong sender, CodedMessage seen) =>
+    private static CodedMessage WithSender(PlacementDraft draft, ulong sender, CodedMessage evidence) =>
         draft.FeatureLevel >= FeatureLevels.ConfirmedFreezes && draft.FindWorker(sender) is { } worker
-            ? MessageCode.LaterStateSeenAt.With(seen, sender, worker.RaftAddress)
-            : seen;
+            ? MessageCode.LaterStateSeenAt.With(evidence, sender, worker.RaftAddress)
+            : evidence;
 
     private static ulong UnassignedIdOrZero(ulong id, ulong next) => id >= next && id <= HighestId ? id : 0;
 

@@ -65,15 +65,15 @@ public sealed record FreezeReview
 
             if (shard.Reported is not { } group)
             {
-                if (((shard.Bootstrapped && !HasFixedMembers(state, shard)) || !AllReplicasHadTimeToReport(state, shard, freeze)) && !CompletedReshapes.IsSpare(state, shard))
+                if (((shard.Bootstrapped && !HasFixedMembers(state, shard)) || !AllReplicasHadTimeToReport(state, shard, freeze)) && !CompletedReshapes.IsDisposableSuccessor(state, shard))
                 {
                     unheard.Add(shard.Id);
                 }
             }
-            else if (!GroupAdoption.Agrees(shard, group))
+            else if (!GroupAdoption.MatchesReplicas(shard, group))
             {
                 differing.Add(shard.Id);
-                if (GroupAdoption.FindForeign(state, shard, group) is not null)
+                if (GroupAdoption.FindObstacleToAdoption(state, shard, group) is not null)
                 {
                     foreign.Add(shard.Id);
                 }
@@ -128,7 +128,7 @@ public sealed record FreezeReview
         {
             var first = state.FindShard(Foreign[0])!;
             yield return MessageCode.MembersForeign.With(
-                Foreign.Length, first.Id, GroupAdoption.FindForeign(state, first, first.Reported!)!);
+                Foreign.Length, first.Id, GroupAdoption.FindObstacleToAdoption(state, first, first.Reported!)!);
         }
 
         if (!Claimed.IsEmpty)

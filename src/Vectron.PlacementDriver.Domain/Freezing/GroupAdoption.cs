@@ -12,7 +12,7 @@ internal static class GroupAdoption
     /// <summary>
     /// Whether the reported members match the shard's current replicas, or its replicas before the move in progress.
     /// </summary>
-    public static bool Agrees(Shard shard, ReportedGroup group)
+    public static bool MatchesReplicas(Shard shard, ReportedGroup group)
     {
         if (HaveSameIds(group.Members, shard.Replicas))
         {
@@ -31,7 +31,7 @@ internal static class GroupAdoption
     }
 
     /// <summary>Explains which reported member cannot be adopted; null when all can.</summary>
-    public static CodedMessage? FindForeign(IPlacementState state, Shard shard, ReportedGroup group)
+    public static CodedMessage? FindObstacleToAdoption(IPlacementState state, Shard shard, ReportedGroup group)
     {
         foreach (var member in group.Members)
         {
@@ -54,7 +54,7 @@ internal static class GroupAdoption
     /// </summary>
     public static Shard Adopt(PlacementDraft draft, Shard shard, ReportedGroup group)
     {
-        if (Agrees(shard, group))
+        if (MatchesReplicas(shard, group))
         {
             return shard.Bootstrapped ? shard : shard with { Bootstrapped = true, LeaderId = group.LeaderId };
         }

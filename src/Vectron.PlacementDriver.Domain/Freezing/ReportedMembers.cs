@@ -28,7 +28,7 @@ internal static class ReportedMembers
             // older membership.
             if (!report.Members.Contains(heartbeat.WorkerId)
                 || draft.FindShard(report.ShardId) is not { Retiring: false } shard
-                || !ShardReport.IsPossible(report.ConfigChangeId)
+                || !ShardReport.IsPlausibleIndex(report.ConfigChangeId)
                 || report.Members.Distinct().Count() != report.Members.Length)
             {
                 continue;
@@ -50,8 +50,8 @@ internal static class ReportedMembers
             }
 
             var group = new ReportedGroup(heartbeat.WorkerId, report.Members);
-            // Clear the claim if the claiming worker is among the reported members. It may have been the leader before
-            // any replica reported that.
+            // Clear the claim if the claiming worker is among the reported members. It may have led the shard earlier,
+            // without any replica reporting it as leader.
             var claimedBy = shard.ClaimedById is { } claimant && report.Members.Contains(claimant) ? null : shard.ClaimedById;
             if (!group.Equals(shard.Reported) || report.ConfigChangeId != shard.ConfigChangeId || claimedBy != shard.ClaimedById)
             {

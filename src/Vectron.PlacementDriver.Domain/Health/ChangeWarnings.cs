@@ -40,18 +40,18 @@ public static class ChangeWarnings
     /// <summary>
     /// Returns a warning if the rules allow fewer workers than the replication factor; otherwise null.
     /// </summary>
-    public static string? FindTooFewWorkers(PlacementSnapshot snapshot, CollectionPlacement rules, int factor)
+    public static string? DescribeWorkerShortage(PlacementSnapshot snapshot, CollectionPlacement rules, int factor)
     {
         var context = new HealthContext(snapshot);
         return NarrowRuleChecker.Describe(context, rules, factor) is { } problem
-            ? string.Join("; ", UnknownNameChecker.Describe(rules, UnknownNameChecker.FindNames(context)).Prepend(problem))
+            ? string.Join("; ", UnknownNameChecker.Describe(rules, UnknownNameChecker.FindKnownNames(context)).Prepend(problem))
             : null;
     }
 
     private static IEnumerable<string> WarnAboutRules(PlacementSnapshot snapshot, Collection collection)
     {
         var context = new HealthContext(snapshot);
-        var unknown = collection.Placement.AllowsAll ? [] : UnknownNameChecker.Describe(collection.Placement, UnknownNameChecker.FindNames(context));
+        var unknown = collection.Placement.AllowsAll ? [] : UnknownNameChecker.Describe(collection.Placement, UnknownNameChecker.FindKnownNames(context));
         return unknown.Append(NarrowRuleChecker.Describe(context, collection.Placement, collection.ReplicationFactor)).OfType<string>().Select(Wording.AsSentence);
     }
 
@@ -77,7 +77,7 @@ public static class ChangeWarnings
         }
 
         yield return Sentence.Of($"Worker {workerId} cannot get {Wording.Shards([.. formerShards.Select(shard => shard.Id)])} back: former members cannot rejoin a shard. ")
-            + Sentence.Of($"To use it for all shards, drain it, empty its data directory and run worker disk-lost {workerId}, so that it gets a new id.");
+            + Sentence.Of($"To make the worker eligible for all shards again, give it a new id: drain it, empty its data directory and run worker disk-lost {workerId}.");
         if (formerShards.Where(shard => !context.WorkersFor(shard).HasSpare(shard)).Select(shard => shard.Id).ToArray() is [_, ..] withoutSpare)
         {
             yield return Wording.AsSentence($"{Wording.Shards(withoutSpare, "has", "have")} no spare worker: {SpareChecker.Consequence}");
@@ -97,7 +97,7 @@ public static class ChangeWarnings
             : Spread.Unchanged,
             pair => pair.New);
         var stuck = findRemainingViolations(new MovePlanning(newContext.Snapshot, isLimited: false));
-        var hold = shards.Any(pair => !pair.New.Replicas.SequenceEqual(pair.Old.Replicas)) ? WaitSentences.FindFreezeOrPause(after, kind) : null;
+        var freezeOrPause = shards.Any(pair => !pair.New.Replicas.SequenceEqual(pair.Old.Replicas)) ? WaitSentences.FindFreezeOrPause(after, kind) : null;
         return Describe(
                 shards.Where(pair => pair.New.Replicas.Length < pair.Old.Replicas.Length).Select(pair => pair.New),
                 shardsBySpread[Spread.Exposed],
@@ -105,7 +105,7 @@ public static class ChangeWarnings
                 shards.Where(pair => pair.New.ReplicationFactor > 1 && !newContext.WorkersFor(pair.New).HasSpare(pair.New) && oldContext.WorkersFor(pair.Old).HasSpare(pair.Old))
                     .Select(pair => pair.New))
             .Concat(stuck.Select(finding => $"Moves cannot fix this yet: {finding.Problem}. {finding.Outlook}".TrimEnd()))
-            .Concat(hold is null ? [] : [hold]);
+            .Concat(freezeOrPause is null ? [] : [freezeOrPause]);
     }
 
     private static IEnumerable<Finding> FindRemainingViolations(MovePlanning planning, Collection collection)
@@ -120,7 +120,7 @@ public static class ChangeWarnings
         (IEnumerable<Shard> Shards, Func<Shard, string> Effect)[] effects =
         [
             (underReplicated, first => $"will have only {Wording.Count(first.Replicas.Length, "replica")}"),
-            (exposed, _ => "will have so many replicas in one zone that its failure stops writes"),
+            (exposed, _ => "will have so many replicas in one zone that losing that zone would stop writes"),
             (crowded, _ => "will have more replicas in one zone or rack than now"),
             (withoutSpare, _ => $"will have no spare worker: {SpareChecker.Consequence}"),
         ];

@@ -111,7 +111,7 @@ internal sealed class FindingBuilder(MovePlanning planning)
         [
             moving == 0 ? null : $"{Wording.Count(moving, "move")} {(moving == 1 ? "is" : "are")} in progress.",
             !isPlanned ? null
-            : WaitSentences.FindFreezeOrPause(snapshot, kind) is { } hold ? hold
+            : WaitSentences.FindFreezeOrPause(snapshot, kind) is { } freezeOrPause ? freezeOrPause
             : snapshot.MovingShards.IsEmpty ? "The moves are about to start."
             : "Further moves start as the limits on concurrent moves allow.",
 

@@ -9,7 +9,7 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
 {
     private readonly List<(CollectionPlacement Rules, RuleWorkers Workers)> byRules = [];
     private (string Collection, RuleWorkers Workers) lastLookup = ("", null!);
-    private SortedDictionary<ulong, int>? recentlyLeft;
+    private SortedDictionary<ulong, int>? recentRemovalsByWorker;
     private bool? hasRules;
     private int? healthyStorageWorkers;
 
@@ -59,23 +59,23 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
     }
 
     /// <summary>Counts the replicas that left a worker so recently that its heartbeats may not show the free space yet.</summary>
-    public int CountRecentlyLeft(ulong workerId)
+    public int CountRecentlyRemovedReplicas(ulong workerId)
     {
-        if (recentlyLeft is null)
+        if (recentRemovalsByWorker is null)
         {
-            recentlyLeft = [];
+            recentRemovalsByWorker = [];
             foreach (var shard in snapshot.Shards.Values)
             {
                 foreach (var former in shard.FormerHosts)
                 {
                     if (former.WasMember && snapshot.ClockUnixMs - former.UnixMs < snapshot.Settings.UnhealthyAfterMs)
                     {
-                        recentlyLeft[former.WorkerId] = recentlyLeft.GetValueOrDefault(former.WorkerId) + 1;
+                        recentRemovalsByWorker[former.WorkerId] = recentRemovalsByWorker.GetValueOrDefault(former.WorkerId) + 1;
                     }
                 }
             }
         }
 
-        return recentlyLeft.GetValueOrDefault(workerId);
+        return recentRemovalsByWorker.GetValueOrDefault(workerId);
     }
 }

@@ -73,7 +73,7 @@ public sealed class HealthReport
     /// <summary>The number of violations that a check found.</summary>
     public int CountViolations(string check) => Findings.Where(finding => finding.Check == check).Sum(finding => finding.Count);
 
-    /// <summary>Names each violation of a shard in a few words; empty if it has none.</summary>
+    /// <summary>Describes each of a shard's violations in a few words; empty if there are none.</summary>
     public ImmutableArray<string> ProblemsOf(ulong shardId) =>
     [
         .. violations.Where(entry => entry.ShardIds.BinarySearch(shardId) >= 0)
@@ -89,7 +89,7 @@ public sealed class HealthReport
         var shard = tally.Shard;
         shards[(int)tally.Health]++;
         LeaderlessShards += tally.HasLeader ? 0 : 1;
-        DoubtfulShards += shard is { Bootstrapped: true, Move: null } && (tally.Unverified > 0 || CopyMarks.FindReplica(shard) != 0) ? 1 : 0;
+        DoubtfulShards += shard is { Bootstrapped: true, Move: null } && (tally.Unverified > 0 || CopyMarks.FindMarkedReplica(shard) != 0) ? 1 : 0;
         foreach (var (checker, shardIds) in violations)
         {
             if (checker.IsViolated(context, tally))

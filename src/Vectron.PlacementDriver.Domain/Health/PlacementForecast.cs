@@ -42,7 +42,7 @@ internal static class PlacementForecast
                 workers[worker.Id] = worker with
                 {
                     Shards = worker.Id == targetId ? worker.Shards.Add(id) : worker.Shards.Remove(id),
-                    Load = WithBytes(worker, worker.Id == targetId ? bytes : -bytes),
+                    Load = LoadAfterAdding(worker, worker.Id == targetId ? bytes : -bytes),
                     MovingShards = worker.MovingShards.Remove(id),
                     StoppedShards = worker.StoppedShards.RemoveAll(stopped => stopped.ShardId == id),
                 };
@@ -58,7 +58,7 @@ internal static class PlacementForecast
         };
     }
 
-    private static WorkerLoad WithBytes(Worker worker, long bytes) => worker.Resources.DiskBytes <= 0
+    private static WorkerLoad LoadAfterAdding(Worker worker, long bytes) => worker.Resources.DiskBytes <= 0
         ? worker.Load
         : worker.Load with
         {

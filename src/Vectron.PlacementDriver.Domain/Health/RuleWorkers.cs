@@ -25,7 +25,7 @@ internal sealed class RuleWorkers(PlacementContext context, CollectionPlacement 
     /// <summary>The matching workers that may get replicas now.</summary>
     public Topology Eligible => eligible ??= new(rules.Filter(context.Eligible));
 
-    /// <summary>The eligible workers, without those that would be rejected for a kind of move whatever the shard.</summary>
+    /// <summary>The eligible workers, except those that cannot be the target of this kind of move for any shard.</summary>
     public Topology TargetsFor(MoveKind kind) => kind == MoveKind.Rebalance
         ? withDiskSpace ??= Without(TargetsFor(MoveKind.Repair), worker => DiskSpaceDecider.IsTooFullToBalance(context, worker))
         : steady ??= Without(Eligible, worker => worker.IsUnsteadyAt(context.State.ClockUnixMs));

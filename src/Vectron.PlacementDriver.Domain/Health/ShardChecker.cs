@@ -10,7 +10,7 @@ internal abstract class ShardChecker : Checker
     public abstract bool IsViolated(HealthContext context, in ShardTally tally);
 
     /// <summary>
-    /// Names one shard's violation in a few words; null to leave the violation out of lists of shards.
+    /// Names one shard's violation in a few words; null to omit it from shard listings.
     /// </summary>
     public abstract string? Describe(PlacementSnapshot snapshot, in ShardTally tally);
 

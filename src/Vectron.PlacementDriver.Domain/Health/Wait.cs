@@ -14,8 +14,8 @@ namespace Vectron.PlacementDriver.Domain.Health;
 internal readonly record struct Wait(WaitReason Reason, Shard Shard, ulong WorkerId = 0, MoveKind Kind = MoveKind.Repair)
 {
     /// <summary>
-    /// For <see cref="WaitReason.NoTarget"/>: the exclusive limit on the shard's other replicas in the target's zone
-    /// and rack.
+    /// For <see cref="WaitReason.NoTarget"/>: the target's zone and rack must hold fewer of the shard's other
+    /// replicas than this.
     /// </summary>
     public (int InZone, int InRack)? NeighbourLimit { get; init; }
 }

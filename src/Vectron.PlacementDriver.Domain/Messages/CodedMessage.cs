@@ -60,7 +60,7 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
     public override int GetHashCode() => ((int)(Code ?? 0) * 31) + Text.Length;
 
     /// <summary>
-    /// Validates plain text. Coded messages are always valid, because their wording may differ between nodes.
+    /// Validates plain text. Coded messages are not checked, because their wording may differ between nodes.
     /// </summary>
     internal string? Validate(string field, int maxBytes) => Code is null ? TextRule.Validate(field, Text, maxBytes) : null;
 

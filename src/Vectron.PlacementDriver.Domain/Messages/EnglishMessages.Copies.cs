@@ -17,7 +17,7 @@ internal static partial class EnglishMessages
         (MessageCode.CannotDrainCopies, "worker '{0}' cannot be drained: new replicas for {1} of its {2} shards might be empty, starting with shard {3}: " + WhyEmpty + ". " + FutureCopiesAdvice),
         (MessageCode.NewCopyIncomplete, "the new replica on worker {0} is not proven to hold all vectors of shard {1}. Check it with vectron-pd scrub, then run vectron-pd worker confirm {0}"),
         (MessageCode.ReplicaMightLackVectors, "the replica on worker {0} is not proven to hold all vectors of shard {1}, and the new shards might copy from it. Check it with vectron-pd scrub, then run vectron-pd worker confirm {0}"),
-        (MessageCode.ShardHasMarkedReplica, "a scrub found that worker {0} lacks vectors of shard {1}, so the shard keeps the copies that may hold them. Refill the worker, then run vectron-pd worker confirm {0}"),
+        (MessageCode.ShardHasMarkedReplica, "a scrub found that worker {0} is missing vectors from shard {1}, so the other copies cannot be removed. Refill the worker, then run vectron-pd worker confirm {0}"),
         (MessageCode.CopiesMarked, "a scrub found that worker {0} lacks vectors in {1} of its shards, starting with shard {2}: routes avoid these copies"),
         (MessageCode.CopiesConfirmed, "an operator confirmed that the {1} copies on worker {0} are complete"),
         (MessageCode.ConfirmedWorkerChanged, "worker {0} is not confirmed, because it changed during the scrub: {1}"),

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Vectron.PlacementDriver.Domain.Moves;
 
-/// <summary>A worker that used to have a shard in its list.</summary>
+/// <summary>A worker that used to have a shard in its assignment list.</summary>
 /// <param name="WorkerId">The worker.</param>
 /// <param name="RaftAddress">The worker's address in the shard's group.</param>
 /// <param name="WasMember">

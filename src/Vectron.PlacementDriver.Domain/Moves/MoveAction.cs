@@ -15,6 +15,6 @@ public enum MoveAction
     /// <summary>Remove the target, which may already have joined the group.</summary>
     RollBack,
 
-    /// <summary>Remove another replica that has died, instead of the live source.</summary>
+    /// <summary>Keep the live source, and remove a replica that has died instead.</summary>
     RemoveInstead,
 }

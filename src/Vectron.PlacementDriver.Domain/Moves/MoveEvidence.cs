@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// same heartbeat, so the list may predate a change that the progress data shows. A member list therefore proves a
 /// change only if the worker reported the change's epoch in an earlier heartbeat. A report with an older configuration
 /// change id is ignored, because it may come from a deposed leader.</para> <para>A membership change is issued only
-/// while a heartbeat from the shard's leader is applied, because the response to that heartbeat delivers the change. So
+/// while a heartbeat from the shard's leader is being applied, because the response to that heartbeat delivers the change. So
 /// the state cannot change between deciding and sending, and every issued change is actually sent. An issued removal
 /// cannot be undone.</para>
 /// </remarks>
@@ -58,7 +58,7 @@ internal static class MoveEvidence
             ApplyMembership(draft, shard with { ConfigChangeId = membership.ConfigChangeId }, worker.Id, membership);
         }
 
-        Observe(draft, shard.Id, worker.Id, report, isLeader);
+        RecordEvidence(draft, shard.Id, worker.Id, report, isLeader);
         if (report.Runs && draft.FindShard(shard.Id) is { Move.Phase: MovePhase.CatchingUp } joined && joined.Move.TargetId == worker.Id)
         {
             EvaluateCatchUp(draft, joined, joined.Move);
@@ -105,7 +105,7 @@ internal static class MoveEvidence
         }
     }
 
-    private static void Observe(PlacementDraft draft, ulong shardId, ulong workerId, ShardReport report, bool isLeader)
+    private static void RecordEvidence(PlacementDraft draft, ulong shardId, ulong workerId, ShardReport report, bool isLeader)
     {
         if (draft.FindShard(shardId) is not { Move: { } move } shard)
         {
@@ -122,12 +122,12 @@ internal static class MoveEvidence
                 report.Progress.AppliedIndex == 0 ? known.AppliedIndex : report.Progress.AppliedIndex,
                 report.Runs ? since : 0)),
         };
-        draft.Put(isLeader ? Publish(observed, workerId, report.Progress.ShardEpoch) : observed);
+        draft.Put(isLeader ? PublishEpoch(observed, workerId, report.Progress.ShardEpoch) : observed);
     }
 
     // Publish the newest epoch at once, because the response to this heartbeat delivers the epoch to the leader. If the
     // next heartbeat shows that the response was lost, fall back to the epoch that the leader knows.
-    private static Shard Publish(Shard shard, ulong leaderId, ulong reportedEpoch)
+    private static Shard PublishEpoch(Shard shard, ulong leaderId, ulong reportedEpoch)
     {
         var move = shard.Move!;
         if (move.ServedLeaderId != leaderId)
@@ -154,7 +154,7 @@ internal static class MoveEvidence
     private static void EvaluateCatchUp(PlacementDraft draft, Shard shard, ShardMove move)
     {
         var target = move.EvidenceOf(move.TargetId);
-        var highest = move.HighestIndexOfMembers();
+        var highest = move.HighestMemberIndex();
         var quietSince = highest > move.CatchUpGoal ? draft.ClockUnixMs : move.QuietSinceUnixMs;
         var waitedMs = draft.ClockUnixMs - Math.Max(move.PhaseSinceUnixMs, target.RunningSinceUnixMs);
         var quietMs = Math.Min(waitedMs, draft.ClockUnixMs - quietSince);

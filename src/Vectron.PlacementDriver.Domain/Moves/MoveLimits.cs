@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Domain.Moves;
 
-/// <summary>Limits of moves that cannot be configured.</summary>
+/// <summary>Move limits that are not configurable.</summary>
 public static class MoveLimits
 {
     /// <summary>How many times the deadline for starting a replica is extended before the move is aborted.</summary>

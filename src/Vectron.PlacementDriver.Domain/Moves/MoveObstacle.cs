@@ -151,7 +151,7 @@ public static class MoveObstacle
     // removed until that worker has caught up or enough time has passed.
     private static CodedMessage? FindRecentRestart(IPlacementState state, Shard shard, ShardMove move)
     {
-        var neededMs = move.HighestIndexOfMembers() == 0 ? state.Settings.CatchUpWaitMs : state.Settings.CatchUpIdleMs;
+        var neededMs = move.HighestMemberIndex() == 0 ? state.Settings.CatchUpWaitMs : state.Settings.CatchUpIdleMs;
         foreach (var id in shard.Replicas)
         {
             if (id == move.SourceId || state.FindWorker(id) is not { } worker)
@@ -176,9 +176,9 @@ public static class MoveObstacle
             return MessageCode.NoServingLeader.With();
         }
 
-        if (BasicWorkers.FindObstacle(state, shard) is { } basic)
+        if (BasicWorkers.FindObstacle(state, shard) is { } basicWorkerObstacle)
         {
-            return basic;
+            return basicWorkerObstacle;
         }
 
         if (leader.StrangeShardId != 0)

@@ -37,7 +37,7 @@ public sealed record MoveReplica(ulong ShardId, ulong SourceId, ulong TargetId) 
 
         var kind = source.IsDraining ? MoveKind.Drain : MoveKind.Rebalance;
         var start = new MoveStart(ShardId, kind, SourceId, TargetId, shard.Epoch, MessageCode.RequestedByOperator.With());
-        if ((StartMoves.FindRefusal(draft, new PlacementContext(draft), start) ?? MoveStartRule.FindDamage(draft, shard)) is { } refusal)
+        if ((StartMoves.FindRefusal(draft, new PlacementContext(draft), start) ?? MoveStartRule.ExplainIfNotIntact(draft, shard)) is { } refusal)
         {
             return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, refusal);
         }

@@ -19,12 +19,12 @@ public static class MoveStartRule
         _ => BasicWorkers.FindObstacle(state, shard),
     };
 
-    /// <summary>Whether a shard has as many replicas as it should, all of them live. Other shards are not balanced or moved by hand.</summary>
+    /// <summary>Whether a shard has as many replicas as it should, all of them live. Only intact shards can be balanced or moved manually.</summary>
     internal static bool IsIntact(IPlacementState state, Shard shard) =>
         shard.Replicas.Length == shard.ReplicationFactor && state.CountLive(shard) == shard.Replicas.Length;
 
     /// <summary>Explains why a shard is not intact; null if the shard is intact.</summary>
-    internal static CodedMessage? FindDamage(IPlacementState state, Shard shard) => IsIntact(state, shard)
+    internal static CodedMessage? ExplainIfNotIntact(IPlacementState state, Shard shard) => IsIntact(state, shard)
         ? null
         : MessageCode.ShardNotIntact.With(shard.Id, state.CountLive(shard), shard.Replicas.Length, shard.ReplicationFactor);
 }

@@ -35,7 +35,7 @@ internal static class MoveSteps
         });
         if (phase == MovePhase.Starting)
         {
-            draft.ListChanged(start.TargetId);
+            draft.MarkListChanged(start.TargetId);
         }
 
         Note(draft, shard, MessageCode.MoveBegun.With(MoveName.Of(shard.Id, draft.FindShard(shard.Id)!.Move!), start.Reason));
@@ -46,7 +46,7 @@ internal static class MoveSteps
         draft.Put(WithPhase(draft, shard, phase));
 
     /// <summary>Adds the target to the replicas.</summary>
-    public static void Add(PlacementDraft draft, Shard shard) => Change(draft, shard with
+    public static void Add(PlacementDraft draft, Shard shard) => ChangeMembership(draft, shard with
     {
         LeaderViews = shard.LeaderViews.IsEmpty ? [] : shard.LeaderViews.Add(0),
         Move = draft.FeatureLevel < FeatureLevels.CompleteCopies
@@ -66,7 +66,7 @@ internal static class MoveSteps
         var leaving = shard.Move!.SourceId;
         var position = shard.Replicas.IndexOf(leaving);
         var views = shard.LeaderViews;
-        Change(draft, shard.WithMark(leaving, isMarked: false) with
+        ChangeMembership(draft, shard.WithMark(leaving, isMarked: false) with
         {
             LeaderViews = views.IsEmpty ? [] : views.RemoveAt(position).Add(views[position]),
             CompleteCopies = shard.CompleteCopies?.Remove(leaving),
@@ -112,7 +112,7 @@ internal static class MoveSteps
         else
         {
             Enter(draft, withoutSource, MovePhase.Starting);
-            draft.ListChanged(move.TargetId);
+            draft.MarkListChanged(move.TargetId);
         }
     }
 
@@ -185,7 +185,7 @@ internal static class MoveSteps
         Move = shard.Move!.Enter(phase, draft.ClockUnixMs, MoveLimits.TimeoutMs(draft, 0)),
     };
 
-    private static void Change(PlacementDraft draft, Shard shard, ImmutableArray<ulong> replicas, MovePhase phase)
+    private static void ChangeMembership(PlacementDraft draft, Shard shard, ImmutableArray<ulong> replicas, MovePhase phase)
     {
         var entered = WithPhase(draft, shard, phase);
         var changed = entered with
@@ -201,7 +201,7 @@ internal static class MoveSteps
             },
         };
         draft.Put(changed);
-        draft.ListsChanged(changed, instructions: true);
+        draft.MarkListsChanged(changed, instructions: true);
     }
 
     private static void RecordStartResult(PlacementDraft draft, ShardMove move, bool completed)
@@ -218,10 +218,10 @@ internal static class MoveSteps
 
     private static Shard RecordFormerHost(PlacementDraft draft, Shard shard, ulong workerId, bool wasMember)
     {
-        draft.ListChanged(workerId);
+        draft.MarkListChanged(workerId);
         var address = draft.FindWorker(workerId)?.RaftAddress ?? "";
         // A worker that never starts the shard is retried many times. Keep only the last attempt.
-        var others = draft.FeatureLevel >= FeatureLevels.OneFormerHost
+        var others = draft.FeatureLevel >= FeatureLevels.DeduplicatedFormerHosts
             ? shard.FormerHosts.RemoveAll(former => former.WorkerId == workerId && !former.WasMember)
             : shard.FormerHosts;
         return shard with

@@ -113,7 +113,7 @@ public static class MoveTimeouts
 
         if (move.Kind == MoveKind.Trim
             && shard.Replicas.Length <= shard.ReplicationFactor
-            && state.FeatureLevel >= FeatureLevels.UnwantedTrims)
+            && state.FeatureLevel >= FeatureLevels.CancelUnneededTrims)
         {
             return new MoveVerdict(
                 MoveAction.GiveUp,
@@ -150,7 +150,7 @@ public static class MoveTimeouts
         new(nowUnixMs >= move.DeadlineUnixMs ? MoveAction.Retry : MoveAction.Wait);
 
     /// <summary>Explains why the target of a move can no longer get the replica.</summary>
-    /// <returns>The reason; null if it can.</returns>
+    /// <returns>The reason; null if the target can still get the replica.</returns>
     internal static CodedMessage? FindRefusal(IPlacementState state, ulong targetId) => state.FindWorker(targetId) switch
     {
         null => MessageCode.TargetGone.With(targetId),

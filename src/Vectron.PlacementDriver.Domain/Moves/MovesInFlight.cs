@@ -64,7 +64,7 @@ public sealed class MovesInFlight
     /// <summary>The size of all replicas that are being moved to a worker.</summary>
     internal ReplicaSize IncomingAt(ulong workerId) => byWorker.GetValueOrDefault(workerId).Incoming;
 
-    /// <summary>Finds a limit on moves that is already reached, whatever the target.</summary>
+    /// <summary>Finds a move limit that has been reached. Limits that depend on the target are not checked.</summary>
     /// <returns>The limit that is reached; null if there is none.</returns>
     internal CodedMessage? FindLimit(ClusterSettings settings, ulong leaderId, ulong sourceId) =>
         Total >= settings.MaxMoves

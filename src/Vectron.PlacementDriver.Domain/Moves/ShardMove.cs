@@ -71,7 +71,7 @@ public sealed record ShardMove
     [SinceLevel(FeatureLevels.CompleteCopies)]
     public bool? SentVectors { get; init; }
 
-    /// <summary>The leader that was sent the newest epoch in the answer to a heartbeat; 0 for none.</summary>
+    /// <summary>The shard leader that was sent the newest epoch in a heartbeat response; 0 for none.</summary>
     public ulong ServedLeaderId { get; init; }
 
     /// <summary>Earlier memberships that the leader may still consider current, in order of epoch.</summary>
@@ -94,7 +94,7 @@ public sealed record ShardMove
         return new ReplicaEvidence(workerId, 0, 0, 0);
     }
 
-    /// <summary>The move with new evidence about a worker.</summary>
+    /// <summary>Returns a copy of the move with new evidence about a worker.</summary>
     internal ShardMove With(ReplicaEvidence evidence)
     {
         var position = 0;
@@ -114,7 +114,7 @@ public sealed record ShardMove
     internal bool HasReachedGoal(ulong workerId) => CatchUpGoal > 0 && EvidenceOf(workerId).AppliedIndex >= CatchUpGoal;
 
     /// <summary>The highest index that a worker other than the target has reported; 0 for none.</summary>
-    internal ulong HighestIndexOfMembers()
+    internal ulong HighestMemberIndex()
     {
         ulong highest = 0;
         foreach (var evidence in Evidence)
@@ -125,12 +125,12 @@ public sealed record ShardMove
         return highest;
     }
 
-    /// <summary>The move in its next phase.</summary>
-    internal ShardMove Enter(MovePhase phase, long unixMs, long patienceMs) => this with
+    /// <summary>Returns a copy of the move in the given phase, with a new deadline.</summary>
+    internal ShardMove Enter(MovePhase phase, long unixMs, long timeoutMs) => this with
     {
         Phase = phase,
         PhaseSinceUnixMs = unixMs,
-        DeadlineUnixMs = unixMs + patienceMs,
+        DeadlineUnixMs = unixMs + timeoutMs,
         Attempts = 0,
     };
 }

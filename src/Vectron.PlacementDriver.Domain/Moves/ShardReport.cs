@@ -11,12 +11,12 @@ internal readonly record struct ShardReport(
 {
     // A log would need nine years at a million entries per second to reach this index. A higher index is an error, and
     // accepting it would make every later report look old.
-    private const ulong HighestIndex = 1UL << 48;
+    private const ulong MaxPlausibleIndex = 1UL << 48;
 
     /// <summary>
     /// Whether a log index is plausible. This also applies to configuration change ids, which are log indexes.
     /// </summary>
-    public static bool IsPossible(ulong index) => index <= HighestIndex;
+    public static bool IsPlausibleIndex(ulong index) => index <= MaxPlausibleIndex;
 
     /// <summary>Collects the report. If a heartbeat reports the same thing several times, the most advanced report counts.</summary>
     public static ShardReport Of(RecordHeartbeat heartbeat, ulong shardId)
@@ -28,7 +28,7 @@ internal readonly record struct ShardReport(
             {
                 progress = new ShardProgressReport(
                     shardId,
-                    IsPossible(report.AppliedIndex) ? Math.Max(progress.AppliedIndex, report.AppliedIndex) : progress.AppliedIndex,
+                    IsPlausibleIndex(report.AppliedIndex) ? Math.Max(progress.AppliedIndex, report.AppliedIndex) : progress.AppliedIndex,
                     Math.Max(progress.ShardEpoch, report.ShardEpoch));
             }
         }
@@ -36,7 +36,7 @@ internal readonly record struct ShardReport(
         ShardMembershipReport? membership = null;
         foreach (var report in heartbeat.Memberships)
         {
-            if (report.ShardId == shardId && IsPossible(report.ConfigChangeId) && !(membership?.ConfigChangeId > report.ConfigChangeId))
+            if (report.ShardId == shardId && IsPlausibleIndex(report.ConfigChangeId) && !(membership?.ConfigChangeId > report.ConfigChangeId))
             {
                 membership = report;
             }

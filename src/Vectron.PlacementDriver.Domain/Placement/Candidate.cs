@@ -38,19 +38,19 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     public IEnumerable<ImmutableArray<ulong>> Sets => sets;
 
     /// <summary>Number of replica sets that the candidate shares with the members chosen so far.</summary>
-    public int Pairings { get; set; }
+    public int SharedSetCount { get; set; }
 
     /// <summary>The number of <see cref="Sets"/> in which the candidate is the first replica.</summary>
-    public int Firsts { get; private set; }
+    public int FirstReplicaCount { get; private set; }
 
     /// <summary>Adds a replica set that contains the candidate.</summary>
     public void RememberSet(ImmutableArray<ulong> set)
     {
-        Firsts += set[0] == Id ? 1 : 0;
+        FirstReplicaCount += set[0] == Id ? 1 : 0;
         sets.Enqueue(set);
         if (sets.Count > MaxSets)
         {
-            Firsts -= sets.Dequeue()[0] == Id ? 1 : 0;
+            FirstReplicaCount -= sets.Dequeue()[0] == Id ? 1 : 0;
         }
     }
 
@@ -65,11 +65,11 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     public void RemoveReplica() => Load--;
 
     /// <summary>
-    /// Whether moving one replica to the other candidate leaves this candidate at least as loaded, relative to
-    /// capacity. Every such move lowers the sum of the squared loads, so balancing terminates and never reverses a
-    /// move.
+    /// Whether this candidate would still be at least as loaded as <paramref name="other"/>, relative to capacity, after
+    /// giving it one replica. Every such move lowers the sum of the squared loads, so balancing terminates and never
+    /// reverses a move.
     /// </summary>
-    public bool IsRelievedBy(Candidate other) =>
+    public bool CanOffloadTo(Candidate other) =>
         (UInt128)(uint)Math.Max(Load - 1, 0) * other.Capacity >= (UInt128)(uint)(other.Load + 1) * Capacity;
 
     /// <summary>Compares load relative to capacity, without division.</summary>

@@ -74,7 +74,7 @@ internal sealed class CandidatePool
     public Candidate LeastLoaded => zones.Min!.First;
 
     /// <summary>
-    /// Returns a candidate that stands for the location of an existing replica, even if its worker is not eligible.
+    /// Returns a candidate that represents the location of an existing replica, even if its worker is not eligible.
     /// </summary>
     /// <returns>Null if the worker's zone has no candidates, in which case the location does not matter.</returns>
     public Candidate? FindCandidateAtLocationOf(Worker worker) => Find(worker.Id) is { } candidate ? candidate
@@ -106,7 +106,7 @@ internal sealed class CandidatePool
     /// replica of the shard come first, then racks without a replica. Within such a zone or rack, the least loaded
     /// workers win.
     /// </summary>
-    public IEnumerable<Candidate> Best(IReadOnlyList<Candidate> chosen)
+    public IEnumerable<Candidate> FindBestCandidates(IReadOnlyList<Candidate> chosen)
     {
         foreach (var separation in (ReadOnlySpan<Separation>)[Separation.Zone, Separation.Rack, Separation.Worker])
         {
@@ -120,8 +120,8 @@ internal sealed class CandidatePool
     }
 
     /// <summary>Finds the best candidate for one more replica of a shard.</summary>
-    /// <param name="others">The other replicas of the shard, as far as they are candidates or their location is known.</param>
-    /// <param name="closest">The minimum separation between the new replica and the others.</param>
+    /// <param name="others">Candidates that represent the locations of the shard's other replicas.</param>
+    /// <param name="minSeparation">The minimum separation between the new replica and the others.</param>
     /// <param name="donor">
     /// The candidate that the replica moves away from. The move must improve the balance between donor and target. Null
     /// to skip that check.
@@ -131,9 +131,9 @@ internal sealed class CandidatePool
     /// </param>
     /// <returns>Null when no candidate fits.</returns>
     public Candidate? FindBest(
-        IReadOnlyList<Candidate> others, Separation closest, Candidate? donor, Func<Candidate, bool> accepts)
+        IReadOnlyList<Candidate> others, Separation minSeparation, Candidate? donor, Func<Candidate, bool> accepts)
     {
-        for (var separation = Separation.Zone; separation <= closest; separation++)
+        for (var separation = Separation.Zone; separation <= minSeparation; separation++)
         {
             if (FindBestAt(others, separation, donor, accepts) is { } best)
             {
@@ -186,7 +186,7 @@ internal sealed class CandidatePool
             foreach (var candidate in rack.Candidates)
             {
                 if ((best is not null && LoadOrder.Instance.Compare(best, candidate) < 0)
-                    || (donor is not null && !donor.IsRelievedBy(candidate)))
+                    || (donor is not null && !donor.CanOffloadTo(candidate)))
                 {
                     break;
                 }

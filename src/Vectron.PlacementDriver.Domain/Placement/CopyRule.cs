@@ -22,7 +22,7 @@ internal static class CopyRule
     /// <param name="shard">A shard of that state.</param>
     /// <param name="target">The worker that gets the replica; null if none is chosen yet.</param>
     public static bool NewReplicaMayBeEmpty(IPlacementState state, Shard shard, Worker? target = null) =>
-        MayGetEmptySnapshot(state, shard, target, CopyProof.CompactionStartIndex) && !(shard.CopyFailedUnixMs is null && CopyProof.CountsVectors(state, shard));
+        MayGetEmptySnapshot(state, shard, target, CopyProof.CompactionStartIndex) && !(shard.CopyFailedUnixMs is null && CopyProof.HasReferenceVectorCount(state, shard));
 
     // Whether a new replica might get a snapshot without vectors. Vector counts cannot help here: the replica does not
     // exist yet.
@@ -54,9 +54,9 @@ internal static class CopyRule
     /// <summary>Finds the reason why the source of a move must not leave its group yet; null when it may.</summary>
     public static CodedMessage? FindObstacleToLeaving(IPlacementState state, Shard shard, ShardMove move)
     {
-        if (!move.IsRollBack && CopyMarks.FindObstacleToLeaving(state, shard, move.SourceId) is { } marked)
+        if (!move.IsRollBack && CopyMarks.FindObstacleToLeaving(state, shard, move.SourceId) is { } obstacle)
         {
-            return marked;
+            return obstacle;
         }
 
         if (IsOnlyCompleteCopy(state, shard, move.SourceId))
@@ -75,7 +75,7 @@ internal static class CopyRule
             : MayGetEmptySnapshot(state, shard, state.FindWorker(move.TargetId), SafeReplacementIndex) ? MessageCode.CopyUnproven.With(shard.Id) : null;
     }
 
-    /// <summary>During a rollback: whether the move's target had caught up but could not be proven complete.</summary>
+    /// <summary>Whether the target of a move that is being rolled back had caught up, but could not be proven complete.</summary>
     public static bool HasFailed(IPlacementState state, Shard shard, ShardMove move) =>
         CopyProof.IsRequired(state) && move.Phase == MovePhase.RemovalDue && !shard.IsCompleteOn(move.TargetId);
 
@@ -89,15 +89,15 @@ internal static class CopyRule
     // have received the whole log.
     private static bool IsExpendable(IPlacementState state, Shard shard, ulong workerId)
     {
-        var others = 0;
+        var otherCompleteCount = 0;
         foreach (var id in shard.Replicas)
         {
-            others += id != workerId && state.IsComplete(shard, id) ? 1 : 0;
+            otherCompleteCount += id != workerId && state.IsComplete(shard, id) ? 1 : 0;
         }
 
         return state.FindWorker(workerId) is not { IsRetired: false }
-            || (others > 0 && !CopyProof.WasProven(state, shard, workerId) && !IsOfflineInitialMember(state, shard, workerId))
-            || others >= shard.ReplicationFactor;
+            || (otherCompleteCount > 0 && !CopyProof.WasProven(state, shard, workerId) && !IsOfflineInitialMember(state, shard, workerId))
+            || otherCompleteCount >= shard.ReplicationFactor;
     }
 
     // Whether this is the only replica that may hold all vectors. Such a replica is never removed, because any new

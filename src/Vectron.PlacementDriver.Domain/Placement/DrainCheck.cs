@@ -13,7 +13,7 @@ internal static class DrainCheck
 {
     /// <summary>Finds replicas of a worker that cannot be placed elsewhere.</summary>
     /// <returns>
-    /// A message that lists these replicas and says what is missing; null when every replica has a place.
+    /// A message that explains why these replicas cannot move; null if every replica can be placed.
     /// </returns>
     public static CodedMessage? FindObstacle(PlacementDraft draft, Worker worker)
     {

@@ -16,7 +16,7 @@ public sealed class LoadMap
     private const int BytesPerComponent = 4;
 
     // A shard below ten queries per second is never hot, however idle the others are.
-    private const long ColdMilliQueriesPerSecond = 10_000;
+    private const long MinHotMilliQueriesPerSecond = 10_000;
 
     /// <summary>
     /// 16 TiB. Any larger report is wrong. The sum of half a million such values still fits into a long.
@@ -48,7 +48,7 @@ public sealed class LoadMap
     /// <summary>The mean query rate of all shards, in thousandths of a query per second.</summary>
     public long MeanMilliQueriesPerSecond => shards.Length == 0 ? 0 : (long)(totalQueries / (uint)shards.Length);
 
-    /// <summary>The active shards, ascending.</summary>
+    /// <summary>The active shards, in order of their ids.</summary>
     internal ReadOnlySpan<Shard> Shards => shards;
 
     /// <summary>Adds up the workers' reports. Scans every replica, unless there are no reports.</summary>
@@ -72,7 +72,7 @@ public sealed class LoadMap
     }
 
     /// <summary>Whether any replica has reported the size of a shard, even if it is empty.</summary>
-    public bool Knows(ulong shardId) => Find(shardId) is >= 0 and var position && known[position];
+    public bool HasReportFor(ulong shardId) => Find(shardId) is >= 0 and var position && known[position];
 
     /// <summary>Number of vectors in each replica of a shard; 0 when unknown.</summary>
     public long VectorsOf(ulong shardId) => Find(shardId) is >= 0 and var position ? vectors[position] : 0;
@@ -89,7 +89,7 @@ public sealed class LoadMap
     /// <summary>How many shards are hot.</summary>
     public int CountHot() => queries.Count(IsHot);
 
-    /// <summary>The size of some vectors of a shard, in bytes.</summary>
+    /// <summary>The size in bytes of the given number of vectors in a shard.</summary>
     internal static long BytesOf(Shard shard, long vectors) => (long)UInt128.Min((UInt128)vectors * (uint)shard.Dimension * BytesPerComponent, MaxBytes);
 
     internal long BytesAt(int position) => BytesOf(shards[position], vectors[position]);
@@ -98,7 +98,7 @@ public sealed class LoadMap
 
     private const int MaxReplicas = 16;
 
-    private bool IsHot(long milliQueries) => milliQueries >= ColdMilliQueriesPerSecond
+    private bool IsHot(long milliQueries) => milliQueries >= MinHotMilliQueriesPerSecond
         && (UInt128)milliQueries * (uint)shards.Length * 100 >= totalQueries * (uint)hotPercent;
 
     private void Add(int position, WorkerIndex workers, Span<long> vectorCounts)

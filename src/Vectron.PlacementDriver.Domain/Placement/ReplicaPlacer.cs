@@ -58,17 +58,17 @@ public sealed class ReplicaPlacer
     private ReplicaSet PlaceOne(int replicationFactor, CodedMessage lastReason)
     {
         var chosen = new List<Candidate>(replicationFactor);
-        var marked = new List<Candidate>();
+        var partners = new List<Candidate>();
         while (chosen.Count < replicationFactor && Choose(chosen) is { } next)
         {
             LoadExistingSets(next);
             chosen.Add(next);
-            MarkPartners(next, marked);
+            CountSharedSets(next, partners);
         }
 
-        foreach (var candidate in marked)
+        foreach (var candidate in partners)
         {
-            candidate.Pairings = 0;
+            candidate.SharedSetCount = 0;
         }
 
         var replicas = OrderReplicas(chosen);
@@ -85,7 +85,7 @@ public sealed class ReplicaPlacer
     private Candidate? Choose(List<Candidate> chosen)
     {
         Candidate? best = null;
-        foreach (var candidate in pool.Best(chosen))
+        foreach (var candidate in pool.FindBestCandidates(chosen))
         {
             if (best is null || Rank(candidate).CompareTo(Rank(best)) < 0)
             {
@@ -96,10 +96,10 @@ public sealed class ReplicaPlacer
         return best;
 
         // A zone gets at most one replica of a shard, so a large zone that is skipped now cannot catch up later.
-        static (int, int, ulong) Rank(Candidate candidate) => (-candidate.Rack.Zone.Size, candidate.Pairings, candidate.Id);
+        static (int, int, ulong) Rank(Candidate candidate) => (-candidate.Rack.Zone.Size, candidate.SharedSetCount, candidate.Id);
     }
 
-    private void MarkPartners(Candidate chosen, List<Candidate> marked)
+    private void CountSharedSets(Candidate chosen, List<Candidate> partners)
     {
         foreach (var set in chosen.Sets)
         {
@@ -107,8 +107,8 @@ public sealed class ReplicaPlacer
             {
                 if (member != chosen.Id && pool.Find(member) is { } partner)
                 {
-                    partner.Pairings++;
-                    marked.Add(partner);
+                    partner.SharedSetCount++;
+                    partners.Add(partner);
                 }
             }
         }
@@ -132,8 +132,8 @@ public sealed class ReplicaPlacer
         }
     }
 
-    // Sorted by id, but starting with the worker that is first in the fewest groups: the first replica of a group tends
-    // to become its leader.
+    // The first replica of a group tends to become its leader. So sort by id, then rotate the list to start with the
+    // worker that has been the first replica least often.
     private static ImmutableArray<ulong> OrderReplicas(List<Candidate> chosen)
     {
         if (chosen.Count == 0)
@@ -141,7 +141,7 @@ public sealed class ReplicaPlacer
             return [];
         }
 
-        var first = chosen.MinBy(candidate => (candidate.Firsts, candidate.Id))!.Id;
+        var first = chosen.MinBy(candidate => (candidate.FirstReplicaCount, candidate.Id))!.Id;
         var ids = chosen.Select(candidate => candidate.Id).Order();
         return [.. ids.Where(id => id >= first), .. ids.Where(id => id < first)];
     }

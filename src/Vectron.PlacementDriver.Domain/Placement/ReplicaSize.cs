@@ -18,7 +18,7 @@ internal readonly record struct ReplicaSize(long ReportedBytes, long EstimatedBy
     public static ReplicaSize Of(IPlacementState state, Shard shard)
     {
         Span<long> vectors = stackalloc long[MaxReplicas];
-        var (reports, share) = (0, 0L);
+        var (reports, bytesPerReplica) = (0, 0L);
         foreach (var id in shard.Replicas)
         {
             if (state.FindWorker(id) is not { Shards.IsEmpty: false } worker)
@@ -32,12 +32,12 @@ internal readonly record struct ReplicaSize(long ReportedBytes, long EstimatedBy
             }
 
             var used = (long)((Int128)worker.Resources.DiskBytes * worker.Load.DiskMilliPercent / 100_000) / worker.Shards.Count;
-            share = used > 0 && (share == 0 || used < share) ? used : share;
+            bytesPerReplica = used > 0 && (bytesPerReplica == 0 || used < bytesPerReplica) ? used : bytesPerReplica;
         }
 
         vectors[..reports].Sort();
         var reported = reports == 0 ? 0 : LoadMap.BytesOf(shard, vectors[(reports - 1) / 2]);
-        return new ReplicaSize(reported, Math.Clamp(share, reported, LoadMap.MaxBytes));
+        return new ReplicaSize(reported, Math.Clamp(bytesPerReplica, reported, LoadMap.MaxBytes));
     }
 
     /// <summary>The size of these replicas and others together.</summary>

@@ -12,7 +12,7 @@ internal sealed class Topology
     // The racks of each zone, with their numbers of workers.
     private readonly (WorkerLocation Place, int Size)[][] zones;
 
-    /// <summary>Groups workers that are in order of their ids.</summary>
+    /// <summary>Groups the workers, which must be sorted by id.</summary>
     public Topology(ImmutableArray<Worker> workers)
     {
         var sizes = new SortedDictionary<WorkerLocation, int>(LocationOrder.ByRack);
@@ -72,13 +72,13 @@ internal sealed class Topology
         shard.Replicas.Length - CountMaxColocated(state, shard).InZone > shard.Replicas.Length / 2;
 
     /// <summary>
-    /// Whether any of these workers could take a replica of a shard while its zone and rack stay below a limit on the
-    /// shard's other replicas.
+    /// Whether any of these workers could take a replica of a shard and have fewer neighbours than the limit. Neighbours
+    /// are the shard's other replicas in the same zone or rack.
     /// </summary>
     /// <param name="state">The state.</param>
     /// <param name="shard">The shard.</param>
     /// <param name="sourceId">The worker whose replica would leave.</param>
-    /// <param name="limit">Other replicas in the zone and in the rack. The zone is compared first. Null for no limit.</param>
+    /// <param name="limit">The exclusive limit on neighbours. The zone is compared first. Null for no limit.</param>
     public bool HasLocationWithinLimit(IPlacementState state, Shard shard, ulong sourceId, (int InZone, int InRack)? limit)
     {
         foreach (var racks in zones)
@@ -90,7 +90,7 @@ internal sealed class Topology
                     break;
                 }
 
-                if (IsBelow(state, shard, location, sourceId, limit) && size > CountHolders(shard, location))
+                if (IsBelowNeighbourLimit(state, shard, location, sourceId, limit) && size > CountHolders(shard, location))
                 {
                     return true;
                 }
@@ -101,10 +101,10 @@ internal sealed class Topology
     }
 
     /// <summary>
-    /// Whether a replica at some place would have fewer neighbours than a limit. A worker that reports no zone or rack could be anywhere,
+    /// Whether a replica at this location would have fewer neighbours than the limit. A worker that reports no zone or rack could be anywhere,
     /// so it never counts as further away.
     /// </summary>
-    public static bool IsBelow(IPlacementState state, Shard shard, WorkerLocation location, ulong sourceId, (int InZone, int InRack)? limit)
+    public static bool IsBelowNeighbourLimit(IPlacementState state, Shard shard, WorkerLocation location, ulong sourceId, (int InZone, int InRack)? limit)
     {
         if (limit is not { } maxNeighbours)
         {

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 /// <summary>Measures the capacity of workers relative to each other.</summary>
 internal static class WorkerCapacity
 {
-    private const int KeptBits = 3;
+    private const int SignificantBits = 3;
 
     // Vectron's workers report the memory of their process, about 13 MB, which says nothing about their machine.
     private const long MinPlausibleMemoryBytes = 256L << 20;
@@ -28,7 +28,7 @@ internal static class WorkerCapacity
     // Identical machines report slightly different values. Keeping only the leading bits makes them equal.
     private static ulong Rounded(ulong bytes)
     {
-        var droppedBits = Math.Max(BitOperations.Log2(bytes) + 1 - KeptBits, 0);
+        var droppedBits = Math.Max(BitOperations.Log2(bytes) + 1 - SignificantBits, 0);
         var half = droppedBits == 0 ? 0 : 1UL << (droppedBits - 1);
         return (bytes + half) >> droppedBits << droppedBits;
     }

@@ -23,20 +23,20 @@ public sealed record RegisterReranker(
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
-        var known = draft.FindReranker(GrpcAddress);
-        if (known is null && draft is { Incoming: not null, Freeze: { } freeze })
+        var existing = draft.FindReranker(GrpcAddress);
+        if (existing is null && draft is { Incoming: not null, Freeze: { } freeze })
         {
             return freeze.Refuse(MessageCode.NoIdForReranker.With(GrpcAddress));
         }
 
-        if (known is null && draft.RerankerCount >= draft.Settings.MaxWorkers)
+        if (existing is null && draft.RerankerCount >= draft.Settings.MaxWorkers)
         {
             return CommandOutcome.Rejected(
                 RejectionReason.LimitReached,
                 MessageCode.TooManyRerankers.With(draft.RerankerCount, draft.Settings.MaxWorkers));
         }
 
-        var reranker = (known ?? new Reranker { Id = draft.AllocateRerankerId(), GrpcAddress = GrpcAddress }) with
+        var reranker = (existing ?? new Reranker { Id = draft.AllocateRerankerId(), GrpcAddress = GrpcAddress }) with
         {
             Capabilities = [.. Capabilities.Distinct().Order(StringComparer.Ordinal)],
             Resources = Resources,

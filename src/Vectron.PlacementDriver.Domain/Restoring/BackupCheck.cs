@@ -18,9 +18,9 @@ internal static class BackupCheck
             return MessageCode.BackupNeverBorn.With();
         }
 
-        if (SettingsRule.Validate(state.Settings) is { } fault)
+        if (SettingsRule.Validate(state.Settings) is { } error)
         {
-            return CodedMessage.OfText(fault);
+            return CodedMessage.OfText(error);
         }
 
         if (state.NextWorkerId == 0 || state.NextShardId == 0 || state.NextRerankerId == 0 || state.AssignmentsEpoch == 0)
@@ -60,7 +60,7 @@ internal static class BackupCheck
             }
         }
 
-        return state.Shards.Values.Select(shard => FindDanglingReference(state, shard)).FirstOrDefault(fault => fault is not null);
+        return state.Shards.Values.Select(shard => FindDanglingReference(state, shard)).FirstOrDefault(error => error is not null);
     }
 
     private static CodedMessage? FindDanglingReference(PlacementSnapshot state, Shard shard)

@@ -29,7 +29,7 @@ internal static class EpochBump
             ?? FindOverflow(MessageCode.RevisionName.With(), (ulong)Math.Max(0, backup.Revision), HighestEpoch)
             ?? backup.Shards.Values
                 .Select(shard => FindOverflow(MessageCode.EpochOfShardName.With(shard.Id), shard.Epoch, HighestEpoch))
-                .FirstOrDefault(fault => fault is not null);
+                .FirstOrDefault(error => error is not null);
         return overflow is null ? (Raise(backup, revision), null) : (null, overflow);
     }
 

@@ -20,7 +20,7 @@ namespace Vectron.PlacementDriver.Domain.Restoring;
 public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : Command
 {
     /// <inheritdoc/>
-    public override string? Validate() => TextRule.FindHexFault("sha256", Sha256, 64);
+    public override string? Validate() => TextRule.ValidateHex("sha256", Sha256, 64);
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {

@@ -26,6 +26,6 @@ public sealed record IncomingBackup
     [JsonIgnore]
     public long Bytes { get; init; }
 
-    /// <summary>The backup with one more part.</summary>
+    /// <summary>Returns a copy with the part appended.</summary>
     internal IncomingBackup With(ImmutableArray<byte> part) => this with { Parts = Parts.Add(part), Bytes = Bytes + part.Length };
 }

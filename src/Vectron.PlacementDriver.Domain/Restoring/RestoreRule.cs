@@ -23,7 +23,7 @@ public static class RestoreRule
     public const int MaxParts = 16_384;
 
     /// <summary>A restore is abandoned if its next part does not arrive within this time.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
+    public static readonly TimeSpan PartTimeout = TimeSpan.FromMinutes(10);
 
     /// <summary>Explains why a backup cannot be restored into a cluster now; null if it can.</summary>
     /// <remarks>

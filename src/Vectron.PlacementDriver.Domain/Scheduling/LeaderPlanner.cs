@@ -26,7 +26,7 @@ public static class LeaderPlanner
     /// The loads of the shards of that state; null to compute them, <see cref="LoadMap.None"/> to balance only the
     /// number of leaders.
     /// </param>
-    /// <returns>Preferences by leader, the heaviest shards first, then by id; empty when nothing should change.</returns>
+    /// <returns>Preferences sorted by leader, then heaviest shard first, then shard id; empty if nothing should change.</returns>
     public static ImmutableArray<LeaderPreference> Plan(PlacementSnapshot snapshot, LoadMap? loads = null)
     {
         if (!snapshot.MaySchedule(SchedulingKind.LeaderBalance)
@@ -82,16 +82,16 @@ public static class LeaderPlanner
     }
 
     private static ulong FindNextLeader(
-        PlacementSnapshot snapshot, Shard shard, SortedDictionary<ulong, long> leaderLoads, long needed)
+        PlacementSnapshot snapshot, Shard shard, SortedDictionary<ulong, long> leaderLoads, long minLoadGap)
     {
         ulong nextLeader = 0;
-        var mustStepDown = !HasCopyToLead(snapshot, shard, shard.LeaderId);
+        var mustStepDown = !IsCopyFitToLead(snapshot, shard, shard.LeaderId);
         foreach (var replica in shard.Replicas)
         {
             if (replica != shard.LeaderId
                 && CanLead(snapshot, shard, replica)
                 && snapshot.Workers[replica] is { IsDraining: false, IsInMaintenance: false, EarlierIndexes: null }
-                && (mustStepDown || leaderLoads.GetValueOrDefault(replica) + needed < leaderLoads.GetValueOrDefault(shard.LeaderId))
+                && (mustStepDown || leaderLoads.GetValueOrDefault(replica) + minLoadGap < leaderLoads.GetValueOrDefault(shard.LeaderId))
                 && (nextLeader == 0 || leaderLoads.GetValueOrDefault(replica) < leaderLoads.GetValueOrDefault(nextLeader)))
             {
                 nextLeader = replica;
@@ -102,11 +102,11 @@ public static class LeaderPlanner
     }
 
     private static bool CanLead(PlacementSnapshot snapshot, Shard shard, ulong workerId) =>
-        HealthOf.Replica(snapshot, shard, workerId).Allows(Permission.Lead) && HasCopyToLead(snapshot, shard, workerId);
+        HealthOf.Replica(snapshot, shard, workerId).Allows(Permission.Lead) && IsCopyFitToLead(snapshot, shard, workerId);
 
     // A leader sends its data to members that are far behind. So a replica that may be empty should lead only if every
     // replica may be empty.
-    private static bool HasCopyToLead(PlacementSnapshot snapshot, Shard shard, ulong workerId) =>
+    private static bool IsCopyFitToLead(PlacementSnapshot snapshot, Shard shard, ulong workerId) =>
         HealthOf.Copy(snapshot, shard, workerId).Allows(Permission.Lead)
         || !shard.Replicas.Any(id => HealthOf.Copy(snapshot, shard, id).Allows(Permission.Lead));
 

@@ -13,9 +13,9 @@ internal sealed class LoadLevels
     private readonly ulong[] capacities;
     private readonly long[] loads;
     private readonly int tolerance;
-    private readonly UInt128 capacity;
+    private readonly UInt128 totalCapacity;
     private readonly SortedSet<int> byLevel;
-    private readonly UInt128 total;
+    private readonly UInt128 totalLoad;
 
     /// <summary>Adds up the loads and sorts the candidates.</summary>
     /// <param name="candidates">In order of their ids.</param>
@@ -24,17 +24,17 @@ internal sealed class LoadLevels
     public LoadLevels(IReadOnlyList<Candidate> candidates, long[] loads, int tolerancePercent)
     {
         this.loads = loads;
-        // Capacities in bytes become mebibytes, so that the multiplications below cannot overflow.
+        // Convert capacities from bytes to mebibytes, so that the multiplications below cannot overflow.
         capacities = [.. candidates.Select(candidate => Math.Max(candidate.Capacity >> MebibyteBits, 1))];
         tolerance = tolerancePercent;
         foreach (var load in loads)
         {
-            total += (UInt128)load;
+            totalLoad += (UInt128)load;
         }
 
         foreach (var one in capacities)
         {
-            capacity += one;
+            totalCapacity += one;
         }
 
         byLevel = new SortedSet<int>(
@@ -51,7 +51,7 @@ internal sealed class LoadLevels
     public long this[int position] => loads[position];
 
     /// <summary>The share of a candidate.</summary>
-    public long ShareOf(int position) => (long)(total * capacities[position] / capacity);
+    public long ShareOf(int position) => (long)(totalLoad * capacities[position] / totalCapacity);
 
     /// <summary>Whether a candidate exceeds its share by more than the tolerance.</summary>
     public bool IsOverloaded(int position) => IsAbove(position, loads[position], 100, tolerance);
@@ -71,8 +71,8 @@ internal sealed class LoadLevels
 
     /// <summary>Whether a candidate can give load away without dropping far below its share.</summary>
     public bool CanSpare(int position, long removedLoad) =>
-        (UInt128)Math.Max(loads[position] - removedLoad, 0) * capacity * 200
-        >= total * capacities[position] * (uint)Math.Max(200 - tolerance, 0);
+        (UInt128)Math.Max(loads[position] - removedLoad, 0) * totalCapacity * 200
+        >= totalLoad * capacities[position] * (uint)Math.Max(200 - tolerance, 0);
 
     /// <summary>Moves load from one candidate to another.</summary>
     public void Shift(int from, int to, long load)
@@ -90,7 +90,7 @@ internal sealed class LoadLevels
 
     // load / share > 1 + tolerance / unit, without division.
     private bool IsAbove(int position, long load, int unit, int extraPercent) =>
-        (UInt128)Math.Max(load, 0) * capacity * (uint)unit > total * capacities[position] * (uint)(unit + extraPercent);
+        (UInt128)Math.Max(load, 0) * totalCapacity * (uint)unit > totalLoad * capacities[position] * (uint)(unit + extraPercent);
 
     private int Compare(int one, int other)
     {

@@ -37,11 +37,11 @@ internal sealed partial class LoadPlanner
                     return true;
                 }
 
-                var light = FindMovableShards(target, back => back.LeaderId != IdOf(target)).FirstOrDefault(back =>
-                    back.Id != shard.Id
-                    && KeepsBytesEven(donor, target, map.BytesOf(shard.Id) - map.BytesOf(back.Id))
-                    && IsAllowed(back, target, donor)
-                    && HasRoomForBoth(shard, back, donor, target));
+                var light = FindMovableShards(target, swapShard => swapShard.LeaderId != IdOf(target)).FirstOrDefault(swapShard =>
+                    swapShard.Id != shard.Id
+                    && KeepsBytesEven(donor, target, map.BytesOf(shard.Id) - map.BytesOf(swapShard.Id))
+                    && IsAllowed(swapShard, target, donor)
+                    && HasRoomForBoth(shard, swapShard, donor, target));
                 if (light is not null)
                 {
                     Move(shard, light, donor, target, ExplainQueries(donor, shard));

@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// first, then queries.
 /// </summary>
 /// <remarks>
-/// <para>A worker gives load away only while it exceeds its share by
+/// <para>A worker gives load away only while it exceeds its share by more than
 /// <see cref="Settings.ClusterSettings.LoadTolerancePercent"/>, and receives load only until it exceeds its share by
 /// half of that tolerance. The gap prevents oscillation, and small fluctuations in the reports move nothing. A replica
 /// that is too heavy to fit anywhere moves only if that lowers the higher of the two loads by the same margin.</para>
@@ -47,10 +47,10 @@ internal sealed partial class LoadPlanner
         this.planning = planning;
         this.map = map;
         index = new WorkerIndex([.. planning.Pool.All.Select(candidate => candidate.Worker)]);
-        var (held, led) = SumLoads();
+        var (heldBytes, leaderQueries) = SumLoads();
         var tolerance = planning.Snapshot.Settings.LoadTolerancePercent;
-        bytes = new LoadLevels(planning.Pool.All, held, tolerance);
-        queries = new LoadLevels(planning.Pool.All, led, tolerance);
+        bytes = new LoadLevels(planning.Pool.All, heldBytes, tolerance);
+        queries = new LoadLevels(planning.Pool.All, leaderQueries, tolerance);
     }
 
     public static void Plan(MovePlanning planning, LoadMap map)
@@ -63,7 +63,7 @@ internal sealed partial class LoadPlanner
         }
     }
 
-    // Relieves the most loaded candidate first, as long as it has too much load and something can be moved.
+    // Repeatedly moves load off the most loaded candidate, until no overloaded candidate has anything to move.
     private void Balance(LoadLevels levels, long minLoad, Func<int, bool> relieve)
     {
         var stuck = new SortedSet<int>();
@@ -108,9 +108,9 @@ internal sealed partial class LoadPlanner
                     continue;
                 }
 
-                swapCandidates ??= [.. FindMovableShards(target, back => back.LeaderId != IdOf(target))
-                    .Select(back => (Shard: back, Weight: map.BytesOf(back.Id)))
-                    .OrderBy(back => back.Weight).ThenBy(back => back.Shard.Id).Take(MaxShards)];
+                swapCandidates ??= [.. FindMovableShards(target, swap => swap.LeaderId != IdOf(target))
+                    .Select(swap => (Shard: swap, Weight: map.BytesOf(swap.Id)))
+                    .OrderBy(swap => swap.Weight).ThenBy(swap => swap.Shard.Id).Take(MaxShards)];
                 if (FindSwapPartner(swapCandidates, shard, weight, minWeight, donor, target) is { } light)
                 {
                     Move(shard, light, donor, target, ExplainBytes(donor));
@@ -125,16 +125,16 @@ internal sealed partial class LoadPlanner
     private Shard? FindSwapPartner(
         (Shard Shard, long Weight)[] swapCandidates, Shard heavy, long weight, long minWeight, int donor, int target)
     {
-        foreach (var (light, back) in swapCandidates)
+        foreach (var (light, swap) in swapCandidates)
         {
-            if (weight - back < minWeight)
+            if (weight - swap < minWeight)
             {
                 return null;
             }
 
             if (light.Id != heavy.Id
-                && bytes.ImprovesBalance(donor, target, weight - back)
-                && bytes.CanSpare(donor, weight - back)
+                && bytes.ImprovesBalance(donor, target, weight - swap)
+                && bytes.CanSpare(donor, weight - swap)
                 && IsAllowed(heavy, donor, target)
                 && IsAllowed(light, target, donor)
                 && HasRoomForBoth(heavy, light, donor, target))
@@ -149,7 +149,7 @@ internal sealed partial class LoadPlanner
     private bool HasRoomForBoth(Shard heavy, Shard light, int donor, int target) =>
         planning.HasRoomForBoth(heavy, light, planning.Pool.All[donor].Worker, planning.Pool.All[target].Worker);
 
-    // The donor has exactly one replica more, so a single move only swaps their replica counts.
+    // The donor has exactly one more replica than the target, so a single move only swaps their replica counts.
     private bool HasOneMoreReplica(int donor, int target)
     {
         var (one, other) = (planning.Pool.All[donor], planning.Pool.All[target]);
@@ -181,19 +181,19 @@ internal sealed partial class LoadPlanner
     private void Move(Shard heavy, Shard? light, int donor, int target, CodedMessage why)
     {
         var (from, to) = (planning.Pool.All[donor], planning.Pool.All[target]);
-        var (held, answered) = (Wording.Bytes(bytes[target]), Wording.Rate(queries[target]));
-        planning.AddChosen(
+        var (heldBytes, queryRate) = (Wording.Bytes(bytes[target]), Wording.Rate(queries[target]));
+        planning.AddWithFullReason(
             heavy,
             MoveKind.Rebalance,
             from.Id,
             to,
             light is null
-                ? MessageCode.PlanLightTarget.With(why, to.Id, held, answered)
-                : MessageCode.PlanExchange.With(why, to.Id, held, answered, light.Id));
+                ? MessageCode.PlanLightTarget.With(why, to.Id, heldBytes, queryRate)
+                : MessageCode.PlanExchange.With(why, to.Id, heldBytes, queryRate, light.Id));
         Shift(heavy, donor, target);
         if (light is not null)
         {
-            planning.AddChosen(
+            planning.AddWithFullReason(
                 light,
                 MoveKind.Rebalance,
                 to.Id,
@@ -221,27 +221,27 @@ internal sealed partial class LoadPlanner
     // Counts as if all moves in progress and in this plan were done.
     private (long[] Held, long[] Led) SumLoads()
     {
-        var held = new long[planning.Pool.Count];
-        var led = new long[planning.Pool.Count];
+        var heldBytes = new long[planning.Pool.Count];
+        var leaderQueries = new long[planning.Pool.Count];
         for (var i = 0; i < map.Shards.Length; i++)
         {
             var shard = map.Shards[i];
             foreach (var replica in shard.Replicas)
             {
-                Add(held, replica == shard.Move?.SourceId ? 0 : replica, map.BytesAt(i));
+                Add(heldBytes, replica == shard.Move?.SourceId ? 0 : replica, map.BytesAt(i));
             }
 
-            Add(held, shard.Move?.TargetId is { } target && !shard.Replicas.Contains(target) ? target : 0, map.BytesAt(i));
-            Add(led, shard.PreferredLeaderId == 0 ? shard.LeaderId : shard.PreferredLeaderId, map.MilliQueriesAt(i));
+            Add(heldBytes, shard.Move?.TargetId is { } target && !shard.Replicas.Contains(target) ? target : 0, map.BytesAt(i));
+            Add(leaderQueries, shard.PreferredLeaderId == 0 ? shard.LeaderId : shard.PreferredLeaderId, map.MilliQueriesAt(i));
         }
 
         foreach (var move in planning.Moves)
         {
-            Add(held, move.SourceId, -map.BytesOf(move.ShardId));
-            Add(held, move.TargetId, map.BytesOf(move.ShardId));
+            Add(heldBytes, move.SourceId, -map.BytesOf(move.ShardId));
+            Add(heldBytes, move.TargetId, map.BytesOf(move.ShardId));
         }
 
-        return (held, led);
+        return (heldBytes, leaderQueries);
     }
 
     private void Add(long[] loads, ulong workerId, long load)

@@ -24,7 +24,7 @@ public static class MovePlanner
     /// <param name="snapshot">The state.</param>
     public static ImmutableArray<MoveStart> PlanAll(PlacementSnapshot snapshot) => Plan(snapshot, loads: null, isLimited: false);
 
-    /// <summary>Plans only the moves that <see cref="SchedulingKind.Rebalance"/> covers and that may start now, even if something more urgent is waiting.</summary>
+    /// <summary>Plans only the <see cref="SchedulingKind.Rebalance"/> moves that may start now, even if a more urgent move is waiting.</summary>
     /// <param name="snapshot">The state.</param>
     public static ImmutableArray<MoveStart> PlanRebalance(PlacementSnapshot snapshot)
     {

@@ -45,10 +45,10 @@ internal sealed class MovePlanning
     /// Whether a concurrency limit delays a necessary move. Balancing then has to wait, because that move will change
     /// the balance.
     /// </summary>
-    public bool IsHeldBack => HeldBack > 0;
+    public bool IsHeldBack => HeldBackCount > 0;
 
-    /// <summary>The number of wanted moves that limits hold back.</summary>
-    public int HeldBack { get; private set; }
+    /// <summary>The number of moves that are delayed by a concurrency limit.</summary>
+    public int HeldBackCount { get; private set; }
 
     /// <summary>Whether no further balancing move may start. Balancing leaves room for moves that are necessary.</summary>
     public bool IsBalancingLimitReached => Context.IsLimited && Context.InFlight.Total >= (Snapshot.Settings.MaxMoves + 1) / 2;
@@ -62,7 +62,7 @@ internal sealed class MovePlanning
     /// <summary>Whether this plan has a move for a shard.</summary>
     public bool IsPlanned(Shard shard) => planned.Contains(shard.Id);
 
-    /// <summary>Finds what prevents a move that needs a free shard with only live replicas.</summary>
+    /// <summary>Returns the reason to wait if the shard is busy or any replica is not live; otherwise null.</summary>
     public Wait? FindWaitUnlessAllLive(Shard shard)
     {
         if (!IsFree(shard))
@@ -76,7 +76,7 @@ internal sealed class MovePlanning
             : new Wait(Snapshot.IsDead(shard, offlineId) ? WaitReason.NotIntact : WaitReason.NotDeadYet, shard, offlineId);
     }
 
-    /// <summary>Finds what prevents a move that only improves the placement of an intact shard.</summary>
+    /// <summary>Returns why a move that only improves an intact shard's placement must wait; null if it may start.</summary>
     public Wait? FindWaitForOptionalMove(Shard shard) =>
         Snapshot.FeatureLevel < FeatureLevels.PlacementFixes ? new Wait(WaitReason.FeatureLevel, shard)
         : FindWaitUnlessAllLive(shard)
@@ -113,8 +113,8 @@ internal sealed class MovePlanning
         }
 
         var isThrottled = false;
-        var closest = neighbourLimit == (1, 0) ? Separation.Zone : Separation.Worker;
-        if (Targets.Find(shard, kind, sourceId, neighbourLimit, MayTake, accepts => Pool.FindBest(OtherReplicasOf(shard, sourceId), closest, donor: null, accepts))
+        var minSeparation = neighbourLimit == (1, 0) ? Separation.Zone : Separation.Worker;
+        if (Targets.Find(shard, kind, sourceId, neighbourLimit, MayTake, accepts => Pool.FindBest(OtherReplicasOf(shard, sourceId), minSeparation, donor: null, accepts))
             is not { } target)
         {
             return isThrottled ? HoldBack(shard) : new Wait(WaitReason.NoTarget, shard, sourceId, kind) { NeighbourLimit = neighbourLimit };
@@ -125,7 +125,7 @@ internal sealed class MovePlanning
 
         bool MayTake(Candidate candidate)
         {
-            var verdict = Topology.IsBelow(Snapshot, shard, candidate.Worker.Location, sourceId, neighbourLimit)
+            var verdict = Topology.IsBelowNeighbourLimit(Snapshot, shard, candidate.Worker.Location, sourceId, neighbourLimit)
                 ? Evaluate(candidate.Worker, shard, kind, sourceId)
                 : Verdict.No;
             isThrottled |= verdict == Verdict.Throttle;
@@ -148,10 +148,10 @@ internal sealed class MovePlanning
 
     /// <summary>Plans a move to a target that was already chosen.</summary>
     public void Add(Shard shard, MoveKind kind, ulong sourceId, Candidate target, CodedMessage why) =>
-        AddChosen(shard, kind, sourceId, target, MessageCode.PlanTarget.With(why, target.Id, target.Load, Pool.Count));
+        AddWithFullReason(shard, kind, sourceId, target, MessageCode.PlanTarget.With(why, target.Id, target.Load, Pool.Count));
 
     /// <summary>Plans a move to a target that was already chosen, with a complete reason.</summary>
-    public void AddChosen(Shard shard, MoveKind kind, ulong sourceId, Candidate target, CodedMessage reason)
+    public void AddWithFullReason(Shard shard, MoveKind kind, ulong sourceId, Candidate target, CodedMessage reason)
     {
         Record(shard, kind, sourceId, target.Id, reason);
         Pool.AddReplica(target);
@@ -185,7 +185,7 @@ internal sealed class MovePlanning
                 && (one.LeaderId != other.LeaderId || moves.CountForLeader(one.LeaderId) + 2 <= settings.MaxMovesPerLeader));
     }
 
-    /// <summary>Returns candidates that stand for the locations of the shard's other replicas.</summary>
+    /// <summary>Returns candidates that represent the locations of the shard's other replicas.</summary>
     public List<Candidate> OtherReplicasOf(Shard shard, ulong sourceId)
     {
         var others = new List<Candidate>(shard.Replicas.Length);
@@ -207,7 +207,7 @@ internal sealed class MovePlanning
 
     private Wait HoldBack(Shard shard)
     {
-        HeldBack++;
+        HeldBackCount++;
         return new Wait(WaitReason.Limit, shard);
     }
 

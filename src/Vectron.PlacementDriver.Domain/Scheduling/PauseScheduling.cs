@@ -13,13 +13,13 @@ public sealed record PauseScheduling(SchedulingKind Kind, string Reason) : Comma
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
-        var known = draft.Pauses.FirstOrDefault(pause => pause.Kind == Kind);
-        if (known is not null && known.Reason.Equals(CodedMessage.OfText(Reason)))
+        var existing = draft.Pauses.FirstOrDefault(pause => pause.Kind == Kind);
+        if (existing is not null && existing.Reason.Equals(CodedMessage.OfText(Reason)))
         {
             return CommandOutcome.Accepted();
         }
 
-        var pause = new SchedulingPause(Kind, known?.SinceUnixMs ?? draft.ClockUnixMs, CodedMessage.OfText(Reason));
+        var pause = new SchedulingPause(Kind, existing?.SinceUnixMs ?? draft.ClockUnixMs, CodedMessage.OfText(Reason));
         draft.SetPauses([.. draft.Pauses.Where(other => other.Kind != Kind).Append(pause).OrderBy(one => one.Kind)]);
         draft.Note(
             HistorySubject.Scheduling,

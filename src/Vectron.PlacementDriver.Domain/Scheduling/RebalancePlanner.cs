@@ -30,7 +30,7 @@ internal static class RebalancePlanner
         while (donors.Max is { } donor && !planning.IsBalancingLimitReached && !(throttledDonor?.CompareLoad(donor) > 0))
         {
             donors.Remove(donor);
-            if (FindLeastLoadedReceiver(planning, donors) is not { } receiver || !donor.IsRelievedBy(receiver))
+            if (FindLeastLoadedReceiver(planning, donors) is not { } receiver || !donor.CanOffloadTo(receiver))
             {
                 if (planning.Pool.IsUniform)
                 {
@@ -71,7 +71,7 @@ internal static class RebalancePlanner
     // shards that the donor does not lead, which avoids an election.
     private static (Shard Shard, Candidate Target)? FindMove(MovePlanning planning, Candidate donor, ref bool isThrottled)
     {
-        if (!HasSafeShard(planning.Snapshot, donor.Worker))
+        if (!HasSafelyCopyableShard(planning.Snapshot, donor.Worker))
         {
             return null;
         }
@@ -98,7 +98,7 @@ internal static class RebalancePlanner
             if (shard.LeaderId == donor.Id != isLeader
                 || !shard.Replicas.Contains(donor.Id)
                 || !MoveStartRule.IsIntact(planning.Snapshot, shard)
-                || SpareDecider.CountSpare(planning.Context, shard) >= 2 != keepsSpare
+                || SpareDecider.CountSpareWorkers(planning.Context, shard) >= 2 != keepsSpare
                 || CopyRule.NewReplicaMayBeEmpty(planning.Snapshot, shard))
             {
                 continue;
@@ -119,7 +119,7 @@ internal static class RebalancePlanner
 
     // If the workers' snapshots may be empty, no shard can move. This single pass detects that case faster than the
     // four passes of FindMove.
-    private static bool HasSafeShard(PlacementSnapshot snapshot, Worker donor)
+    private static bool HasSafelyCopyableShard(PlacementSnapshot snapshot, Worker donor)
     {
         foreach (var id in donor.Shards)
         {
@@ -138,13 +138,13 @@ internal static class RebalancePlanner
         var target = planning.Targets.Find(shard, MoveKind.Rebalance, donor.Id, neighbourLimit: null, CanReceive, Search);
 
         // Wait for the best target instead of using a worse target now.
-        var isTooEarly = throttled is not null && (target is null || throttled.CompareLoad(target) < 0);
-        isThrottled |= isTooEarly;
-        return isTooEarly ? null : target;
+        var shouldWait = throttled is not null && (target is null || throttled.CompareLoad(target) < 0);
+        isThrottled |= shouldWait;
+        return shouldWait ? null : target;
 
         bool CanReceive(Candidate candidate)
         {
-            var verdict = donor.IsRelievedBy(candidate) ? planning.Evaluate(candidate.Worker, shard, MoveKind.Rebalance, donor.Id) : Verdict.No;
+            var verdict = donor.CanOffloadTo(candidate) ? planning.Evaluate(candidate.Worker, shard, MoveKind.Rebalance, donor.Id) : Verdict.No;
             throttled ??= verdict == Verdict.Throttle ? candidate : null;
             return verdict == Verdict.Yes;
         }
@@ -152,10 +152,10 @@ internal static class RebalancePlanner
         Candidate? Search(Func<Candidate, bool> accepts)
         {
             var others = planning.OtherReplicasOf(shard, donor.Id);
-            var closest = others.Exists(other => other.Rack == donor.Rack) ? Separation.Worker
+            var minSeparation = others.Exists(other => other.Rack == donor.Rack) ? Separation.Worker
                 : others.Exists(other => other.Rack.Zone == donor.Rack.Zone) ? Separation.Rack
                 : Separation.Zone;
-            return planning.Pool.FindBest(others, closest, donor, accepts);
+            return planning.Pool.FindBest(others, minSeparation, donor, accepts);
         }
     }
 }

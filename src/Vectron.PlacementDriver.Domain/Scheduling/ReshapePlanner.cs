@@ -31,8 +31,8 @@ public static class ReshapePlanner
             .Select(start => start with { Reason = start.Reason.At(snapshot.FeatureLevel) })];
     }
 
-    /// <summary>Finds the most urgent split or merge that may not start, and why; null when there is none.</summary>
-    public static (ReshapeStart Start, CodedMessage Obstacle)? FindWaiting(PlacementSnapshot snapshot, LoadMap loads)
+    /// <summary>Finds the most urgent split or merge that is blocked, and the reason; null when there is none.</summary>
+    public static (ReshapeStart Start, CodedMessage Obstacle)? FindBlockedReshape(PlacementSnapshot snapshot, LoadMap loads)
     {
         var context = new PlacementContext(snapshot);
         foreach (var start in FindNeededReshapes(snapshot, loads))
@@ -68,7 +68,7 @@ public static class ReshapePlanner
         var heavy = new List<(Shard Shard, long Vectors, CodedMessage Why)>();
         foreach (var shard in loads.Shards)
         {
-            if (FindExcess(loads, settings, shard.Id, parts: 1) is { } why)
+            if (FindExceededLimit(loads, settings, shard.Id, divisor: 1) is { } why)
             {
                 heavy.Add((shard, loads.VectorsOf(shard.Id), why));
             }
@@ -86,21 +86,21 @@ public static class ReshapePlanner
         var mergesLeft = ids.Length - minShards;
         for (var i = 0; i + 1 < ids.Length && mergesLeft > 0; i++)
         {
-            if (!loads.Knows(ids[i]) || !loads.Knows(ids[i + 1]))
+            if (!loads.HasReportFor(ids[i]) || !loads.HasReportFor(ids[i + 1]))
             {
                 continue;
             }
 
             var (one, other) = (snapshot.Shards[ids[i]], snapshot.Shards[ids[i + 1]]);
             var combinedVectors = loads.VectorsOf(one.Id) + loads.VectorsOf(other.Id);
-            if (combinedVectors <= snapshot.Settings.MergeVectors && FindCombinedExcess(loads, snapshot.Settings, one, other) is null)
+            if (combinedVectors <= snapshot.Settings.MergeVectors && FindLimitExceededByMerge(loads, snapshot.Settings, one, other) is null)
             {
-                var hosts = loads.VectorsOf(one.Id) >= loads.VectorsOf(other.Id) ? one : other;
+                var largerShard = loads.VectorsOf(one.Id) >= loads.VectorsOf(other.Id) ? one : other;
                 yield return new ReshapeStart(
                     ReshapeKind.Merge,
                     [one.Id, other.Id],
                     [one.Epoch, other.Epoch],
-                    hosts.Id,
+                    largerShard.Id,
                     MessageCode.PlanMerge.With(one.Id, other.Id, combinedVectors, snapshot.Settings.MergeVectors, collection.Name, ids.Length, minShards));
                 i++;
                 mergesLeft--;
@@ -108,32 +108,32 @@ public static class ReshapePlanner
         }
     }
 
-    private static CodedMessage? FindCombinedExcess(LoadMap loads, ClusterSettings settings, Shard one, Shard other) => FindExcess(
+    private static CodedMessage? FindLimitExceededByMerge(LoadMap loads, ClusterSettings settings, Shard one, Shard other) => FindExceededLimit(
         settings,
         one.Id,
         loads.VectorsOf(one.Id) + loads.VectorsOf(other.Id),
         loads.BytesOf(one.Id) + loads.BytesOf(other.Id),
         loads.MilliQueriesOf(one.Id) + loads.MilliQueriesOf(other.Id),
-        parts: 2);
+        divisor: 2);
 
-    private static CodedMessage? FindExcess(LoadMap loads, ClusterSettings settings, ulong shardId, int parts) => FindExcess(
-        settings, shardId, loads.VectorsOf(shardId), loads.BytesOf(shardId), loads.MilliQueriesOf(shardId), parts);
+    private static CodedMessage? FindExceededLimit(LoadMap loads, ClusterSettings settings, ulong shardId, int divisor) => FindExceededLimit(
+        settings, shardId, loads.VectorsOf(shardId), loads.BytesOf(shardId), loads.MilliQueriesOf(shardId), divisor);
 
-    // Finds a limit that the load exceeds, after dividing the limit by the number of parts.
-    private static CodedMessage? FindExcess(
-        ClusterSettings settings, ulong shardId, long vectors, long bytes, long milliQueries, int parts)
+    // Finds a split limit that the load exceeds. Each limit is first divided by the divisor.
+    private static CodedMessage? FindExceededLimit(
+        ClusterSettings settings, ulong shardId, long vectors, long bytes, long milliQueries, int divisor)
     {
-        if (settings.SplitVectors > 0 && vectors > settings.SplitVectors / parts)
+        if (settings.SplitVectors > 0 && vectors > settings.SplitVectors / divisor)
         {
             return MessageCode.PlanSplitByVectors.With(shardId, vectors, settings.SplitVectors);
         }
 
-        if (settings.SplitMebibytes > 0 && bytes > (settings.SplitMebibytes << 20) / parts)
+        if (settings.SplitMebibytes > 0 && bytes > (settings.SplitMebibytes << 20) / divisor)
         {
             return MessageCode.PlanSplitByBytes.With(shardId, Wording.Bytes(bytes), Wording.Bytes(settings.SplitMebibytes << 20));
         }
 
-        return settings.SplitQueriesPerSecond > 0 && milliQueries > settings.SplitQueriesPerSecond * 1_000 / parts
+        return settings.SplitQueriesPerSecond > 0 && milliQueries > settings.SplitQueriesPerSecond * 1_000 / divisor
             ? MessageCode.PlanSplitByQueries.With(shardId, Wording.Rate(milliQueries), settings.SplitQueriesPerSecond)
             : null;
     }

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
-/// <summary>What the leader schedules automatically and operators may pause. Persisted by name: never rename a member.</summary>
+/// <summary>The kinds of automatic scheduling, each of which can be paused. Persisted by name: never rename a member.</summary>
 public enum SchedulingKind
 {
     /// <summary>

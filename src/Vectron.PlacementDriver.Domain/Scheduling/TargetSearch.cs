@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
-/// Finds the targets of one plan at a bounded cost. A search that fails asks the deciders about every worker, and in a large cluster
+/// Finds target workers for one plan at a bounded cost. A failed search runs the deciders on every worker, and in a large cluster
 /// thousands of shards can fail for the same reason.
 /// </summary>
 /// <remarks>
@@ -23,9 +23,9 @@ internal sealed class TargetSearch(MovePlanning planning)
     /// <param name="shard">The shard.</param>
     /// <param name="kind">The kind of move.</param>
     /// <param name="sourceId">The worker whose replica leaves; 0 for none.</param>
-    /// <param name="neighbourLimit">The target must have fewer other replicas in its zone and rack than this; null for any number.</param>
+    /// <param name="neighbourLimit">Exclusive limits on the shard's other replicas in the target's zone and rack; null for no limit.</param>
     /// <param name="accepts">Whether a worker is acceptable.</param>
-    /// <param name="search">Runs the full search with the given test.</param>
+    /// <param name="search">Runs the full search with the given predicate.</param>
     public Candidate? Find(
         Shard shard,
         MoveKind kind,
@@ -35,7 +35,7 @@ internal sealed class TargetSearch(MovePlanning planning)
         Func<Func<Candidate, bool>, Candidate?> search)
     {
         var eligible = planning.Health.WorkersFor(shard).TargetsFor(kind);
-        return !eligible.HasLocationWithinLimit(planning.Snapshot, shard, sourceId, neighbourLimit) || (rejections >= MaxRejections && !AcceptsSample(shard, eligible, accepts))
+        return !eligible.HasLocationWithinLimit(planning.Snapshot, shard, sourceId, neighbourLimit) || (rejections >= MaxRejections && !AcceptsAnySampledWorker(shard, eligible, accepts))
             ? null
             : search(candidate =>
             {
@@ -45,7 +45,7 @@ internal sealed class TargetSearch(MovePlanning planning)
             });
     }
 
-    private bool AcceptsSample(Shard shard, Topology eligible, Func<Candidate, bool> accepts)
+    private bool AcceptsAnySampledWorker(Shard shard, Topology eligible, Func<Candidate, bool> accepts)
     {
         var first = (shard.Id + (ulong)(planning.Snapshot.ClockUnixMs / 1000)) * SampleSize;
         for (var i = 0u; i < Math.Min(SampleSize, eligible.Count); i++)

@@ -22,7 +22,7 @@ internal ref struct CanonicalScanner(ReadOnlySpan<byte> json)
     /// <summary>Whether the input had an unexpected layout. If so, the values read are meaningless.</summary>
     public bool HasFailed { get; private set; }
 
-    /// <summary>Skips a text if it comes next.</summary>
+    /// <summary>Skips the given text if it comes next.</summary>
     public bool TrySkip(ReadOnlySpan<byte> text)
     {
         var matches = rest.StartsWith(text);
@@ -30,7 +30,7 @@ internal ref struct CanonicalScanner(ReadOnlySpan<byte> json)
         return matches;
     }
 
-    /// <summary>Skips a text that must come next.</summary>
+    /// <summary>Skips the given text, and fails if something else comes next.</summary>
     public void Skip(ReadOnlySpan<byte> text) => HasFailed |= !TrySkip(text);
 
     /// <summary>Requires that only this text is left.</summary>

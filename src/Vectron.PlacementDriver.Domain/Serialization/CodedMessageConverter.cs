@@ -45,7 +45,7 @@ internal sealed class CodedMessageConverter(int readerLevel) : JsonConverter<Cod
         var needed = EnglishMessages.Table.CountArguments(code);
         return arguments.Length >= needed
             ? new CodedMessage(code, arguments)
-            : throw new JsonException($"message '{NameOf(code)}' needs {needed} arguments and has {arguments.Length}");
+            : throw new JsonException($"message '{NameOf(code)}' needs {needed} arguments but has only {arguments.Length}");
     }
 
     public override void Write(Utf8JsonWriter writer, CodedMessage value, JsonSerializerOptions options) =>

@@ -8,8 +8,8 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
 
 /// <summary>Reads and writes the JSON of log entries, forwarded proposals and their outcomes.</summary>
 /// <remarks>
-/// Checks the structure, not the meaning: the state machine rejects a name that is too long or a malformed address. A
-/// proposal that was read is safe to apply.
+/// Checks the structure, not the meaning: rejecting overlong names or malformed addresses is left to the state machine.
+/// Any proposal that was read successfully is safe to apply.
 /// </remarks>
 public static class CommandBatchCodec
 {

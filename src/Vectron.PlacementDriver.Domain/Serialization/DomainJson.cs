@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
 
 /// <summary>
 /// Source-generated JSON serialization of everything that is persisted or sent between nodes. Reading is strict: an
-/// unknown, duplicate, missing or null member means damage, because additions come with a new version number.
+/// unknown, duplicate, missing or null member means damage, because any new member requires a new format version.
 /// </summary>
 /// <remarks>
 /// The default encoder escapes everything except plain ASCII. That keeps the bytes canonical: the relaxed encoders

@@ -19,7 +19,7 @@ internal abstract class NumbersConverter<T>(params string[] members) : JsonConve
         var seenMembers = 0;
         if (reader.TokenType == JsonTokenType.StartObject)
         {
-            while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName && Find(ref reader, seenMembers) is >= 0 and var member)
+            while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName && FindMemberIndex(ref reader, seenMembers) is >= 0 and var member)
             {
                 _ = reader.Read();
                 numbers[member] = reader.TokenType == JsonTokenType.Number && reader.TryGetUInt64(out var number)
@@ -54,7 +54,7 @@ internal abstract class NumbersConverter<T>(params string[] members) : JsonConve
     protected abstract void CopyMembers(T value, Span<ulong> numbers);
 
     // Members mostly come in the order in which they are written, so the first unread member usually matches.
-    private int Find(ref Utf8JsonReader reader, int seenMembers)
+    private int FindMemberIndex(ref Utf8JsonReader reader, int seenMembers)
     {
         for (var i = 0; i < names.Length; i++)
         {

@@ -2,7 +2,7 @@ using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
-/// <summary>Converts reports of the progress of replicas.</summary>
+/// <summary>Converts replica progress reports.</summary>
 internal sealed class ProgressReportConverter() : NumbersConverter<ShardProgressReport>("shardId", "appliedIndex", "shardEpoch")
 {
     /// <inheritdoc/>

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization.Metadata;
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
 /// <summary>
-/// A value that adjacent lines mostly have in common. The value is parsed only when its JSON changes.
+/// A value that is usually the same on adjacent lines. The value is parsed only when its JSON changes.
 /// </summary>
 internal sealed class RepeatedValue<T>(JsonTypeInfo<T> type)
     where T : notnull

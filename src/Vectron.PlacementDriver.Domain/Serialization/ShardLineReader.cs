@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.Routing;
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
 /// <summary>
-/// Reads the lines of ordinary shards, which make up most of a large snapshot. Values that adjacent shards mostly have in common are
+/// Reads the lines of ordinary shards, which make up most of a large snapshot. Values that usually repeat from shard to shard are
 /// read once and shared, which saves time and memory.
 /// </summary>
 internal sealed class ShardLineReader

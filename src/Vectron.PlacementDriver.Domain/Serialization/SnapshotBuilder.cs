@@ -32,7 +32,7 @@ internal sealed class SnapshotBuilder
     private readonly List<ulong> moving = [];
     private readonly List<ulong> misreplicated = [];
     private readonly List<ulong> leaderless = [];
-    private ImmutableSortedSet<ulong> searchOnly = [];
+    private ImmutableSortedSet<ulong> searchOnlyWorkerIds = [];
     private SnapshotTotals? totals;
     private IncomingBackup? incoming;
 
@@ -70,7 +70,7 @@ internal sealed class SnapshotBuilder
             case { Worker: { } worker }:
                 workers.Add(worker.Id, worker);
                 AddAddress(worker);
-                searchOnly = worker.IsSearchOnly && !worker.IsRetired ? searchOnly.Add(worker.Id) : searchOnly;
+                searchOnlyWorkerIds = worker.IsSearchOnly && !worker.IsRetired ? searchOnlyWorkerIds.Add(worker.Id) : searchOnlyWorkerIds;
                 break;
             case { Absent: { } absentWorker }:
                 absent.Add(absentWorker.Worker.Id, absentWorker);
@@ -134,7 +134,7 @@ internal sealed class SnapshotBuilder
             Rerankers = rerankers.ToImmutable(),
             RerankerIdsByGrpcAddress = rerankerIds.ToImmutable(),
             History = HistoryLedger.Of(history),
-            SearchOnlyWorkerIds = searchOnly,
+            SearchOnlyWorkerIds = searchOnlyWorkerIds,
             Shards = shards.ToImmutable(),
             MovingShards = ImmutableSortedSet.CreateRange(moving),
             MisreplicatedShards = ImmutableSortedSet.CreateRange(misreplicated),
@@ -192,5 +192,5 @@ internal sealed class SnapshotBuilder
 
     private KeyRange RangeOf(ulong shardId) => shards.GetValueOrDefault(shardId) is { } shard
         ? shard.Range
-        : throw new ArgumentException($"its shard {shardId} is not on an earlier line");
+        : throw new ArgumentException($"the collection refers to shard {shardId}, which no earlier line defines");
 }

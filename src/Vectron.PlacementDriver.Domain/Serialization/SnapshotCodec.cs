@@ -38,7 +38,7 @@ public static class SnapshotCodec
     /// <summary>Reads a state like the other overload, and lets the caller parse it on several threads.</summary>
     /// <exception cref="UnreadableStateException">Damaged, cut short, or written by a newer version.</exception>
     /// <param name="input">The stream, which is read to its end.</param>
-    /// <param name="parse">Calls <see cref="SnapshotPiece.Parse"/> of each piece and returns the pieces in order.</param>
+    /// <param name="parse">Calls <see cref="SnapshotPiece.Parse"/> on each piece and returns the pieces in order.</param>
     public static PlacementSnapshot Read(Stream input, Func<IEnumerable<SnapshotPiece>, IEnumerable<SnapshotPiece>> parse)
     {
         using var reader = new SnapshotReader(input, long.MaxValue, FeatureLevels.Newest, parse);

@@ -31,7 +31,7 @@ internal static class SnapshotFormat
     private static readonly ImmutableArray<JsonTypeInfo<SnapshotLine>> FullFormats = CreateAll(withMessages: true);
     private static readonly ImmutableArray<JsonTypeInfo<SnapshotLine>> ComparisonFormats = CreateAll(withMessages: false);
 
-    /// <summary>Returns the line format that a program with a feature level can read.</summary>
+    /// <summary>Returns the line format for the given feature level.</summary>
     /// <param name="level">The level.</param>
     /// <param name="withMessages">False leaves out all human-readable text, for <see cref="StateHash"/>.</param>
     public static JsonTypeInfo<SnapshotLine> Of(int level, bool withMessages) =>

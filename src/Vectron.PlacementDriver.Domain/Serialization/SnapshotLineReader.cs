@@ -73,7 +73,7 @@ internal sealed class SnapshotLineReader(Stream input, long maxBytes)
 
         if (Consumed + end > maxBytes)
         {
-            throw new UnreadableStateException($"snapshot: it is longer than {maxBytes} bytes");
+            throw new UnreadableStateException($"snapshot: the data is longer than {maxBytes} bytes");
         }
 
         var read = input.Read(buffer, end, buffer.Length - end);

@@ -13,12 +13,12 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
 public sealed class SnapshotPiece
 {
     // Small enough that the buffer stays off the large object heap, even with one more line.
-    private const int FullBytes = 64 * 1024;
+    private const int TargetSizeBytes = 64 * 1024;
 
-    private readonly ArrayBufferWriter<byte> bytes = new(FullBytes + (8 * 1024));
+    private readonly ArrayBufferWriter<byte> bytes = new(TargetSizeBytes + (8 * 1024));
     private readonly List<int> ends = [];
     private readonly List<SnapshotLine> lines = [];
-    private readonly ShardLineReader shards = new();
+    private readonly ShardLineReader shardReader = new();
     private readonly bool isShort;
     private long linesBefore;
     private long bytesBefore;
@@ -29,7 +29,7 @@ public sealed class SnapshotPiece
     /// </param>
     internal SnapshotPiece(bool isShort) => this.isShort = isShort;
 
-    /// <summary>How lines are read. A member that a line leaves out keeps its initial value.</summary>
+    /// <summary>The JSON metadata for reading lines. A member that is missing from a line keeps its initial value.</summary>
     internal static JsonTypeInfo<SnapshotLine> LineType { get; } = CreateLineType();
 
     /// <summary>The parsed lines, up to the first damaged line.</summary>
@@ -40,9 +40,9 @@ public sealed class SnapshotPiece
 
     internal bool IsEmpty => ends.Count == 0 && Damage is null;
 
-    internal bool IsFull => bytes.WrittenCount >= FullBytes;
+    internal bool IsFull => bytes.WrittenCount >= TargetSizeBytes;
 
-    /// <summary>Parses the lines. Damage is reported when the snapshot is put together.</summary>
+    /// <summary>Parses the lines. Errors are stored, and thrown later when the pieces are combined.</summary>
     public SnapshotPiece Parse()
     {
         try
@@ -76,35 +76,35 @@ public sealed class SnapshotPiece
         ends.Add(bytes.WrittenCount);
     }
 
-    /// <summary>The bytes of the first lines.</summary>
-    internal ReadOnlySpan<byte> BytesOfFirst(int count) => bytes.WrittenSpan[..StartOf(count)];
+    /// <summary>The bytes of the first <paramref name="count"/> lines.</summary>
+    internal ReadOnlySpan<byte> BytesOfFirstLines(int count) => bytes.WrittenSpan[..StartOf(count)];
 
     /// <summary>The number of a line in the snapshot, from 1.</summary>
     internal long NumberOf(int line) => linesBefore + line + 1;
 
-    internal UnreadableStateException DamageOf(int line, string problem, Exception? cause = null) =>
+    internal UnreadableStateException CreateDamageError(int line, string problem, Exception? cause = null) =>
         new($"snapshot: line {NumberOf(line)} (byte {bytesBefore + StartOf(line)}) is damaged: {problem}", cause);
 
     private SnapshotLine ParseLine(int line)
     {
-        if (isShort && shards.TryRead(BytesOf(line)) is { } shard)
+        if (isShort && shardReader.TryRead(BytesOf(line)) is { } shard)
         {
             return new SnapshotLine { Shard = shard };
         }
 
         try
         {
-            var parsed = JsonSerializer.Deserialize(BytesOf(line), LineType) ?? throw DamageOf(line, "it is null");
-            return parsed.Shard is null ? parsed : parsed with { Shard = shards.Share(parsed.Shard) };
+            var parsed = JsonSerializer.Deserialize(BytesOf(line), LineType) ?? throw CreateDamageError(line, "it is null");
+            return parsed.Shard is null ? parsed : parsed with { Shard = shardReader.Share(parsed.Shard) };
         }
         catch (JsonException damage)
         {
-            throw DamageOf(line, $"at its byte {damage.BytePositionInLine ?? 0}, path '{damage.Path}': {damage.Message}", damage);
+            throw CreateDamageError(line, $"at byte {damage.BytePositionInLine ?? 0} of the line, path '{damage.Path}': {damage.Message}", damage);
         }
         catch (InvalidOperationException damage)
         {
             // The parser throws this exception, instead of JsonException, for an unpaired surrogate in a name.
-            throw DamageOf(line, damage.Message, damage);
+            throw CreateDamageError(line, damage.Message, damage);
         }
     }
 

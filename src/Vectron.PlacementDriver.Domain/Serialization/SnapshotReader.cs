@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
 /// <param name="input">The stream, which is read to its end.</param>
 /// <param name="maxBytes">The maximum number of bytes.</param>
 /// <param name="newestLevel">The highest feature level that is accepted.</param>
-/// <param name="parse">Calls <see cref="SnapshotPiece.Parse"/> of each piece and returns the pieces in order.</param>
+/// <param name="parse">Calls <see cref="SnapshotPiece.Parse"/> on each piece and returns the pieces in order.</param>
 internal sealed class SnapshotReader(
     Stream input, long maxBytes, int newestLevel, Func<IEnumerable<SnapshotPiece>, IEnumerable<SnapshotPiece>> parse) : IDisposable
 {
@@ -28,12 +28,12 @@ internal sealed class SnapshotReader(
             {
                 if (state is not null)
                 {
-                    throw piece.DamageOf(i, "it comes after the end line");
+                    throw piece.CreateDamageError(i, "it comes after the end line");
                 }
 
                 if (piece.Lines[i].End is { } end)
                 {
-                    hash.AppendData(piece.BytesOfFirst(i));
+                    hash.AppendData(piece.BytesOfFirstLines(i));
                     RequireEnd(piece, i, end);
                     state = Build(piece, i);
                 }
@@ -48,11 +48,11 @@ internal sealed class SnapshotReader(
                 throw damage;
             }
 
-            hash.AppendData(piece.BytesOfFirst(piece.Lines.Count));
+            hash.AppendData(piece.BytesOfFirstLines(piece.Lines.Count));
             reusablePieces.Push(piece);
         }
 
-        return state ?? throw new UnreadableStateException($"snapshot: cut short after line {lines.Line}, its last line is missing");
+        return state ?? throw new UnreadableStateException($"snapshot: cut short after line {lines.Line}; the last line is missing");
     }
 
     public void Dispose() => hash.Dispose();
@@ -110,7 +110,7 @@ internal sealed class SnapshotReader(
         }
         catch (ArgumentException damage)
         {
-            throw piece.DamageOf(line, damage.Message, damage);
+            throw piece.CreateDamageError(line, damage.Message, damage);
         }
     }
 
@@ -121,11 +121,11 @@ internal sealed class SnapshotReader(
             var snapshot = builder.Build();
             return snapshot.FeatureLevel == version
                 ? snapshot
-                : throw piece.DamageOf(line, $"the state is at feature level {snapshot.FeatureLevel}, but the header says {version}");
+                : throw piece.CreateDamageError(line, $"the state is at feature level {snapshot.FeatureLevel}, but the header says {version}");
         }
         catch (ArgumentException damage)
         {
-            throw piece.DamageOf(line, damage.Message, damage);
+            throw piece.CreateDamageError(line, damage.Message, damage);
         }
     }
 
@@ -133,12 +133,12 @@ internal sealed class SnapshotReader(
     {
         if (end.Lines != piece.NumberOf(line) - 1)
         {
-            throw piece.DamageOf(line, $"it expects {end.Lines} earlier lines, but there are {piece.NumberOf(line) - 1}");
+            throw piece.CreateDamageError(line, $"it expects {end.Lines} earlier lines, but there are {piece.NumberOf(line) - 1}");
         }
 
         if (end.Sha256 != Convert.ToHexStringLower(hash.GetCurrentHash()))
         {
-            throw piece.DamageOf(line, "its checksum does not match the earlier lines");
+            throw piece.CreateDamageError(line, "its checksum does not match the earlier lines");
         }
     }
 }

@@ -40,7 +40,7 @@ internal sealed class SnapshotWriter(Stream output, int level, bool withMessages
         WriteLines(snapshot.Rerankers.Values.Select(reranker => new SnapshotLine { Reranker = reranker }));
         WriteLines(snapshot.Shards.Values.Select(shard => new SnapshotLine { Shard = shard }));
         WriteLines(snapshot.Reshapes.Values.Select(reshape => new SnapshotLine { Reshape = reshape }));
-        WriteLines(snapshot.Collections.Values.Select(collection => new SnapshotLine { Collection = Describe(collection) }));
+        WriteLines(snapshot.Collections.Values.Select(collection => new SnapshotLine { Collection = ToSnapshotCollection(collection) }));
 
         WriteIdempotency(snapshot.Idempotency);
         if (withMessages)
@@ -53,9 +53,9 @@ internal sealed class SnapshotWriter(Stream output, int level, bool withMessages
             WriteLine(new SnapshotLine { RestorePart = new SnapshotRestorePart(part) });
         }
 
-        SendPiece();
+        FlushPiece();
         WriteLine(new SnapshotLine { End = new SnapshotEnd(lines, Convert.ToHexStringLower(hash.GetCurrentHash())) });
-        SendPiece();
+        FlushPiece();
     }
 
     public void Dispose()
@@ -64,7 +64,7 @@ internal sealed class SnapshotWriter(Stream output, int level, bool withMessages
         hash.Dispose();
     }
 
-    private static SnapshotCollection Describe(Collection collection) => new(
+    private static SnapshotCollection ToSnapshotCollection(Collection collection) => new(
         collection.Name,
         collection.Dimension,
         collection.Distance,
@@ -127,11 +127,11 @@ internal sealed class SnapshotWriter(Stream output, int level, bool withMessages
         lines++;
         if (piece.WrittenCount >= PieceBytes)
         {
-            SendPiece();
+            FlushPiece();
         }
     }
 
-    private void SendPiece()
+    private void FlushPiece()
     {
         hash.AppendData(piece.WrittenSpan);
         output.Write(piece.WrittenSpan);

@@ -21,7 +21,7 @@ public readonly record struct StateHash(int Version, string Hash)
     /// </summary>
     public const int WithoutMessages = 2;
 
-    /// <summary>Hashes a state in the version that all nodes of its cluster use.</summary>
+    /// <summary>Hashes a state with the hash version that all nodes of its cluster use.</summary>
     public static StateHash Of(PlacementSnapshot state) => state.FeatureLevel < FeatureLevels.CodedMessages
         ? new StateHash(WholeSnapshot, SnapshotCodec.Hash(state))
         : new StateHash(WithoutMessages, SnapshotCodec.HashWithoutMessages(state));

@@ -10,7 +10,7 @@ public sealed class UnreadableStateException(string message, Exception? cause = 
     public bool IsOfHigherLevel { get; init; }
 
     /// <summary>Finds an exception about a higher feature level in a chain of inner exceptions; null when there is none.</summary>
-    public static UnreadableStateException? FindHigherLevel(Exception? exception)
+    public static UnreadableStateException? FindFeatureLevelError(Exception? exception)
     {
         while (exception is not (null or UnreadableStateException { IsOfHigherLevel: true }))
         {

@@ -12,7 +12,7 @@ internal static class VersionedJson
     /// <param name="type">What to read.</param>
     /// <param name="name">The document's name in errors, such as "log entry".</param>
     /// <param name="newestVersion">The newest version that can be read.</param>
-    /// <exception cref="UnreadableStateException">Damaged, or of a newer version.</exception>
+    /// <exception cref="UnreadableStateException">Damaged, or written by a newer version.</exception>
     public static T Read<T>(in ReadOnlySequence<byte> utf8, JsonTypeInfo<T> type, string name, int newestVersion)
         where T : class
     {
@@ -20,7 +20,7 @@ internal static class VersionedJson
         {
             RequireVersion(utf8, name, newestVersion);
 
-            // The overload for a reader would scan the whole document once more, to find its end.
+            // The Utf8JsonReader overload would scan the whole document once more, to find its end.
             return JsonSerializer.Deserialize(utf8.IsSingleSegment ? utf8.FirstSpan : utf8.ToArray(), type)
                 ?? throw new UnreadableStateException($"{name} is null");
         }
@@ -59,7 +59,7 @@ internal static class VersionedJson
         {
             throw new UnreadableStateException(
                 $"{name} was written by a newer version of the program: its format is {version}, "
-                + $"this program reads up to {newestVersion}")
+                + $"but this program supports only formats up to {newestVersion}")
             {
                 IsOfHigherLevel = true,
             };

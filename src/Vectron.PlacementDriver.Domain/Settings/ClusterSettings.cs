@@ -11,10 +11,10 @@ public sealed record ClusterSettings
     /// <summary>The built-in values.</summary>
     public static ClusterSettings Default { get; } = new();
 
-    /// <summary>Shards of a new collection, 1 to 4,096.</summary>
+    /// <summary>Number of shards in a new collection, 1 to 4,096.</summary>
     public int ShardsPerCollection { get; init; } = 16;
 
-    /// <summary>Replicas of each new shard: odd, 1 to 7.</summary>
+    /// <summary>Number of replicas of each new shard: odd, 1 to 7.</summary>
     public int ReplicationFactor { get; init; } = 3;
 
     /// <summary>Silence after which a worker counts as unhealthy, in milliseconds; 1,000 to 3,600,000.</summary>
@@ -87,8 +87,8 @@ public sealed record ClusterSettings
     public long MovePatienceMs { get; init; } = 60_000;
 
     /// <summary>
-    /// How long a new replica must have run as a member to count as caught up if no member reports its progress, in
-    /// milliseconds, 1,000 to 3,600,000.
+    /// If no member reports progress, a new replica counts as caught up after it has been a running member for this
+    /// long. In milliseconds, 1,000 to 3,600,000.
     /// </summary>
     public long CatchUpWaitMs { get; init; } = 30_000;
 
@@ -98,7 +98,7 @@ public sealed record ClusterSettings
     /// </summary>
     public long CatchUpIdleMs { get; init; } = 300_000;
 
-    /// <summary>Disk usage from which a worker gets no more replicas, in thousandths of a percent, 1,000 to 100,000.</summary>
+    /// <summary>Disk usage at which a worker gets no more replicas, in thousandths of a percent, 1,000 to 100,000.</summary>
     public int DiskHighWaterMilliPercent { get; init; } = 85_000;
 
     /// <summary>
@@ -108,7 +108,7 @@ public sealed record ClusterSettings
     /// </summary>
     public int LoadTolerancePercent { get; init; } = 25;
 
-    /// <summary>The query rate from which a shard is hot, in percent of the mean of all shards, 150 to 100,000.</summary>
+    /// <summary>The query rate at which a shard counts as hot, in percent of the mean of all shards, 150 to 100,000.</summary>
     public int HotShardPercent { get; init; } = 400;
 
     /// <summary>Number of vectors above which a shard is split, 0 to 10,000,000,000; 0 for no limit.</summary>
@@ -122,7 +122,7 @@ public sealed record ClusterSettings
 
     /// <summary>
     /// Two neighbouring shards are merged if together they hold at most this many vectors, 0 to 10,000,000,000; 0
-    /// disables merges. Shards are never merged above half of the split limits.
+    /// disables merges. A merged shard must not exceed half of any split limit.
     /// </summary>
     public long MergeVectors { get; init; }
 
@@ -130,7 +130,7 @@ public sealed record ClusterSettings
     public int MaxReshapes { get; init; } = 4;
 
     /// <summary>
-    /// How long a new shard may copy before its split or merge is aborted, in milliseconds, 10,000 to 604,800,000.
+    /// How long a new shard may spend copying data before its split or merge is aborted, in milliseconds, 10,000 to 604,800,000.
     /// </summary>
     public long ReshapePatienceMs { get; init; } = 3_600_000;
 

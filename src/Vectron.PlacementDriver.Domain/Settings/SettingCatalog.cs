@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Settings;
 
-/// <summary>All settings of the cluster with their bounds, to read, change and validate them by name.</summary>
+/// <summary>Lists all cluster settings with their bounds, so that they can be read, changed and validated by name.</summary>
 public static class SettingCatalog
 {
     /// <summary>All settings, in the order in which they are shown.</summary>

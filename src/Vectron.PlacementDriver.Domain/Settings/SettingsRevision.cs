@@ -5,6 +5,6 @@ namespace Vectron.PlacementDriver.Domain.Settings;
 /// <summary>One change of the cluster's settings: what, when and by whom.</summary>
 /// <param name="Revision">The cluster's revision that the change created.</param>
 /// <param name="UnixMs">When the change was made, by the cluster clock.</param>
-/// <param name="By">Who made the change, as stated or proven by the caller; may be empty.</param>
+/// <param name="By">Who made the change: the caller's authenticated or self-reported name; may be empty.</param>
 /// <param name="Changes">The settings that changed, in the order of <see cref="SettingCatalog"/>.</param>
 public sealed record SettingsRevision(long Revision, long UnixMs, string By, ImmutableArray<SettingChange> Changes);

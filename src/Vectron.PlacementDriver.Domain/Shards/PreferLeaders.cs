@@ -30,7 +30,7 @@ public sealed record PreferLeaders(ImmutableArray<LeaderPreference> Preferences)
                 && (preference.LeaderId == 0 || CanTransferTo(draft, shard, preference.LeaderId)))
             {
                 draft.Put(shard with { PreferredLeaderId = preference.LeaderId });
-                draft.ListsChanged(shard, instructions: true);
+                draft.MarkListsChanged(shard, instructions: true);
             }
         }
 

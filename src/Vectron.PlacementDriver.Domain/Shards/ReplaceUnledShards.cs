@@ -60,7 +60,7 @@ public sealed record ReplaceUnledShards(ImmutableArray<ulong> ShardIds) : Comman
         // fail again.
         var workersWithoutFailure = suitable.RemoveAll(worker => ShardBootstrap.IsIdle(draft, lost.Id, worker));
         var workers = workersWithoutFailure.Length >= lost.ReplicationFactor ? workersWithoutFailure : suitable;
-        workers = SteadyDecider.Prefer(draft, workers, lost.ReplicationFactor);
+        workers = SteadyDecider.PreferSteadyWorkers(draft, workers, lost.ReplicationFactor);
         var set = ReplicaPlacer.Place(
             workers, 1, lost.ReplicationFactor, draft.FindShard, MovesInFlight.Of(draft).ReplicasOf, draft.FeatureLevel)[0];
         var shard = new Shard
@@ -77,7 +77,7 @@ public sealed record ReplaceUnledShards(ImmutableArray<ulong> ShardIds) : Comman
             PlacementReason = draft.Keep(set.Reason),
         };
         draft.Put(shard);
-        draft.ListsChanged(shard, instructions: true);
+        draft.MarkListsChanged(shard, instructions: true);
         draft.Put(collection with
         {
             Routes = RouteTable.Create(collection.Routes.ShardIds.Select(

@@ -23,7 +23,7 @@ internal enum RouteGroup
     /// <summary>The replica may be complete, but its worker is silent or does not run it.</summary>
     Silent,
 
-    /// <summary>The replica serves, but a scrub has marked it or it is not proven complete.</summary>
+    /// <summary>The replica serves, but it is not proven complete or a scrub found it to be missing vectors.</summary>
     Incomplete,
 
     /// <summary>The replica is still catching up, or it hangs and is not complete.</summary>

@@ -117,7 +117,7 @@ public sealed record Shard
     public ulong ConfigChangeId { get; init; }
 
     /// <summary>
-    /// The replicas that are proven to hold all vectors, ascending; null stands for the initial members.
+    /// The replicas that are proven to hold all vectors, ascending; null means exactly the initial members.
     /// </summary>
     [SinceLevel(FeatureLevels.CompleteCopies)]
     public ImmutableArray<ulong>? CompleteCopies { get; init; }
@@ -129,7 +129,7 @@ public sealed record Shard
     [SinceLevel(FeatureLevels.MarkedCopies)]
     public ImmutableArray<ulong>? MarkedCopies { get; init; }
 
-    /// <summary>At most one missing vector for each of the <see cref="MarkedCopies"/>; null for none.</summary>
+    /// <summary>At most one example of a missing vector for each of the <see cref="MarkedCopies"/>; null for none.</summary>
     [SinceLevel(FeatureLevels.MarkedCopies)]
     public ImmutableArray<Copies.MissingVector>? MissingVectors { get; init; }
 
@@ -146,7 +146,7 @@ public sealed record Shard
     public ReportedGroup? Reported { get; init; }
 
     /// <summary>
-    /// During a freeze: a worker that is not a known replica, but that a replica reports as leader; null for none.
+    /// During a freeze: the leader that a replica reported, if that leader is not a known replica; otherwise null.
     /// </summary>
     [SinceLevel(FeatureLevels.ConfirmedFreezes)]
     public ulong? NamedLeaderId { get; init; }
@@ -231,7 +231,7 @@ public sealed record Shard
     /// <summary>Whether the replica on a worker was proven to hold all vectors.</summary>
     internal bool IsCompleteOn(ulong workerId) => (CompleteCopies ?? BootstrapMembers).Contains(workerId);
 
-    /// <summary>The shard with the replica on a worker marked as complete or incomplete.</summary>
+    /// <summary>Returns the shard after recording whether the given worker's replica is complete.</summary>
     internal Shard WithCopy(ulong workerId, bool isComplete) => this with
     {
         CompleteCopies =
@@ -243,7 +243,7 @@ public sealed record Shard
     /// <summary>Whether a scrub found that the copy on a worker lacks vectors.</summary>
     public bool IsMarkedOn(ulong workerId) => MarkedCopies?.Contains(workerId) == true;
 
-    /// <summary>The shard with the mark on a worker's copy set or cleared.</summary>
+    /// <summary>Returns the shard after marking or unmarking the given worker's copy.</summary>
     internal Shard WithMark(ulong workerId, bool isMarked, string? missingId = null)
     {
         var others = (MarkedCopies ?? []).Remove(workerId);

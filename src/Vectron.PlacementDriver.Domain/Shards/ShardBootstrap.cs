@@ -23,7 +23,7 @@ public static class ShardBootstrap
     /// Finds the shards that hold no data and can never elect a leader, in order of id. Scans only shards without a
     /// leader.
     /// </summary>
-    public static ImmutableArray<ulong> FindLost(PlacementSnapshot snapshot)
+    public static ImmutableArray<ulong> FindReplaceableShards(PlacementSnapshot snapshot)
     {
         var lost = ImmutableArray.CreateBuilder<ulong>();
         foreach (var id in snapshot.UnledShards)
@@ -48,7 +48,7 @@ public static class ShardBootstrap
 
         if (shard.IsForming)
         {
-            return Sentence.Of($"shard {shard.Id} belongs to a split or merge, and the old shards keep serving until it is ready");
+            return Sentence.Of($"shard {shard.Id} belongs to a split or merge, and the old shards keep serving until this shard is ready");
         }
 
         var alive = 0;
@@ -61,7 +61,7 @@ public static class ShardBootstrap
         return alive >= majority
             ? Sentence.Of($"shard {shard.Id} has never had a leader, but {alive} of its {shard.BootstrapMembers.Length} initial members are alive and may still elect one")
             : shard.StartedBy.Length >= majority
-                ? Sentence.Of($"shard {shard.Id} has never reported a leader, but {shard.StartedBy.Length} of its {shard.BootstrapMembers.Length} initial members ran it, so data may exist: bring them back or delete the collection")
+                ? Sentence.Of($"shard {shard.Id} has never reported a leader, but {shard.StartedBy.Length} of its {shard.BootstrapMembers.Length} initial members ran it, so data may exist: bring those workers back or delete the collection")
                 : null;
     }
 

@@ -5,8 +5,8 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>Decides which replica counts as a shard's leader.</summary>
 /// <remarks>
-/// <para>A replica's view is the leader that it reported in its last heartbeat, and a replica that reports the shard's
-/// members counts as reporting itself, because only leaders send that report. A view counts only if both the reporter
+/// <para>A replica's view is the leader that it reported in its last heartbeat. Only leaders report a shard's members,
+/// so a replica that does so counts as reporting itself as leader. A view counts only if both the reporter
 /// and the reported leader are members; a leaving replica is a member until its removal is reported. Reports carry no
 /// term, and a deposed leader may keep reporting itself for a while, so the latest report alone proves nothing. These
 /// rules follow from Raft's election safety (Ongaro and Ousterhout, section 5.2):</para>
@@ -36,13 +36,13 @@ internal static class ShardLeadership
 
         var view = shard.IndexOfMember(reportedLeaderId) >= 0 ? reportedLeaderId : 0;
         var views = shard.LeaderViews;
-        var known = views.IsEmpty ? 0 : views[position];
-        if (view == known && (view == 0 || view == shard.LeaderId))
+        var previousView = views.IsEmpty ? 0 : views[position];
+        if (view == previousView && (view == 0 || view == shard.LeaderId))
         {
             return;
         }
 
-        if (view != known)
+        if (view != previousView)
         {
             views = (views.IsEmpty ? [.. new ulong[shard.MemberCount]] : views).SetItem(position, view);
             shard = shard with { LeaderViews = views };
@@ -56,12 +56,12 @@ internal static class ShardLeadership
                 LeaderId = view,
                 Bootstrapped = true,
                 PreferredLeaderId = 0,
-                // If the target itself becomes the leader, it already has all entries from the earlier leaders.
+                // If the move's target itself becomes the leader, it already has all entries from the earlier leaders.
                 Move = shard.Move is { SentVectors: true } move && move.TargetId != view
                     ? move with { SentVectors = CopyProof.SendsVectors(draft, shard, view) }
                     : shard.Move,
             });
-            draft.ListsChanged(shard, instructions: !shard.Bootstrapped || shard.PreferredLeaderId != 0);
+            draft.MarkListsChanged(shard, instructions: !shard.Bootstrapped || shard.PreferredLeaderId != 0);
         }
     }
 

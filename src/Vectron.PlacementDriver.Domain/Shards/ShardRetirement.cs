@@ -6,11 +6,11 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>Removes the shards of a deleted collection from the workers.</summary>
 /// <remarks>
-/// <para>A worker stops a shard and deletes its data when the shard is missing from a non-empty list. Until then the
+/// <para>A worker stops a shard and deletes its data when the shard is missing from a non-empty assignment list. Until then the
 /// worker serves requests at the epoch that it knows, and gateways with cached routes keep sending requests. So a
 /// deletion first raises the shard's epoch and keeps the shard in the lists. A replica releases the shard by reporting
-/// the new epoch, or by still not running the shard long after both the deletion and the worker's last start. (A
-/// worker's first heartbeat never lists running shards.) Once every healthy replica has released the shard, the shard
+/// the new epoch. A replica that is not running releases it after a timeout, counted from the deletion or the worker's
+/// last start, whichever is later. (A worker's first heartbeat never lists running shards.) Once every healthy replica has released the shard, the shard
 /// is removed from all lists at once.</para> <para>The shard needs no tombstone, because any unused id below the next
 /// id is known to be deleted. A worker ignores an empty list, so a worker that lost all its remaining shards at once
 /// would keep them all. To prevent that, the last shard stays in the list, at an epoch that no gateway uses, until the
@@ -28,7 +28,7 @@ internal static class ShardRetirement
             RetiringSinceUnixMs = draft.ClockUnixMs,
         };
         draft.Put(retiring);
-        draft.ListsChanged(retiring, instructions: true);
+        draft.MarkListsChanged(retiring, instructions: true);
         FinishIfReleased(draft, retiring);
     }
 
@@ -100,7 +100,7 @@ internal static class ShardRetirement
 
         KeepInEmptyLists(draft, shard);
         draft.RemoveShard(shard);
-        draft.ListsChanged(shard, instructions: true);
+        draft.MarkListsChanged(shard, instructions: true);
     }
 
     private static void KeepInEmptyLists(PlacementDraft draft, Shard shard)

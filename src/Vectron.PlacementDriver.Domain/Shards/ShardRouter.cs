@@ -20,12 +20,12 @@ public static class ShardRouter
     /// <summary>Routes a request for one vector, or for the whole collection. Allocates nothing while the leader is available.</summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="collection">A collection of that state.</param>
-    /// <param name="vectorId">The vector; empty for the collection's lowest shard.</param>
+    /// <param name="vectorId">The vector's id; if empty, the collection's lowest shard is used.</param>
     public static ShardRoute Find(PlacementSnapshot snapshot, Collection collection, ReadOnlySpan<char> vectorId)
     {
         var routes = collection.Routes;
         var shard = snapshot.Shards[vectorId.IsEmpty ? routes.LowestShardId : routes.Find(KeyHash.Of(vectorId))];
-        if (FindBestLeader(snapshot, shard) is { } leader)
+        if (FindLeaderIfBestRanked(snapshot, shard) is { } leader)
         {
             return new ShardRoute(shard, leader);
         }
@@ -68,7 +68,7 @@ public static class ShardRouter
             .OrderBy(worker => worker.Id),
     ];
 
-    private static Worker? FindBestLeader(PlacementSnapshot snapshot, Shard shard) =>
+    private static Worker? FindLeaderIfBestRanked(PlacementSnapshot snapshot, Shard shard) =>
         shard.Replicas.Contains(shard.LeaderId) && snapshot.FindWorker(shard.LeaderId) is { } leader && RankOf(snapshot, shard, leader) == BestRank
             ? leader
             : null;

@@ -11,8 +11,8 @@ namespace Vectron.PlacementDriver.Domain.SplitMerge;
 /// progress, but the workers have deleted the origins, and the successors hold all the vectors.
 /// </summary>
 /// <remarks>
-/// Workers drop an origin only after the split or merge has completed. Workers also start all shards in their list
-/// together. So if a worker runs other shards but not the origin, it has dropped the origin.
+/// Workers drop an origin only after the split or merge has completed. Also, a worker starts all its assigned shards
+/// at the same time. So if a worker runs other shards but not the origin, it has dropped the origin.
 /// </remarks>
 internal static class CompletedReshapes
 {
@@ -24,7 +24,7 @@ internal static class CompletedReshapes
     /// Whether a shard is an unfinished successor whose origins are still serving. If such a shard is gone, the split
     /// or merge was aborted and no data is lost.
     /// </summary>
-    public static bool IsSpare(IPlacementState state, Shard shard) => state.FeatureLevel >= FeatureLevels.CompletedReshapes
+    public static bool IsDisposableSuccessor(IPlacementState state, Shard shard) => state.FeatureLevel >= FeatureLevels.CompletedReshapes
         && shard.IsForming
         && shard.Origins.All(id => state.FindShard(id) is { Reported: not null });
 

@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Domain.SplitMerge;
 /// </remarks>
 internal static class ReshapeEvidence
 {
-    /// <summary>Evaluates a heartbeat. Costs nothing unless splits or merges are in progress.</summary>
+    /// <summary>Evaluates a heartbeat. Returns immediately if no split or merge is in progress.</summary>
     public static void ApplyHeartbeat(PlacementDraft draft, Worker worker, RecordHeartbeat heartbeat)
     {
         if (draft.Reshapes.IsEmpty)
@@ -23,13 +23,13 @@ internal static class ReshapeEvidence
 
         foreach (var reshape in draft.Reshapes.Values)
         {
-            Publish(draft, reshape, worker, heartbeat);
+            PublishSealedEpoch(draft, reshape, worker, heartbeat);
             ApplyReports(draft, reshape, worker, heartbeat.Origins);
         }
     }
 
     // Publishes the sealed epoch to gateways once the origin's leader has reported that epoch.
-    private static void Publish(PlacementDraft draft, ShardReshape reshape, Worker worker, RecordHeartbeat heartbeat)
+    private static void PublishSealedEpoch(PlacementDraft draft, ShardReshape reshape, Worker worker, RecordHeartbeat heartbeat)
     {
         foreach (var id in reshape.Origins)
         {
@@ -60,7 +60,7 @@ internal static class ReshapeEvidence
 
         // Do not advance if an origin has a marked replica: the successors may have copied from that replica. The next
         // review aborts the split or merge.
-        if (ready.Length == reshape.Ready.Length || reshape.Origins.Any(id => draft.FindShard(id) is { } origin && CopyMarks.FindReplica(origin) != 0))
+        if (ready.Length == reshape.Ready.Length || reshape.Origins.Any(id => draft.FindShard(id) is { } origin && CopyMarks.FindMarkedReplica(origin) != 0))
         {
             return;
         }

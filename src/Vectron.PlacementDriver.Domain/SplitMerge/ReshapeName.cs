@@ -13,12 +13,12 @@ public static class ReshapeName
     public static CodedMessage Of(ReshapePhase phase) =>
         (phase == ReshapePhase.Copying ? MessageCode.ReshapeCopying : MessageCode.ReshapeSealing).With();
 
-    /// <summary>Names a split or merge, such as "split of shard 3 into 17 and 18".</summary>
+    /// <summary>Describes a split or merge, for example "split of shard 3 into 17 and 18".</summary>
     public static CodedMessage Of(ShardReshape reshape) => reshape.Kind == ReshapeKind.Split
         ? MessageCode.SplitOfShard.With(reshape.Origins[0], reshape.Successors[0], reshape.Successors[1])
         : MessageCode.MergeOfShards.With(reshape.Origins[0], reshape.Origins[1], reshape.Successors[0]);
 
-    /// <summary>Names a split or merge that has not begun.</summary>
+    /// <summary>Describes a split or merge that has not begun.</summary>
     public static string Of(ReshapeStart start) => start.Kind == ReshapeKind.Split
         ? Sentence.Of($"split of shard {start.Origins[0]}")
         : Sentence.Of($"merge of shards {string.Join(" and ", start.Origins)}");

@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Domain.SplitMerge;
 /// <summary>The conditions for starting a split or merge.</summary>
 public static class ReshapeRule
 {
-    /// <summary>The maximum number of shards into which a collection is split.</summary>
+    /// <summary>Splits stop when a collection has this many shards.</summary>
     public const int MaxShardsPerCollection = 4_096;
 
     /// <summary>How long to wait before a failed split or merge of a shard is tried again, in milliseconds.</summary>
@@ -122,11 +122,11 @@ public static class ReshapeRule
             return MessageCode.ShardNoOrigin.With(start.HostsOfId);
         }
 
-        var hosted = context.State.FindShard(start.HostsOfId)!;
-        foreach (var id in hosted.Replicas)
+        var hostingOrigin = context.State.FindShard(start.HostsOfId)!;
+        foreach (var id in hostingOrigin.Replicas)
         {
             var question = new PlacementQuestion(context, context.State.FindWorker(id)!);
-            if (!context.HasRoomInList(question.Worker, hosted, start.Kind == ReshapeKind.Split ? 2 : 1))
+            if (!context.HasRoomInList(question.Worker, hostingOrigin, start.Kind == ReshapeKind.Split ? 2 : 1))
             {
                 return MessageCode.DeciderListFull.With(id, question.Worker.Shards.Count);
             }

@@ -34,7 +34,7 @@ internal static class ReshapeSteps
         foreach (var origin in origins)
         {
             draft.Put(origin with { ReshapeId = reshape.Id, PreferredLeaderId = 0 });
-            draft.ListsChanged(origin, instructions: origin.PreferredLeaderId != 0);
+            draft.MarkListsChanged(origin, instructions: origin.PreferredLeaderId != 0);
         }
 
         Note(draft, reshape, MessageCode.ReshapeBegun.With(ReshapeName.Of(reshape), start.Reason));
@@ -90,7 +90,7 @@ internal static class ReshapeSteps
     /// <summary>Retires the successors and unseals the origins, which continue as before.</summary>
     public static void GiveUp(PlacementDraft draft, ShardReshape reshape, CodedMessage abortReason)
     {
-        Dissolve(draft, reshape);
+        RetireSuccessors(draft, reshape);
         foreach (var id in reshape.Origins)
         {
             var origin = draft.FindShard(id)!;
@@ -112,7 +112,7 @@ internal static class ReshapeSteps
     /// The successors keep their list of origins. Otherwise a worker that starts a successor late would mistake it for
     /// an ordinary shard.
     /// </summary>
-    public static void Dissolve(PlacementDraft draft, ShardReshape reshape)
+    public static void RetireSuccessors(PlacementDraft draft, ShardReshape reshape)
     {
         draft.RemoveReshape(reshape.Id);
         foreach (var id in reshape.Successors)
@@ -124,7 +124,7 @@ internal static class ReshapeSteps
     private static void PutAndNotify(PlacementDraft draft, Shard shard)
     {
         draft.Put(shard);
-        draft.ListsChanged(shard, instructions: true);
+        draft.MarkListsChanged(shard, instructions: true);
     }
 
     private static ImmutableArray<KeyRange> RangesOf(ReshapeKind kind, ImmutableArray<Shard> origins)

@@ -76,7 +76,7 @@ public sealed record StartReshapes(ImmutableArray<ReshapeStart> Reshapes) : Comm
         return started == 0 && refusal is not null ? refusal : CommandOutcome.Accepted(started);
     }
 
-    // Two messages of the wire contract carry shard ids in 32 bits.
+    // Shard ids must fit in 32 bits, because two protocol messages use 32-bit fields for them.
     private static CodedMessage? FindExceededLimit(PlacementDraft draft, ReshapeStart start)
     {
         var successors = start.Kind == ReshapeKind.Split ? 2 : 1;

@@ -36,7 +36,7 @@ internal static class ImportCheck
         var isFirst = part.Part == 0;
         foreach (var worker in part.Workers)
         {
-            if (!isFirst && (draft.FindWorker(worker.Id) ?? draft.FindIdentity(worker.RaftAddress)) is { } duplicate)
+            if (!isFirst && (draft.FindWorker(worker.Id) ?? draft.FindByRaftAddress(worker.RaftAddress)) is { } duplicate)
             {
                 return MessageCode.ImportedWorkerTwice.With(worker.Id, worker.RaftAddress, duplicate.Id, duplicate.RaftAddress);
             }
@@ -80,10 +80,10 @@ internal static class ImportCheck
 
         foreach (var id in shard.Replicas)
         {
-            var mayHold = workers.TryGetValue(id, out var worker)
+            var canHoldReplica = workers.TryGetValue(id, out var worker)
                 ? worker is { SearchOnly: false, Healthy: true }
                 : !isFirst && draft.FindWorker(id) is { IsSearchOnly: false, Healthy: true };
-            if (!mayHold)
+            if (!canHoldReplica)
             {
                 return MessageCode.ImportedReplicaWithoutWorker.With(shard.Id, id);
             }

@@ -43,8 +43,8 @@ public sealed record ImportCluster(
     ImmutableArray<ImportedCollection> Collections) : Command
 {
     /// <summary>
-    /// The amount by which ids and shard epochs are raised. It exceeds anything that the other driver can use during
-    /// the switch.
+    /// The amount by which ids and shard epochs are raised. The other driver cannot advance them this far during
+    /// the switchover.
     /// </summary>
     public const ulong Margin = EpochBump.Step;
 
@@ -148,12 +148,12 @@ public sealed record ImportCluster(
                 Replicas = imported.Replicas,
                 BootstrapMembers = imported.Replicas,
                 Bootstrapped = true,
-                CompleteCopies = draft.FeatureLevel >= FeatureLevels.CompleteCopies ? FindComplete(imported) : null,
+                CompleteCopies = draft.FeatureLevel >= FeatureLevels.CompleteCopies ? FindCompleteCopies(imported) : null,
                 LeaderId = imported.LeaderId,
                 PlacementReason = reason,
             };
             draft.Put(shard);
-            draft.ListsChanged(shard, instructions: true);
+            draft.MarkListsChanged(shard, instructions: true);
         }
 
         draft.Put(new Collection
@@ -170,7 +170,7 @@ public sealed record ImportCluster(
     // The other driver starts a shard at epoch 1, adds one for each membership change, and lists new members last. New
     // members may be empty, so only the original members count as complete. A shard's only replica always counts as
     // complete.
-    private static ImmutableArray<ulong>? FindComplete(ImportedShard shard)
+    private static ImmutableArray<ulong>? FindCompleteCopies(ImportedShard shard)
     {
         var changes = shard.Epoch <= 1 || shard.Replicas.Length == 1 ? 0 : shard.Epoch - 1;
         return changes == 0 ? null : [.. shard.Replicas.Take(shard.Replicas.Length - (int)Math.Min(changes, (ulong)shard.Replicas.Length)).Order()];

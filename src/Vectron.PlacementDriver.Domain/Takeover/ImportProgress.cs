@@ -1,7 +1,7 @@
 namespace Vectron.PlacementDriver.Domain.Takeover;
 
 /// <summary>
-/// The progress of an import of several parts. The cluster is frozen until the last part has arrived.
+/// The progress of a multi-part import. The cluster is frozen until the last part has arrived.
 /// </summary>
 /// <param name="ImportId">The import that these parts belong to.</param>
 /// <param name="Source">The name of the other driver, for messages.</param>

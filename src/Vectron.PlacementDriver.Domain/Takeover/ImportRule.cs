@@ -33,8 +33,8 @@ public static class ImportRule
     public static string? Validate(ImportCluster part) =>
         part.Workers.IsDefault || part.Rerankers.IsDefault || part.Collections.IsDefault ? "a list is missing"
         : part.Workers.Contains(null!) || part.Rerankers.Contains(null!) || part.Collections.Contains(null!) ? "a list holds a null"
-        : TextRule.FindHexFault("import_id", part.ImportId, 32)
-        ?? TextRule.FindRequiredFault("source", part.Source)
+        : TextRule.ValidateHex("import_id", part.ImportId, 32)
+        ?? TextRule.ValidateRequired("source", part.Source)
         ?? FindPartFault(part)
         ?? part.Workers.Select(Validate).FirstOrDefault(fault => fault is not null)
         ?? part.Rerankers.Select(Validate).FirstOrDefault(fault => fault is not null)
@@ -59,16 +59,16 @@ public static class ImportRule
     }
 
     private static string? Validate(ImportedWorker worker) =>
-        FindIdFault("worker", worker.Id)
+        ValidateId("worker", worker.Id)
         ?? AddressRule.Validate("worker grpc_address", worker.GrpcAddress)
         ?? AddressRule.Validate("worker raft_address", worker.RaftAddress);
 
     private static string? Validate(ImportedReranker reranker) =>
-        FindIdFault("reranker", reranker.Id) ?? AddressRule.Validate("reranker grpc_address", reranker.GrpcAddress);
+        ValidateId("reranker", reranker.Id) ?? AddressRule.Validate("reranker grpc_address", reranker.GrpcAddress);
 
     private static string? Validate(ImportedCollection collection) =>
-        CollectionRule.FindNameFault(collection.Name)
-        ?? CollectionRule.FindDimensionFault(collection.Dimension)
+        CollectionRule.ValidateCollectionName(collection.Name)
+        ?? CollectionRule.ValidateDimension(collection.Dimension)
         ?? (Enum.IsDefined(collection.Distance) ? null : $"distance must be {DistanceName.Allowed}")
         ?? (collection.ReplicationFactor is >= 1 and <= MaxReplicas
             ? null
@@ -79,7 +79,7 @@ public static class ImportRule
         ?? FindRangeFault(collection);
 
     private static string? Validate(ImportedShard shard, int replicationFactor) =>
-        FindIdFault("shard", shard.Id)
+        ValidateId("shard", shard.Id)
         ?? (shard.Epoch <= HighestEpoch ? null : Sentence.Of($"shard {shard.Id} has epoch {shard.Epoch}, at most {HighestEpoch} is allowed"))
         ?? (shard.Replicas.IsDefaultOrEmpty || shard.Replicas.Length > replicationFactor
             ? Sentence.Of($"shard {shard.Id} has {(shard.Replicas.IsDefault ? 0 : shard.Replicas.Length)} replicas, must have from 1 to {replicationFactor}")
@@ -103,7 +103,7 @@ public static class ImportRule
         }
     }
 
-    private static string? FindIdFault(string what, ulong id) => id is >= 1 and <= HighestId
+    private static string? ValidateId(string what, ulong id) => id is >= 1 and <= HighestId
         ? null
         : Sentence.Of($"{what} id {id} must be from 1 to {HighestId}");
 

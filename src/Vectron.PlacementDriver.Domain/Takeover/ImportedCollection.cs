@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Domain.Collections;
 
 namespace Vectron.PlacementDriver.Domain.Takeover;
 
-/// <summary>A collection of the other driver.</summary>
+/// <summary>A collection imported from the driver that is being replaced.</summary>
 /// <param name="Name">Its name.</param>
 /// <param name="Dimension">The number of components in each vector.</param>
 /// <param name="Distance">The distance metric.</param>

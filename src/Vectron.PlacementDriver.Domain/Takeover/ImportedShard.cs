@@ -4,8 +4,8 @@ using Vectron.PlacementDriver.Routing;
 
 namespace Vectron.PlacementDriver.Domain.Takeover;
 
-/// <summary>A shard of the other driver. Its Raft group is already running.</summary>
-/// <param name="Id">The id that it keeps, 1 to <see cref="ImportRule.HighestId"/>.</param>
+/// <summary>A shard imported from the driver that is being replaced. Its Raft group is already running.</summary>
+/// <param name="Id">Its existing id, from 1 to <see cref="ImportRule.HighestId"/>.</param>
 /// <param name="Range">The key hashes that belong to it.</param>
 /// <param name="Epoch">The newest known epoch, 0 to <see cref="ImportRule.HighestEpoch"/>.</param>
 /// <param name="Replicas">The members of its group, 1 to 7 worker ids in the order of placement.</param>

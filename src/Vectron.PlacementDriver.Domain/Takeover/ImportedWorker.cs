@@ -1,11 +1,11 @@
 namespace Vectron.PlacementDriver.Domain.Takeover;
 
-/// <summary>A worker of the other driver.</summary>
-/// <param name="Id">The id that it keeps, 1 to <see cref="ImportRule.HighestId"/>.</param>
+/// <summary>A worker imported from the driver that is being replaced.</summary>
+/// <param name="Id">Its existing id, from 1 to <see cref="ImportRule.HighestId"/>.</param>
 /// <param name="GrpcAddress">host:port that gateways dial.</param>
 /// <param name="RaftAddress">host:port of its shard groups. Identifies the worker.</param>
 /// <param name="SearchOnly">Whether it only serves searches and holds no replicas.</param>
 /// <param name="Healthy">
-/// Whether the other driver received a heartbeat from this worker recently. An unhealthy worker must not hold replicas.
+/// Whether the old driver received a heartbeat from this worker recently. An unhealthy worker must not hold replicas.
 /// </param>
 public sealed record ImportedWorker(ulong Id, string GrpcAddress, string RaftAddress, bool SearchOnly, bool Healthy);

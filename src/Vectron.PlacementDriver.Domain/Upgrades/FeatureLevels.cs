@@ -2,12 +2,12 @@ namespace Vectron.PlacementDriver.Domain.Upgrades;
 
 /// <summary>
 /// The feature level is one number in the replicated state that says what all members of a cluster support. Changed decisions,
-/// new commands and new members of persisted types take effect at a certain level, so that all nodes switch at the same log entry.
+/// new commands and new properties of persisted types take effect at a certain level, so that all nodes switch at the same log entry.
 /// </summary>
 /// <remarks>
 /// <para>
 /// The leader raises the level with <see cref="RaiseFeatureLevel"/> once every member supports the next one. Until then, nothing
-/// of the new level may appear in log entries, snapshots, forwarded proposals or outcomes: older nodes reject members that they
+/// of the new level may appear in log entries, snapshots, forwarded proposals or outcomes: older nodes reject properties that they
 /// do not know. The level is also the format version of these documents, so an older node stops with a clear message.
 /// </para>
 /// <para>
@@ -41,13 +41,13 @@ public static class FeatureLevels
     /// </summary>
     public const int ConfirmedFreezes = 2;
 
-    /// <summary>When a worker loses all its remaining shards at once, one of them stays in its list.</summary>
+    /// <summary>When all of a worker's shards are deleted at once, one stays in its assignment list, because workers ignore an empty list.</summary>
     public const int NoEmptiedLists = 2;
 
     /// <summary>Routes and placement avoid replicas that do not serve although their workers send heartbeats.</summary>
     public const int HungReplicas = 2;
 
-    /// <summary>No worker gets so many shards that its client would reject its list.</summary>
+    /// <summary>No worker gets so many shards that its assignment list exceeds the gRPC message size limit.</summary>
     public const int DeliverableLists = 2;
 
     /// <summary>Heartbeats that change nothing but times and loads need no log entry of their own.</summary>
@@ -57,10 +57,10 @@ public static class FeatureLevels
     public const int ShortSnapshots = 2;
 
     /// <summary>The removal of a surplus replica is given up if the replication factor is raised again.</summary>
-    public const int UnwantedTrims = 2;
+    public const int CancelUnneededTrims = 2;
 
-    /// <summary>A shard records a worker that failed to start it only once, not once per attempt.</summary>
-    public const int OneFormerHost = 2;
+    /// <summary>If a worker repeatedly fails to start a shard, the shard records only the last attempt.</summary>
+    public const int DeduplicatedFormerHosts = 2;
 
     /// <summary>
     /// An initial member counts as dead if its worker is alive but does not start the shard for a long time.
@@ -107,7 +107,7 @@ public static class FeatureLevels
     /// <summary>A collection can be created with its own shard count, replication factor and rules, and be protected from deletion.</summary>
     public const int CollectionOptions = 3;
 
-    /// <summary>An operator can move one replica, and cancel a move.</summary>
+    /// <summary>An operator can move a replica or cancel a move.</summary>
     public const int ManualMoves = 3;
 
     /// <summary>Replicas move off full disks and out of crowded zones and racks, and moves must fit on their target's disk.</summary>

@@ -9,7 +9,7 @@ public static class AddressRule
     /// <returns>An error message with the field, the value and the bound; null when valid.</returns>
     public static string? Validate(string field, string value)
     {
-        if (TextRule.FindRequiredFault(field, value) is { } fault)
+        if (TextRule.ValidateRequired(field, value) is { } fault)
         {
             return fault;
         }

@@ -34,12 +34,12 @@ public static class TextRule
 
     /// <summary>Validates text that must not be empty: 1 to <paramref name="maxBytes"/> UTF-8 bytes, no control characters.</summary>
     /// <returns>The error message; null when valid.</returns>
-    public static string? FindRequiredFault(string field, string value, int maxBytes = MaxBytes) =>
+    public static string? ValidateRequired(string field, string value, int maxBytes = MaxBytes) =>
         value.Length == 0 ? $"{field} is required" : Validate(field, value, maxBytes);
 
     /// <summary>Validates text of exactly <paramref name="digits"/> lower-case hex digits.</summary>
     /// <returns>The error message; null when valid.</returns>
-    public static string? FindHexFault(string field, string value, int digits) =>
+    public static string? ValidateHex(string field, string value, int digits) =>
         value.Length == digits && value.All(char.IsAsciiHexDigitLower)
             ? null
             : string.Create(

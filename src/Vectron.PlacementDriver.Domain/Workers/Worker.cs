@@ -123,8 +123,8 @@ public sealed record Worker
 
     /// <summary>
     /// A shard that the worker runs but was never assigned; 0 for none. Such a shard means that the disk holds data
-    /// from another cluster, or from after a restored backup. The worker gets no new replicas, and gets an empty list
-    /// so that it deletes nothing.
+    /// from another cluster, or data newer than the restored backup. The worker gets no new replicas, and gets an empty
+    /// assignment list so that it deletes nothing.
     /// </summary>
     public ulong StrangeShardId { get; init; }
 
@@ -152,8 +152,8 @@ public sealed record Worker
     public WorkerProtocol? Protocol { get; init; }
 
     /// <summary>
-    /// True from the end of the worker's maintenance until its next heartbeat, otherwise null. The worker may be
-    /// stopped during that time, because the driver does not notice a short silence.
+    /// True from the end of the worker's maintenance until its next heartbeat, otherwise null. The worker may still be
+    /// offline during that time, because the driver does not notice a short silence.
     /// </summary>
     [SinceLevel(FeatureLevels.ReturnFromMaintenance)]
     public bool? UnheardSinceMaintenance { get; init; }
@@ -175,7 +175,7 @@ public sealed record Worker
     [JsonIgnore]
     public bool IsBasic => Protocol == WorkerProtocol.Basic;
 
-    /// <summary>Whether an operator may stop the worker at any moment, or may have done so unnoticed.</summary>
+    /// <summary>Whether an operator may stop the worker at any moment, or may already have stopped it without the driver noticing.</summary>
     [JsonIgnore]
     public bool MayBeStopped => IsInMaintenance || UnheardSinceMaintenance == true;
 
@@ -222,7 +222,7 @@ public sealed record Worker
     [JsonIgnore]
     public bool HasFullSnapshots => Capabilities.Contains(WorkerCapability.FullSnapshots);
 
-    /// <summary>Whether the worker has restarted too often to get replicas at the given time.</summary>
+    /// <summary>Whether, at the given time, the worker gets no new replicas because it keeps restarting.</summary>
     public bool IsUnsteadyAt(long unixMs) => LastReturn?.UnsteadyUntilUnixMs > unixMs;
 
     /// <summary>How many vectors the worker's replica of a shard holds; null when not reported.</summary>

@@ -24,23 +24,23 @@ public static class WorkerRule
     /// <returns>An error message with the field, the value and the bound; null when valid.</returns>
     internal static string? Validate(
         string subject, ImmutableArray<string> capabilities, WorkerResources resources, WorkerLocation location) =>
-        FindCapabilitiesFault(subject, capabilities)
-        ?? FindNegative(subject, "cpu_cores", resources.CpuCores)
-        ?? FindNegative(subject, "memory_bytes", resources.MemoryBytes)
-        ?? FindNegative(subject, "disk_bytes", resources.DiskBytes)
+        ValidateCapabilities(subject, capabilities)
+        ?? ValidateNotNegative(subject, "cpu_cores", resources.CpuCores)
+        ?? ValidateNotNegative(subject, "memory_bytes", resources.MemoryBytes)
+        ?? ValidateNotNegative(subject, "disk_bytes", resources.DiskBytes)
         ?? TextRule.Validate($"{subject} rack", location.Rack)
         ?? TextRule.Validate($"{subject} zone", location.Zone)
         ?? TextRule.Validate($"{subject} region", location.Region);
 
-    /// <summary>Reads a worker's or a reranker's id: a decimal number from 1 without sign, space or leading zero.</summary>
+    /// <summary>Reads a worker's or a reranker's id: a positive decimal number with no sign, spaces or leading zeros.</summary>
     /// <returns>An error message; null when valid.</returns>
-    public static string? FindIdFault(string text, out ulong id, string field = "worker_id")
+    public static string? ValidateId(string text, out ulong id, string field = "worker_id")
     {
         id = 0;
         return text.Length == 0
             ? $"{field} is required"
             : text[0] != '0'
-                && char.IsAsciiDigit(text[^1]) // The parser lets NULs follow a number.
+                && char.IsAsciiDigit(text[^1]) // ulong.TryParse accepts trailing NUL characters.
                 && ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out id)
                 ? null
                 : $"{field} {QuotedText.Of(text)} must be a decimal number from 1 to {ulong.MaxValue}";
@@ -49,7 +49,7 @@ public static class WorkerRule
     /// <summary>The message for an unknown worker.</summary>
     public static CodedMessage NotFound(ulong id) => MessageCode.WorkerNotFound.With(id);
 
-    private static string? FindCapabilitiesFault(string subject, ImmutableArray<string> capabilities)
+    private static string? ValidateCapabilities(string subject, ImmutableArray<string> capabilities)
     {
         if (capabilities.IsDefault)
         {
@@ -66,7 +66,7 @@ public static class WorkerRule
         foreach (var capability in capabilities)
         {
             // A null may come from another node's JSON, whose array elements the serializer does not check.
-            if (TextRule.FindRequiredFault($"{subject} capability", capability ?? "") is { } fault)
+            if (TextRule.ValidateRequired($"{subject} capability", capability ?? "") is { } fault)
             {
                 return fault;
             }
@@ -75,7 +75,7 @@ public static class WorkerRule
         return null;
     }
 
-    private static string? FindNegative(string subject, string field, long value) => value >= 0
+    private static string? ValidateNotNegative(string subject, string field, long value) => value >= 0
         ? null
         : string.Create(CultureInfo.InvariantCulture, $"{subject} {field} {value} must not be negative");
 }

@@ -35,8 +35,8 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, ulong
     public string NotStartedReason => node.Local.IsAdmitted ? "" : node.FirstStart.Problem;
 
     private string AddressMismatchHint => node.Local.FormerAddress is { } former
-        ? $"; the other nodes expect this node at {former}, but it runs at {node.Local.Identity.Address}: give it the old address "
-            + "again, or remove it and add it at the new one (vectron-pd members)"
+        ? $"; the other nodes expect this node at {former}, but it runs at {node.Local.Identity.Address}: restart it at the old address, "
+            + "or remove it and add it again with the new address (vectron-pd members)"
         : "";
 
     /// <summary>The reason to give a caller whose request timed out.</summary>

@@ -26,7 +26,7 @@ public sealed class HeartbeatBuffer
     /// </summary>
     private const int MaxBytesPerCommand = 3 << 20;
 
-    /// <summary>Small changes of a worker's load are written only at every third interval.</summary>
+    /// <summary>Small changes of a worker's load are written only once every three intervals.</summary>
     private const int IntervalsPerLoadWrite = 3;
 
     private const long MaxIntervalMs = 10_000;
@@ -71,7 +71,7 @@ public sealed class HeartbeatBuffer
     /// heartbeat must be written first. A buffered heartbeat is ignored if it can no longer be written, because the
     /// worker has registered again or is already marked as silent.
     /// </summary>
-    public ImmutableArray<SilentWorker> StillSilent(PlacementSnapshot state, ImmutableArray<SilentWorker> candidates) => candidates.RemoveAll(
+    public ImmutableArray<SilentWorker> FilterStillSilent(PlacementSnapshot state, ImmutableArray<SilentWorker> candidates) => candidates.RemoveAll(
         silent => buffered.TryGetValue(silent.WorkerId, out var worker) && state.FindWorker(silent.WorkerId) is { } written && IsNewer(written, worker));
 
     /// <summary>
@@ -109,7 +109,7 @@ public sealed class HeartbeatBuffer
     /// the state machine needs the last reported progress of its replicas.
     /// </summary>
     /// <returns>Null when there is nothing to write.</returns>
-    public RecordSteadyBeats? FindRequiredBefore(PlacementSnapshot state, ImmutableArray<Proposal> proposals, long unixMs)
+    public RecordSteadyBeats? FindHeartbeatsToWriteFirst(PlacementSnapshot state, ImmutableArray<Proposal> proposals, long unixMs)
     {
         SortedDictionary<ulong, (Worker Written, Worker Heard)>? needed = null;
         foreach (var proposal in proposals)

@@ -125,7 +125,7 @@ internal sealed class SteadyHeartbeats
             }
         }
 
-        if (buffer.FindRequiredBefore(state(), proposals, clock.NowUnixMs) is not { } pendingHeartbeats)
+        if (buffer.FindHeartbeatsToWriteFirst(state(), proposals, clock.NowUnixMs) is not { } pendingHeartbeats)
         {
             return await append(proposals, cancellationToken);
         }

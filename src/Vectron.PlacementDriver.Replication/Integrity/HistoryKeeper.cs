@@ -49,7 +49,7 @@ internal sealed class HistoryKeeper
         catch (DataDirectoryException e)
         {
             throw new DataDirectoryException(
-                $"{e.Problem}. It recorded a conflict with the leader's history: keep the data directory, and save its state with salvage", e);
+                $"{e.Problem}. This file recorded a conflict with the leader's history. Keep the data directory and run the salvage command to save its state", e);
         }
     }
 

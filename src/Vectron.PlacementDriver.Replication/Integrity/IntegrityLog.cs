@@ -13,7 +13,7 @@ internal static partial class IntegrityLog
     public static partial void Differs(ILogger logger, ulong nodeId, long index, string found, string expected);
 
     [LoggerMessage(2402, LogLevel.Critical,
-        "The states after log entry {Index} differ, and no majority agrees on one: {Hashes}. Start all nodes so that a majority can form")]
+        "The nodes have different states after log entry {Index}, and there is no majority for any of them: {Hashes}. Start all nodes so that a majority can form")]
     public static partial void Undecided(ILogger logger, long index, string hashes);
 
     [LoggerMessage(2403, LogLevel.Debug, "States after log entry {Index} are equal on {Nodes} nodes")]
@@ -22,11 +22,11 @@ internal static partial class IntegrityLog
     [LoggerMessage(2404, LogLevel.Critical, "Node {NodeId} refuses every call: {Reason}")]
     public static partial void HistoryConflicts(ILogger logger, ulong nodeId, string reason);
 
-    [LoggerMessage(2405, LogLevel.Error, "{Path} cannot be written, so do not restart this node before you have salvaged it: {Reason}")]
+    [LoggerMessage(2405, LogLevel.Error, "The history conflict cannot be recorded in {Path}. Do not restart this node until you have run the salvage command on its data directory. Cause: {Reason}")]
     public static partial void ConflictNotRecorded(ILogger logger, string path, string reason);
 
     [LoggerMessage(2406, LogLevel.Warning,
         "The leader's snapshot of index {Index} is from a later term than this node's log, which ends at {LastIndex}. That is normal after a " +
-        "long absence. In case other nodes have lost writes, the replaced state is kept in {Path}, where salvage can read it")]
+        "long absence. The replaced state is kept in {Path} in case the other nodes have lost writes. The salvage command can read it")]
     public static partial void HistoryKeptAside(ILogger logger, long index, long lastIndex, string path);
 }

@@ -158,7 +158,7 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         }
         catch (Exception e) when (e is not (OperationCanceledException or DataDirectoryException))
         {
-            // Damaged metadata makes DotNext throw other exceptions than a hash mismatch.
+            // Damaged metadata makes DotNext throw various exceptions, not just a hash mismatch.
             throw LogFailure.Explain(location, e);
         }
     }

@@ -32,8 +32,8 @@ internal static class LogCheck
             throw DataDirectoryException.Damaged($"{path} is damaged: it has version {version}, not {LogFiles.CheckpointVersion}");
         }
 
-        // Entries that are being replaced cannot be committed. If the commit index is higher anyway, the node has since
-        // run the first release, which ignores the IsReplacing flag.
+        // Entries that are being replaced cannot be committed. If the commit index is higher anyway, the node must have
+        // been rolled back to the first release in the meantime. That release ignores the IsReplacing flag.
         if (seal.IsReplacing && commit <= seal.LastIndex)
         {
             StorageLog.ReplacementInterrupted(logger, path, seal.LastIndex);

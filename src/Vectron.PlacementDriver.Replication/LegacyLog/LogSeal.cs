@@ -112,7 +112,7 @@ internal sealed class LogSeal : IDisposable
     }
 
     /// <summary>
-    /// Records that a leader's entries will replace those after an index. All entries up to there must be on disk. The record is
+    /// Records that a leader's entries will replace those after an index. All entries up to that index must be on disk. The record is
     /// on disk when this returns.
     /// </summary>
     /// <exception cref="IOException">The disk reported an error; no entry may be replaced.</exception>

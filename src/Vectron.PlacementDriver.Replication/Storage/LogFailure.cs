@@ -7,7 +7,7 @@ internal static class LogFailure
 {
     /// <summary>Builds the error for a log whose entries could not be read or applied.</summary>
     public static DataDirectoryException Explain(string folder, Exception failure) =>
-        UnreadableStateException.FindHigherLevel(failure) is { } newer
+        UnreadableStateException.FindFeatureLevelError(failure) is { } newer
             ? new DataDirectoryException(
                 $"this node cannot use the log in {folder}: {newer.Message}. Its data is intact: keep it, and start the " +
                 "version that the other nodes run", failure)

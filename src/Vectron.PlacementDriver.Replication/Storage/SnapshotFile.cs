@@ -80,7 +80,7 @@ internal static class SnapshotFile
             if (e is InvalidDataException)
             {
                 var problem = $"{path} cannot be restored: {e.Message}";
-                throw UnreadableStateException.FindHigherLevel(e) is null
+                throw UnreadableStateException.FindFeatureLevelError(e) is null
                     ? DataDirectoryException.Damaged(problem, e)
                     : new DataDirectoryException($"{problem}. Its data is intact: keep it, and start the version that the other nodes run", e);
             }

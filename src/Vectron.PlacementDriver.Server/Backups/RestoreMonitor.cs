@@ -29,8 +29,8 @@ internal sealed class RestoreMonitor(IReplicationHost replication, TimeProvider 
             (restoreId, parts, lastProgressAt) = (incoming.Id, incoming.Parts.Length, time.GetTimestamp());
         }
 
-        return time.GetElapsedTime(lastProgressAt) >= RestoreRule.Patience
-            ? new AbandonRestore(restoreId, parts, $"no part arrived for {RestoreRule.Patience.TotalMinutes:0} minutes")
+        return time.GetElapsedTime(lastProgressAt) >= RestoreRule.PartTimeout
+            ? new AbandonRestore(restoreId, parts, $"no part arrived for {RestoreRule.PartTimeout.TotalMinutes:0} minutes")
             : null;
     }
 }

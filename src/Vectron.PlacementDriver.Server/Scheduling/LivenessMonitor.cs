@@ -40,10 +40,10 @@ internal sealed class LivenessMonitor(IReplicationHost replication, TimeProvider
         switch (kind)
         {
             case 0:
-                var silent = replication.Beats.StillSilent(snapshot, LivenessCheck.FindSilent(snapshot, now, since));
+                var silent = replication.Beats.FilterStillSilent(snapshot, LivenessCheck.FindSilent(snapshot, now, since));
                 return silent.IsEmpty ? null : new MarkWorkersUnhealthy(silent);
             case 1:
-                var down = replication.Beats.StillSilent(snapshot, LivenessCheck.FindDown(snapshot, now, since));
+                var down = replication.Beats.FilterStillSilent(snapshot, LivenessCheck.FindDown(snapshot, now, since));
                 return down.IsEmpty ? null : new MarkWorkersDown(down);
             case 2:
                 var forgettable = LivenessCheck.FindForgettable(snapshot, now, since);

@@ -67,7 +67,7 @@ internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider t
             return new ReviewReshapes(stuck);
         }
 
-        var lost = ShardBootstrap.FindLost(snapshot);
+        var lost = ShardBootstrap.FindReplaceableShards(snapshot);
         return lost.IsEmpty || !snapshot.MaySchedule(SchedulingKind.Repair) ? Plan(snapshot) : new ReplaceUnledShards(lost);
     }
 

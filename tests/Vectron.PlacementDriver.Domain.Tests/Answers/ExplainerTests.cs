@@ -84,7 +84,7 @@ public sealed class ExplainerTests
     {
         cluster.Do(new DeclareRestore(""));
 
-        Explain()[^1].Should().Be("It waits for an operator to end the freeze of the cluster: it was restored from a backup.");
+        Explain()[^1].Should().Be("It is waiting for an operator to unfreeze the cluster: it was restored from a backup.");
     }
 
     [Fact]
@@ -153,10 +153,10 @@ public sealed class ExplainerTests
 
     private void ShouldGetNoList(ulong worker, string reason)
     {
-        Explain().Should().ContainSingle(sentence => sentence.EndsWith($" It gets no list, {reason}."))
+        Explain().Should().ContainSingle(sentence => sentence.EndsWith($" It gets no assignment list, {reason}."))
             .Which.Should().StartWith($"Worker {worker} ");
         Explainer.Explain(cluster.Current, cluster.Shard(1), cluster.Worker(worker)).Sentences[^1]
-            .Should().Be($"Worker {worker} should hold it, but gets no list, {reason}.");
+            .Should().Be($"Worker {worker} should hold the shard, but gets no assignment list, {reason}.");
     }
 
     private void ReportLeader()

@@ -24,9 +24,9 @@ public sealed class StopCheckTests
             $"If worker 1 stopped now, {replicaCount} of 4 shards would lose at least one replica.",
             "No shard would lose its quorum.",
             $"{replicaCount} shards ({string.Join(", ", cluster.Worker(1).Shards)}) would keep serving with reduced redundancy.",
-            $"Gateways are routed to these workers for {replicaCount} shards. To stop a worker without failed calls, first run worker maintenance ID TIME --wait.",
+            $"Gateways send requests to these workers for {replicaCount} shards. To stop a worker without failed calls, first run worker maintenance ID TIME --wait.",
             "If they did not return, the 3 other eligible workers could take over every lost replica.",
-            "They may stop. Before a restart, announce maintenance, or their replicas are replaced after 600 s of silence. To remove them for good, drain them first.");
+            "They may stop. Before a restart, put them in maintenance; otherwise their replicas are replaced after 600 s of silence. To remove them for good, drain them first.");
     }
 
     [Fact]

@@ -107,7 +107,7 @@ public sealed class MarkCopiesTests
         var oneShard = new OneShard(trusted: true);
         oneShard.Mark(3);
 
-        oneShard.Cluster.Do(new DrainWorker(1)).Message.ToString().Should().Contain("worker 3 lacks vectors of shard 1").And.EndWith("worker confirm 3");
+        oneShard.Cluster.Do(new DrainWorker(1)).Message.ToString().Should().Contain("worker 3 is missing vectors from shard 1").And.EndWith("worker confirm 3");
     }
 
     [Fact]

@@ -53,7 +53,7 @@ public sealed class ConfirmedFreezeTests
         cluster.Do(NewerEpochHeartbeat(1));
         cluster.Do(NewerEpochHeartbeat(3));
 
-        cluster.Current.Freeze!.Reason.ToString().Should().Contain("shows shard epoch 2").And.Contain("Worker 3 is at worker-3:9191");
+        cluster.Current.Freeze!.Reason.ToString().Should().Contain("mentions shard epoch 2").And.Contain("Worker 3 is at worker-3:9191");
         cluster.ListJson(2).Should().Be("[]");
     }
 
@@ -89,7 +89,7 @@ public sealed class ConfirmedFreezeTests
         var refusal = fourWorkers.Do(new LeaveFreeze(Force: false));
         fourWorkers.Do(new LeaveFreeze(Force: true)).IsAccepted.Should().BeTrue();
 
-        refusal.Message.ToString().Should().Contain("no replica confirms it, starting with shard 1 and worker 4");
+        refusal.Message.ToString().Should().Contain("not one of their replicas, starting with shard 1 and worker 4");
         fourWorkers.Shard(1).Replicas.Should().Equal(1, 2, 3);
         fourWorkers.Shard(1).ClaimedById.Should().BeNull();
     }

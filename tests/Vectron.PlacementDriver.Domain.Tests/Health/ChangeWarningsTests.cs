@@ -28,7 +28,7 @@ public sealed class ChangeWarningsTests
         var fleet = new Fleet("a b c a b").Create();
 
         fleet.Change(new DrainWorker(3)).Should().Equal(
-            "8 shards (1, 2, 3, 4, 5 and 3 more) will have so many replicas in one zone that its failure stops writes.");
+            "8 shards (1, 2, 3, 4, 5 and 3 more) will have so many replicas in one zone that losing that zone would stop writes.");
 
         fleet.Run(20);
         fleet.Shards.Should().OnlyContain(shard => fleet.CountZones(shard) == 2, "the shards end up in two zones, as the warning predicted");
@@ -54,7 +54,7 @@ public sealed class ChangeWarningsTests
     [InlineData("", "", "East-3", 3, "No worker is in zone 'East-3' (known zones: 'east-1', 'east-2', 'east-3').")]
     [InlineData("gpus", "", "", 3, "No worker has the capability 'gpus' (workers report no capabilities).|No worker satisfies the rules*")]
     [InlineData("", "east-1", "", 3, "Only 2 workers satisfy the rules, but each shard needs 3 replicas.")]
-    [InlineData("", "", "east-3", 3, "8 shards * will have so many replicas in one zone that its failure stops writes.")]
+    [InlineData("", "", "east-3", 3, "8 shards * will have so many replicas in one zone that losing that zone would stop writes.")]
     [InlineData("", "", "", 7, "Only 6 workers satisfy the rules, but each shard needs 7 replicas.")]
     [InlineData("", "", "", 1, "8 shards * will have only 1 replica.")]
     public void Rule_ThatReducesFaultTolerance_Warns(string require, string use, string avoid, int factor, string expected)
@@ -84,7 +84,7 @@ public sealed class ChangeWarningsTests
 
     [Fact]
     public void Refusal_OfAMisspeltZone_NamesTheKnownZones() =>
-        ChangeWarnings.FindTooFewWorkers(new Fleet("a b c").State, new CollectionPlacement([], ["A"], []), factor: 3).Should().Be(
+        ChangeWarnings.DescribeWorkerShortage(new Fleet("a b c").State, new CollectionPlacement([], ["A"], []), factor: 3).Should().Be(
             "no worker satisfies the rules, but each shard needs 3 replicas; no worker is in zone 'A' (known zones: 'a', 'b', 'c')");
 
     [Fact]

@@ -95,7 +95,7 @@ public sealed class SpreadTests
     }
 
     [Theory]
-    [InlineData(FeatureLevels.PlacementFixes - 1, "Shard 1 waits. Such moves start once all driver nodes are upgraded.")]
+    [InlineData(FeatureLevels.PlacementFixes - 1, "Shard 1 waits. This kind of move cannot start until all driver nodes are upgraded.")]
     [InlineData(FeatureLevels.PlacementFixes, "No move starts while an operator has paused rebalance.")]
     public void MovesThatMayNotStart_AreExplained(int level, string outlook)
     {

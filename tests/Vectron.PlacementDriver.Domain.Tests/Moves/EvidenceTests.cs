@@ -147,7 +147,7 @@ public sealed class EvidenceTests
         Beat(cluster, 4, epoch: 2, index: 40);
         Beat(cluster, 4, epoch: 2, index: 99);
         cluster.Shard(1).Move!.Phase.Should().Be(MovePhase.CatchingUp);
-        MoveObstacle.Find(cluster.Current, cluster.Shard(1)).Should().Be("worker 4 has applied 99 of 100");
+        MoveObstacle.Find(cluster.Current, cluster.Shard(1)).Should().Be("worker 4 has applied 99 of 100 log entries");
         Beat(cluster, 4, epoch: 2, index: 100);
 
         cluster.Shard(1).Move!.Phase.Should().Be(MovePhase.RemovalDue);

@@ -116,7 +116,7 @@ internal sealed class HonestWorkers(TestCluster cluster)
         var state = cluster.Current;
         cluster.Do(new MarkWorkersUnhealthy(LivenessCheck.FindSilent(state, cluster.UnixMs, 0)));
         cluster.Do(new MarkWorkersDown(LivenessCheck.FindDown(state, cluster.UnixMs, 0)));
-        if (ShardBootstrap.FindLost(cluster.Current) is { IsEmpty: false } lost)
+        if (ShardBootstrap.FindReplaceableShards(cluster.Current) is { IsEmpty: false } lost)
         {
             cluster.Do(new ReplaceUnledShards(lost));
         }

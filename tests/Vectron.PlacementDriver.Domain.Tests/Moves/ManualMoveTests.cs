@@ -34,7 +34,7 @@ public sealed class ManualMoveTests
         var oneShard = new OneShard(trusted: true);
         oneShard.Cluster.Silence(1);
 
-        oneShard.Cluster.Do(new MoveReplica(1, 1, 4)).Message.ToString().Should().StartWith("shard 1 has 2 live replicas of 3");
+        oneShard.Cluster.Do(new MoveReplica(1, 1, 4)).Message.ToString().Should().StartWith("shard 1 has 3 replicas (2 live)");
     }
 
     [Theory]

@@ -137,11 +137,11 @@ public sealed class DeciderTests
         cluster.Beat(5);
 
         Decide(5, cluster.Shard(1), MoveKind.Rebalance, 1).Single(decision => decision.Decider == "spread")
-            .Should().Be(new Decision("spread", Verdict.Yes, "worker 5 would share its zone with 1 and its rack with 1 other replicas"));
+            .Should().Be(new Decision("spread", Verdict.Yes, "worker 5 would share its zone with 1 other replicas and its rack with 1"));
         cluster.Register(1, "a");
         cluster.Beat(1);
         Decide(5, cluster.Shard(1), MoveKind.Rebalance, 1).Single(decision => decision.Decider == "spread")
-            .Should().Be(new Decision("spread", Verdict.No, "worker 5 would share its zone with 1 and its rack with 1 other replicas, more than now"));
+            .Should().Be(new Decision("spread", Verdict.No, "worker 5 would share its zone with 1 other replicas and its rack with 1, which is too crowded"));
         Decide(5, cluster.Shard(1), MoveKind.Drain, 1).Single(decision => decision.Decider == "spread").Verdict.Should().Be(Verdict.Yes);
     }
 

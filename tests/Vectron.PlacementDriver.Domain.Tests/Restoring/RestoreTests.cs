@@ -204,8 +204,8 @@ public sealed class RestoreTests
         var state = Backup();
         var cases = new (PlacementSnapshot Backup, string Expected)[]
         {
-            (state with { NextWorkerId = 2 }, "its worker 2 is not below its next worker id, 2"),
-            (state with { NextShardId = 1 }, "its shard 1 is not below its next shard id, 1"),
+            (state with { NextWorkerId = 2 }, "it contains worker 2, but its next worker id is only 2"),
+            (state with { NextShardId = 1 }, "it contains shard 1, but its next shard id is only 1"),
             (state with { Workers = state.Workers.Remove(2) }, "its shard 1 is on worker 2, but the worker does not list the shard"),
             (state with { Workers = state.Workers.SetItem(1, state.Workers[1] with { Shards = [77] }) }, "its worker 1 holds shard 77, but the shard does not list the worker"),
             (state with { Settings = state.Settings with { MaxWorkers = 0 } }, "max_workers 0 must be"),

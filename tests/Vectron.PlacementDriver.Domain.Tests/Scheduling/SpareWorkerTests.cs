@@ -55,9 +55,9 @@ public sealed class SpareWorkerTests
     }
 
     [Theory]
-    [InlineData("reserve", "but none can move: balancing reserves one spare worker for a repair, and shard 1 has 1")]
+    [InlineData("reserve", "but none can move: shard 1 has 1 spare workers, and balancing must leave one for a repair")]
     [InlineData("copies", "but none can move: a new replica of shard 1 might be empty")]
-    [InlineData("silent", "but none can move: shard 1 has 2 live replicas of 3 and should have 3")]
+    [InlineData("silent", "but none can move: shard 1 has 3 replicas (2 live) and needs exactly 3, all live")]
     [InlineData("maintenance", "the replicas are balanced: 3 eligible workers hold 8 each (not eligible: 1 draining or in maintenance)")]
     [InlineData("alone", "balancing needs two eligible workers, and there is one (not eligible: 3 unhealthy)")]
     public void Rebalance_ThatMovesNothing_GivesTheReason(string cause, string reason)

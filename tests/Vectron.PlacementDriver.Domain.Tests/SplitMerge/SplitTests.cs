@@ -221,7 +221,7 @@ public sealed class SplitTests
 
         MovePlanner.PlanAll(split.Cluster.Current).Should().BeEmpty();
         Explainer.Explain(split.Cluster.Current, split.Cluster.Shard(1)).Sentences.Should()
-            .Contain("The phase copying started 5 s ago and waits: the leader of shard 2, worker 1, has yet to report that it follows shard 1.")
+            .Contain("The copying phase started 5 s ago and is waiting: the leader of shard 2, worker 1, has yet to report that it follows shard 1.")
             .And.Contain("It serves meanwhile.");
         Explainer.Explain(split.Cluster.Current, split.Cluster.Shard(3)).Sentences.Should()
             .Contain("It gets no requests until then.");

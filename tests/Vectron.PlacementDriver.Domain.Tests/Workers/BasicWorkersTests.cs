@@ -111,7 +111,7 @@ public sealed class BasicWorkersTests
         MovePlanner.PlanAll(cluster.Current).Should().BeEmpty();
         cluster.Do(new StartMoves([new MoveStart(1, MoveKind.Repair, 1, 0, 1, CodedMessage.Empty)])).Message.ToString().Should().Contain(Reason);
         Explainer.Explain(cluster.Current, cluster.Shard(1)).Sentences[^1].Should().StartWith("Worker 2 " + Reason);
-        MoveProgress.Of(cluster.Current).Describe(cluster.Current).Should().ContainMatch("Repairs, drains and balancing wait for the shards of workers 2 and 3*");
+        MoveProgress.Of(cluster.Current).Describe(cluster.Current).Should().ContainMatch("Repairs, drains and balancing are blocked for the shards on workers 2 and 3*");
     }
 
     [Fact]

@@ -183,12 +183,12 @@ public sealed class RegisterWorkerTests
     [InlineData("1\0", "must be a decimal number")]
     [InlineData("1\0\0", "must be a decimal number")]
     public void FindIdFault_InvalidId_ReportsTheFault(string text, string expected) =>
-        WorkerRule.FindIdFault(text, out _).Should().Contain(expected);
+        WorkerRule.ValidateId(text, out _).Should().Contain(expected);
 
     [Fact]
     public void FindIdFault_LargestId_IsRead()
     {
-        WorkerRule.FindIdFault("18446744073709551615", out var id).Should().BeNull();
+        WorkerRule.ValidateId("18446744073709551615", out var id).Should().BeNull();
         id.Should().Be(ulong.MaxValue);
     }
 }

@@ -70,8 +70,8 @@ public sealed class HeartbeatBufferTests
     {
         ReceiveHeartbeat(Heartbeat(0) with { Progress = [new ShardProgressReport(1, 7, 1)] }, afterMs: 1_000);
 
-        buffer.FindRequiredBefore(machine.Current, [new Proposal(Guid.Empty, Heartbeat(0))], unixMs).Should().BeNull();
-        Apply(buffer.FindRequiredBefore(machine.Current, [new Proposal(Guid.Empty, Registration)], unixMs)!);
+        buffer.FindHeartbeatsToWriteFirst(machine.Current, [new Proposal(Guid.Empty, Heartbeat(0))], unixMs).Should().BeNull();
+        Apply(buffer.FindHeartbeatsToWriteFirst(machine.Current, [new Proposal(Guid.Empty, Registration)], unixMs)!);
         Apply(Registration);
 
         machine.Current.Workers[WorkerId].EarlierIndexes!.Value.Should().Equal(new ReplicaIndex(1, 7));
@@ -84,7 +84,7 @@ public sealed class HeartbeatBufferTests
 
         ReceiveHeartbeat(Heartbeat(0), afterMs: 1);
 
-        buffer.StillSilent(machine.Current, silentWorkers).Should().Equal(new SilentWorker(2, silentWorkers[1].LastHeartbeatUnixMs));
+        buffer.FilterStillSilent(machine.Current, silentWorkers).Should().Equal(new SilentWorker(2, silentWorkers[1].LastHeartbeatUnixMs));
     }
 
     [Theory]
@@ -102,7 +102,7 @@ public sealed class HeartbeatBufferTests
         ImmutableArray<SilentWorker> silentWorkers = [new SilentWorker(WorkerId, written.LastHeartbeatUnixMs)];
 
         buffer.FindDue(machine.Current, unixMs + 600_000).Should().BeNull();
-        buffer.StillSilent(machine.Current, silentWorkers).Should().Equal(silentWorkers, "a worker that dies now must eventually be marked as down");
+        buffer.FilterStillSilent(machine.Current, silentWorkers).Should().Equal(silentWorkers, "a worker that dies now must eventually be marked as down");
     }
 
     [Fact]

@@ -124,14 +124,14 @@ public sealed class RestoreCallsTests : ServiceFixture
         var monitor = new RestoreMonitor(Replication, Time);
 
         monitor.Next().Should().BeNull();
-        Time.Advance(RestoreRule.Patience - TimeSpan.FromSeconds(1));
+        Time.Advance(RestoreRule.PartTimeout - TimeSpan.FromSeconds(1));
         monitor.Next().Should().BeNull();
         await Backups().AddRestorePartAsync(
             new AddRestorePartRequest { RestoreId = begun.RestoreId, Number = 1, Data = ByteString.CopyFrom(2) });
         monitor.Next().Should().BeNull("a new part has arrived");
         var stale = new AbandonRestore(begun.RestoreId, 1, "");
         Replication.Apply(stale).IsAccepted.Should().BeFalse();
-        Time.Advance(RestoreRule.Patience);
+        Time.Advance(RestoreRule.PartTimeout);
 
         // The server's own watch may abandon the restore first.
         var command = monitor.Next();

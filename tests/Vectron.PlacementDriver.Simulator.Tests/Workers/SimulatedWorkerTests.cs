@@ -94,7 +94,7 @@ public sealed partial class SimulatedWorkerTests
 
         var problems = Obey(4, List(Item(1, bootstrap: true, 2, 3, 4)));
 
-        problems.Should().ContainSingle().Which.Should().Contain("other members");
+        problems.Should().ContainSingle().Which.Should().Contain("different initial members");
         workers[3].RunningShards.Should().BeEmpty();
     }
 
@@ -106,7 +106,7 @@ public sealed partial class SimulatedWorkerTests
 
         var problems = Obey(1, List(Item(1, bootstrap: true, 1, 2, 4)));
 
-        problems.Should().ContainSingle().Which.Should().Contain("other members");
+        problems.Should().ContainSingle().Which.Should().Contain("different initial members");
     }
 
     [Theory]

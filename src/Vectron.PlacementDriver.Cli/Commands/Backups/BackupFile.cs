@@ -35,42 +35,42 @@ internal static class BackupFile
         using var lines = BackupLines.Read(source, name).GetEnumerator();
         var summary = new BackupSummary(name, 0);
         var seenIds = new HashSet<(string Kind, ulong Id)>();
-        for (var number = 1L; lines.MoveNext(); number++)
+        for (var lineNumber = 1L; lines.MoveNext(); lineNumber++)
         {
             var line = lines.Current;
             copy?.Write(line);
             summary = summary with { Bytes = summary.Bytes + line.Length };
-            using var json = Parse(line, name, number);
+            using var json = Parse(line, name, lineNumber);
             try
             {
-                if (number == 1)
+                if (lineNumber == 1)
                 {
                     summary = summary with { Version = ReadHeader(json.RootElement, name) };
                 }
 
                 if (json.RootElement.TryGetProperty("end", out var trailer))
                 {
-                    ValidateTrailer(trailer, number, Convert.ToHexStringLower(hash.GetHashAndReset()), name);
+                    ValidateTrailer(trailer, lineNumber, Convert.ToHexStringLower(hash.GetHashAndReset()), name);
                     return !lines.MoveNext()
                         ? summary with { Sha256 = trailer.GetProperty("sha256").GetString()! }
                         : throw new InvalidDataException($"{name} is damaged: it has data after its checksum");
                 }
 
                 hash.AppendData(line);
-                summary = number == 1 ? summary : summary.Count(json.RootElement);
+                summary = lineNumber == 1 ? summary : summary.Count(json.RootElement);
                 ValidateIds(json.RootElement, seenIds);
             }
             catch (Exception exception) when (exception is InvalidOperationException or KeyNotFoundException or FormatException)
             {
                 // Valid JSON with an unexpected structure.
-                throw new InvalidDataException($"{name}: line {number} cannot be read: {exception.Message}", exception);
+                throw new InvalidDataException($"{name}: line {lineNumber} cannot be read: {exception.Message}", exception);
             }
         }
 
         throw new InvalidDataException($"{name} is truncated: its last line, with the checksum, is missing");
     }
 
-    private static JsonDocument Parse(byte[] line, string name, long number)
+    private static JsonDocument Parse(byte[] line, string name, long lineNumber)
     {
         try
         {
@@ -78,7 +78,7 @@ internal static class BackupFile
         }
         catch (JsonException exception)
         {
-            throw new InvalidDataException($"{name}: line {number} is damaged: {exception.Message}", exception);
+            throw new InvalidDataException($"{name}: line {lineNumber} is damaged: {exception.Message}", exception);
         }
     }
 
@@ -91,7 +91,7 @@ internal static class BackupFile
 
         return header.TryGetProperty("version", out var version) && version.GetInt32() is > 0 and <= Version
             ? version.GetInt32()
-            : throw new InvalidDataException($"{name} has an unsupported format version (this program reads up to {Version}): use the version that wrote it, or a newer version");
+            : throw new InvalidDataException($"{name} has an unsupported format version (this program reads up to {Version}): use the release that wrote the backup, or a newer release");
     }
 
     // Finds duplicate ids and missing shards. The cluster would detect these only after the whole upload.
@@ -112,11 +112,11 @@ internal static class BackupFile
         }
     }
 
-    private static void ValidateTrailer(JsonElement trailer, long number, string sha256, string name)
+    private static void ValidateTrailer(JsonElement trailer, long lineNumber, string sha256, string name)
     {
-        if (trailer.GetProperty("lines").GetInt64() != number - 1)
+        if (trailer.GetProperty("lines").GetInt64() != lineNumber - 1)
         {
-            throw new InvalidDataException($"{name} is damaged: it should have {trailer.GetProperty("lines").GetInt64()} lines, but has {number - 1}");
+            throw new InvalidDataException($"{name} is damaged: it should have {trailer.GetProperty("lines").GetInt64()} lines, but has {lineNumber - 1}");
         }
 
         if (trailer.GetProperty("sha256").GetString() != sha256)

@@ -82,8 +82,8 @@ internal static class ImportCommand
             if (first.FindDifference(otherRead) is { } difference)
             {
                 differences.Add(address == addresses[0]
-                    ? $"{address} changed while it was read, so a move or a creation is in progress: {difference}"
-                    : $"{addresses[0]} and {address} return different states, so give only the leader's address: {difference}");
+                    ? $"{address} changed while it was read, so a shard is being moved or a collection is being created: {difference}"
+                    : $"{addresses[0]} and {address} return different states: {difference}. Specify only the leader's address");
             }
         }
 

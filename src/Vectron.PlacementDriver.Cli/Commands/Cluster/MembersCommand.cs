@@ -22,7 +22,7 @@ internal static class MembersCommand
     {
         var (id, address) = (NodeId("node", "The new node's -node-id"), RaftAddress());
         return new Change { BuildRequests = Change.SingleRequest(session => AddRequest(session.GetRequired(id), session.GetRequired(address))), Execute = ExecuteAsync }.AttachTo(
-            new Command("add", "Adds a running node with an empty data directory; it votes once it is up to date") { id, address });
+            new Command("add", "Adds a running node that has an empty data directory. The node becomes a voter after it catches up") { id, address });
     }
 
     private static Command Remove()
@@ -143,7 +143,7 @@ internal static class MembersCommand
         }
         catch (Exception failure) when (failure is OperationCanceledException or PlacementDriverException && !cancellationToken.IsCancellationRequested)
         {
-            CommandOutput.Note($"node {nodeId} does not serve yet: see vectron-pd members");
+            CommandOutput.Note($"node {nodeId} is not serving yet: see vectron-pd members");
         }
     }
 

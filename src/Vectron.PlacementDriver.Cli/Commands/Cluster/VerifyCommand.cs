@@ -86,7 +86,7 @@ internal static class VerifyCommand
                 $"{NameOf(node)} was not compared: {reason}",
                 node.WaitingFor.Length > 0
                     ? "see its log, and vectron-pd doctor"
-                    : "run this where the nodes' own addresses can be dialed, for example in a container; see also: vectron-pd doctor"));
+                    : "run verify from a host that can reach the nodes' advertised addresses, for example from a container; see also: vectron-pd doctor"));
         }
     }
 

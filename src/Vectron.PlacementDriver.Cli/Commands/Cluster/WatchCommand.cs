@@ -16,7 +16,7 @@ internal static class WatchCommand
     private static readonly Option<string> Collection = new("--collection") { Description = "Only this collection and its shards" };
     private static readonly Option<ulong> Worker = new("--worker") { Description = "Only this worker and its shards" };
     private static readonly Option<string> For = new("--for") { Description = "Stop after this time, for example 30s" };
-    private static readonly Option<bool> Progress = new("--progress") { Description = "Also show the periodic updates that confirm that the watch is up to date" };
+    private static readonly Option<bool> Progress = new("--progress") { Description = "Also show the periodic 'up to date' messages" };
 
     /// <summary>Builds the command.</summary>
     public static Command Build()

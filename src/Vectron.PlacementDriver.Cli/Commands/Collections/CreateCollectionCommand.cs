@@ -10,11 +10,11 @@ namespace Vectron.PlacementDriver.Cli.Commands.Collections;
 internal static class CreateCollectionCommand
 {
     private static readonly Argument<string> Name = new("name") { Description = "Name of the collection, 1 to 255 bytes" };
-    private static readonly Option<int> Dimension = new("--dimension") { Description = "Components of each vector, 1 to 65536", Required = true };
+    private static readonly Option<int> Dimension = new("--dimension") { Description = "Number of dimensions per vector, 1 to 65536", Required = true };
     private static readonly Option<string> Distance = new("--distance") { Description = "cosine, euclidean or dot", DefaultValueFactory = _ => "cosine" };
     private static readonly Option<int?> Shards = new("--shards") { Description = "Number of shards, 1 to 4096 (default: shards_per_collection)" };
     private static readonly Option<bool> Protect = new("--protect") { Description = "Protect the collection from deletion" };
-    private static readonly Option<bool> Force = new("--force") { Description = "Allow an even replication factor, and fewer suitable workers than replicas" };
+    private static readonly Option<bool> Force = new("--force") { Description = "Create the collection even if the replication factor is an even number or exceeds the number of eligible workers" };
 
     private static readonly Option[] CustomOptions = [Shards, RuleOptions.Factor, RuleOptions.Require, RuleOptions.UseZone, RuleOptions.AvoidZone, Protect];
 

@@ -44,7 +44,7 @@ internal static class PlacementCommand
             }
         });
         var force = new Option<bool>("--force") { Description = "Allow an even replication factor, and rules that leave fewer eligible workers than replicas" };
-        return new Command("set", "Changes the given rules only. Replicas then move, one at a time for each shard")
+        return new Command("set", "Changes the given rules only. Each shard then moves its replicas one at a time")
         {
             collection, factor, required, allowedZones, forbiddenZones, clear, force, Change.DryRun,
         }.Reports(async (session, cancellationToken) =>

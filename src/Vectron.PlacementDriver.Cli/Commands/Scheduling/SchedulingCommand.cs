@@ -28,7 +28,7 @@ internal static class SchedulingCommand
                 await session.Admin.PauseSchedulingAsync(change.PauseScheduling, null, cancellationToken);
                 return new Change.Done($"{change.PauseScheduling.Kind} is paused");
             },
-        }.AttachTo(new Command("pause", "Pauses one kind of move; moves in progress are finished") { kind, reason });
+        }.AttachTo(new Command("pause", "Pauses one kind of move; moves already in progress continue") { kind, reason });
     }
 
     private static Command Resume()
@@ -67,12 +67,12 @@ internal static class SchedulingCommand
                 await session.Admin.DeclareRestoreAsync(change.DeclareRestore, null, cancellationToken);
                 return new Change.Done("the cluster is frozen");
             },
-        }.AttachTo(new Command("declare", "Declares that this driver was restored from a backup: workers get empty lists until the freeze ends") { reason });
+        }.AttachTo(new Command("declare", "Declares that this driver was restored from a backup: workers get empty assignment lists until the freeze ends") { reason });
     }
 
     private static Command Leave()
     {
-        var force = new Option<bool>("--force") { Description = "End the freeze despite the obstacles; data that only lost or unknown members hold may be deleted" };
+        var force = new Option<bool>("--force") { Description = "End the freeze despite the obstacles; data held only by lost or unknown members may be deleted" };
         return new Change
         {
             BuildRequests = Change.SingleRequest(session => new DryRunRequest { LeaveFreeze = new LeaveFreezeRequest { Force = session.Get(force) } }),
@@ -100,7 +100,7 @@ internal static class SchedulingCommand
     {
         var loss = freeze.Obstacles.Count == 0
             ? ""
-            : $" Data that only lost or unknown members hold may be deleted: {string.Join("; ", freeze.Obstacles)}.";
+            : $" Data held only by lost or unknown members may be deleted: {string.Join("; ", freeze.Obstacles)}.";
         var adopted = freeze.DivergingShardIds.Count == 0
             ? ""
             : $" {freeze.DivergingShardIds.Count} shards adopt the members that their leaders report.";

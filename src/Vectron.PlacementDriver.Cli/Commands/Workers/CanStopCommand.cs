@@ -12,7 +12,7 @@ internal static class CanStopCommand
     {
         var workers = new Argument<string[]>("worker") { Description = "Worker ids", Arity = ArgumentArity.ZeroOrMore };
         var zone = new Option<string>("--zone") { Description = "All workers in this zone" };
-        return new Command("can-stop", "Checks whether workers may stop now: quorums, redundancy, space for their replicas") { workers, zone }
+        return new Command("can-stop", "Checks whether workers can be stopped safely: quorum, redundancy, and space for their replicas") { workers, zone }
             .Reports(async (session, cancellationToken) =>
             {
                 var request = new CanStopRequest { WorkerIds = { session.Get(workers) ?? [] }, Zone = session.Get(zone) ?? "" };

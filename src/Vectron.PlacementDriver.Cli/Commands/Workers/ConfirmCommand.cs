@@ -56,20 +56,20 @@ internal static class ConfirmCommand
             Shards = { listing.Shards.Select(shard => new CheckedShard { ShardId = shard.ShardId, Epoch = shard.Epoch }) },
         };
         var sampled = scrub.Copies.Where(copy => copy.WorkerId == worker).Sum(copy => (long)copy.Sampled);
-        var finding = $"Worker {worker} has all {sampled} sampled vectors of its {listing.Shards.Length} shards. {Caveat}";
+        var scrubSummary = $"Worker {worker} has all {sampled} sampled vectors of its {listing.Shards.Length} shards. {Caveat}";
         CommandOutput.Show(
             dryRun
-                ? DryRunReport.Of([await Change.TryAsync(session, new DryRunRequest { ConfirmCopies = request }, cancellationToken)], [finding + "."])
-                : await ConfirmAsync(session, request, finding, cancellationToken),
+                ? DryRunReport.Of([await Change.TryAsync(session, new DryRunRequest { ConfirmCopies = request }, cancellationToken)], [scrubSummary + "."])
+                : await ConfirmAsync(session, request, scrubSummary, cancellationToken),
             session.Json);
         return ExitCode.Done;
     }
 
-    private static async Task<Report> ConfirmAsync(Session session, ConfirmCopiesRequest request, string finding, CancellationToken cancellationToken)
+    private static async Task<Report> ConfirmAsync(Session session, ConfirmCopiesRequest request, string scrubSummary, CancellationToken cancellationToken)
     {
-        Confirmation.Require(session, $"{finding}. Once confirmed, gateways search these copies, and the driver may remove other copies.");
+        Confirmation.Require(session, $"{scrubSummary}. After you confirm, gateways will search these copies, and the driver may remove other copies.");
         var answer = await session.Admin.ConfirmCopiesAsync(request, null, cancellationToken);
-        return new MessageReport($"the {answer.Value.Confirmed} copies on worker {request.WorkerId} count as complete. {finding}");
+        return new MessageReport($"the {answer.Value.Confirmed} copies on worker {request.WorkerId} count as complete. {scrubSummary}");
     }
 
     // Leaves out the copies of other search-only workers. They never serve as a reference, so an unreachable

@@ -20,7 +20,7 @@ internal static class MaintenanceCommand
         var duration = new Argument<string>("time") { Description = "How long the worker may be away, such as 15m; 0 ends the maintenance" };
         var routeTtl = new Option<string>("--route-ttl")
         {
-            Description = "How long gateways cache routes; --wait waits that long after the worker has left the routes",
+            Description = "How long gateways cache routes; --wait waits this long after the worker is removed from the routes",
             DefaultValueFactory = _ => "30s",
             HelpName = "time",
         };
@@ -41,7 +41,7 @@ internal static class MaintenanceCommand
                 await session.Admin.SetMaintenanceAsync(change.SetMaintenance, null, cancellationToken);
                 var wait = new MaintenanceWait(session.Admin, worker, TimeProvider.System);
                 return until == 0
-                    ? new Change.Done($"worker {worker} is no longer in maintenance", $"copies on worker {worker} that do not serve")
+                    ? new Change.Done($"worker {worker} is no longer in maintenance", $"copies on worker {worker} that are not serving yet")
                     {
                         Poll = wait.WaitUntilServingAsync,
                     }
@@ -64,7 +64,7 @@ internal static class MaintenanceCommand
     private static long UntilUnixMs(string text, TimeSpan routeWait) => text == "0" ? 0
         : Durations.Parse(text) is not { } time ? throw new UsageException($"'{text}' must be a time like 90s, 15m, 2h or 7d, or 0")
         : routeWait > TimeSpan.Zero && time < routeWait + MinRestartTime
-            ? throw new UsageException($"a maintenance of {text} leaves no time for a restart after --wait: give at least a minute more than --route-ttl")
+            ? throw new UsageException($"a maintenance of {text} leaves no time for a restart after --wait: the time must be at least a minute longer than --route-ttl")
         : time > MaxDuration ? throw new UsageException($"a maintenance of {text} is longer than 7 days: drain the worker instead")
         : (TimeProvider.System.GetUtcNow() + (time + AlmostASecond > MaxDuration ? MaxDuration - AlmostASecond : time + AlmostASecond)).ToUnixTimeMilliseconds();
 }

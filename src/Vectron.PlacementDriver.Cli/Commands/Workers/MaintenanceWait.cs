@@ -15,8 +15,8 @@ internal sealed class MaintenanceWait(PlacementDriverAdmin admin, string workerI
 
     /// <summary>
     /// Waits until the worker has been out of all routes for <paramref name="routeTtl"/>, so that no gateway has it
-    /// cached. If the worker stays in a route or a shard would lose its majority, the wait fails, but only after the
-    /// same delay. This gives other workers time to finish their own restarts.
+    /// cached. If the worker stays in a route or a shard would lose its majority, the wait fails, but only after
+    /// <paramref name="routeTtl"/> has passed. This gives other workers time to finish their own restarts.
     /// </summary>
     /// <param name="routeTtl">How long gateways cache routes.</param>
     /// <param name="untilUnixMs">The end of the maintenance.</param>

@@ -81,7 +81,7 @@ internal static class WorkerCommand
         var picture = await Pictures.FetchAsync(session, cancellationToken);
         return ulong.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             && picture.Workers.TryGetValue(number, out var worker) && worker.Healthy
-            ? string.Create(CultureInfo.InvariantCulture, $" It is at {worker.RaftAddress} and sent a heartbeat {Math.Max(0, picture.ClockUnixMs - worker.LastHeartbeatUnixMs) / 1000.0:0.0} s ago: check that this is the right worker.")
+            ? string.Create(CultureInfo.InvariantCulture, $" The worker is running at {worker.RaftAddress} and sent a heartbeat {Math.Max(0, picture.ClockUnixMs - worker.LastHeartbeatUnixMs) / 1000.0:0.0} s ago: check that this is the right worker.")
             : "";
     }
 
@@ -106,7 +106,7 @@ internal static class WorkerCommand
     {
         (int Shards, string What)[] losses =
         [
-            (forecast.ShardsLosingQuorum, $"lose their quorum, among them {string.Join(", ", forecast.LosingQuorum.Take(MaxListedShards))}"),
+            (forecast.ShardsLosingQuorum, $"lose their quorum, including shards {string.Join(", ", forecast.LosingQuorum.Take(MaxListedShards))}"),
             (forecast.ShardsLosingRedundancy, "serve with reduced redundancy"),
             (forecast.ShardsWithoutRefill, "cannot get another replica, because no other worker is eligible"),
         ];

@@ -15,6 +15,6 @@ internal sealed class AtRiskChecker : ShardChecker
         Severity.Error,
         $"{Wording.Shards(shardIds, "loses its", "lose their")} majority if one more worker fails",
         shardIds.All(id => context.Snapshot.Shards[id].ReplicationFactor == 2)
-            ? "a group of two needs both members: raise the replication factor to 3 with placement set"
+            ? "a shard with two replicas needs both for a majority: run placement set to raise the replication factor to 3"
             : "bring the missing workers back before you stop another");
 }

@@ -26,7 +26,7 @@ internal sealed class DiskChecker : WorkerChecker
         ? new Violation(
             Severity.Warning,
             Sentence.Of($"the disk of {NameOf(worker)} is {worker.Load.DiskMilliPercent / 1000}% full, so it gets no new replicas"),
-            $"add workers and rebalance{(worker.Location.Zone.Length == 0 ? "" : $" (they may have to be in zone {QuotedText.Of(worker.Location.Zone)})")}, or give it a larger disk",
+            $"add workers and rebalance{(worker.Location.Zone.Length == 0 ? "" : $" (the new workers may have to be in zone {QuotedText.Of(worker.Location.Zone)})")}, or give this worker a larger disk",
             Degrades: worker.Load.DiskMilliPercent >= CriticalMilliPercent)
         : null;
 
@@ -34,7 +34,7 @@ internal sealed class DiskChecker : WorkerChecker
     public override IEnumerable<Shard> FindShardsToMove(MovePlanning planning, Worker worker) =>
         IsFull(planning.Snapshot, worker) && worker is { IsServing: true, IsSearchOnly: false, IsDraining: false, IsInMaintenance: false }
             ? WorkerCopies.ShardsOf(planning.Snapshot, worker)
-                .OrderBy(shard => SpareDecider.CountSpare(planning.Context, shard) < 2)
+                .OrderBy(shard => SpareDecider.CountSpareWorkers(planning.Context, shard) < 2)
                 .ThenByDescending(shard => ReplicaSize.Of(planning.Snapshot, shard).ReportedBytes)
                 .ThenBy(shard => shard.LeaderId == worker.Id)
                 .TakeWhile(_ => StaysFull(planning, worker))
@@ -50,5 +50,5 @@ internal sealed class DiskChecker : WorkerChecker
     // Workers report no disk usage per replica, so each replica is assumed to free an equal part.
     private static bool StaysFull(MovePlanning planning, Worker worker) =>
         (long)worker.Load.DiskMilliPercent * planning.Context.InFlight.ReplicasOf(worker)
-        >= (long)planning.Snapshot.Settings.DiskHighWaterMilliPercent * (worker.Shards.Count + planning.Health.CountRecentlyLeft(worker.Id));
+        >= (long)planning.Snapshot.Settings.DiskHighWaterMilliPercent * (worker.Shards.Count + planning.Health.CountRecentlyRemovedReplicas(worker.Id));
 }

@@ -20,7 +20,7 @@ internal sealed class DrainChecker : WorkerChecker
         ? new Violation(
             Severity.Warning,
             $"{NameOf(worker)} is draining and still holds {Wording.Count(replicas, "replica")}",
-            Sentence.Of($"keep it running until it is empty; worker undrain {worker.Id} stops the drain"))
+            Sentence.Of($"keep it running until it is empty; to stop the drain, run worker undrain {worker.Id}"))
         : null;
 
     public override IEnumerable<Shard> FindShardsToMove(MovePlanning planning, Worker worker) =>

@@ -20,7 +20,7 @@ internal sealed class FreezeChecker : ClusterChecker
                 $"the cluster has been frozen since {Wording.Time(freeze.SinceUnixMs)}, so nothing is placed, moved or removed: {freeze.Reason}",
                 obstacles.Any()
                     ? $"resolve this before you run freeze leave: {string.Join("; ", obstacles)}"
-                    : "check that every worker is back, then end it with freeze leave");
+                    : "check that every worker is back, then run freeze leave");
         }
     }
 }

@@ -14,6 +14,6 @@ internal sealed class HungWorkerChecker : WorkerChecker
         ? new Violation(
             Severity.Error,
             $"{NameOf(worker)} is impaired: it sends heartbeats, but does not serve {Wording.Shards(hung)}",
-            "see its log, and restart it; requests go to other replicas until then")
+            "check its log and restart it; meanwhile, requests go to other replicas")
         : null;
 }

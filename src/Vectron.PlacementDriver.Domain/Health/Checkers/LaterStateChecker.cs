@@ -2,7 +2,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
-/// <summary>Reports workers that report a state newer than the driver's.</summary>
+/// <summary>Reports workers that have seen a newer state than the driver's.</summary>
 internal sealed class LaterStateChecker : WorkerChecker
 {
     public override string Name => "worker-later";
@@ -12,7 +12,7 @@ internal sealed class LaterStateChecker : WorkerChecker
     public override Violation? Check(HealthContext context, Worker worker) => worker.ShowsLaterState == true
         ? new Violation(
             Severity.Error,
-            $"{NameOf(worker)} is impaired: it reports a worker, shard or epoch that the driver's state has not reached, so it gets empty lists",
+            $"{NameOf(worker)} is impaired: it reports a worker, shard or epoch that is newer than the driver's state, so it gets empty lists",
             "if its data directory belongs to another cluster, mount the right one; if the driver was restored to an old state, run freeze declare")
         : null;
 }

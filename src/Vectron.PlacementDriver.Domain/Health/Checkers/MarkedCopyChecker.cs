@@ -13,18 +13,18 @@ internal sealed class MarkedCopyChecker : ShardChecker
     public override bool BlocksMoves => true;
 
     /// <summary>The workers that hold a marked copy of a shard, ascending.</summary>
-    public static ulong[] FindMarked(PlacementSnapshot snapshot, Shard shard) =>
+    public static ulong[] FindMarkedWorkers(PlacementSnapshot snapshot, Shard shard) =>
         [.. (shard.MarkedCopies ?? []).Where(id => shard.Replicas.Contains(id) || snapshot.SearchOnlyWorkerIds.Contains(id))];
 
     public override bool IsViolated(HealthContext context, in ShardTally tally) =>
-        tally.Shard.MarkedCopies is not null && FindMarked(context.Snapshot, tally.Shard).Length > 0;
+        tally.Shard.MarkedCopies is not null && FindMarkedWorkers(context.Snapshot, tally.Shard).Length > 0;
 
-    public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) => $"incomplete copy on {Wording.Workers(FindMarked(snapshot, tally.Shard))}";
+    public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) => $"incomplete copy on {Wording.Workers(FindMarkedWorkers(snapshot, tally.Shard))}";
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
     {
         Shard[] shards = [.. shardIds.Select(id => context.Snapshot.Shards[id])];
-        var workers = new SortedSet<ulong>(shards.SelectMany(shard => FindMarked(context.Snapshot, shard)));
+        var workers = new SortedSet<ulong>(shards.SelectMany(shard => FindMarkedWorkers(context.Snapshot, shard)));
         ulong[] allMarked = [.. shards.Where(shard => shard.Replicas.All(shard.IsMarkedOn)).Select(shard => shard.Id)];
         return new Violation(
             Severity.Error,

@@ -23,7 +23,7 @@ internal sealed class RackSpreadChecker : SpreadChecker
     // With one rack per zone, ZoneSpreadChecker finds the same shards.
     protected override bool HasEnoughLocations(Topology workers) => workers.Racks > workers.Zones;
 
-    protected override bool IsCrowded(Shard shard, Topology workers, (int InZone, int InRack) together) => together.InRack > 1;
+    protected override bool IsCrowded(Shard shard, Topology workers, (int InZone, int InRack) colocated) => colocated.InRack > 1;
 
     protected override (int InZone, int InRack) LimitFor((int InZone, int InRack) neighbours) => neighbours;
 

@@ -29,13 +29,13 @@ internal sealed class RedundancyChecker : ShardChecker
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally)
     {
         var shard = tally.Shard;
-        string[] missing =
+        string[] notLive =
         [
             .. shard.Replicas.Select(id => (Id: id, Health: HealthOf.Replica(snapshot, shard, id)))
                 .Where(replica => replica.Health != ReplicaHealth.Live)
                 .Select(replica => Sentence.Of($"{HealthNames.Of(replica.Health)} on worker {replica.Id}")),
         ];
-        return tally.Describe() + (missing.Length == 0 ? "" : $" ({string.Join(", ", missing)})");
+        return tally.Describe() + (notLive.Length == 0 ? "" : $" ({string.Join(", ", notLive)})");
     }
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(

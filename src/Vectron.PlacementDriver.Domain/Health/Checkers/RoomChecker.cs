@@ -14,8 +14,8 @@ internal sealed class RoomChecker : ClusterChecker
         {
             yield return new Violation(
                 Severity.Warning,
-                Sentence.Of($"{wanted} healthy workers hold {wanted} replicas of each shard, so none is left for a repair"),
-                "run at least one more worker than replicas");
+                Sentence.Of($"each shard needs {wanted} replicas and there are only {wanted} healthy workers, so no worker is left for a repair"),
+                "add at least one worker");
         }
     }
 }

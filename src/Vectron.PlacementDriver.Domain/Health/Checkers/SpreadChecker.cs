@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Moves a replica out of a crowded zone or rack if a less crowded zone or rack is available.</summary>
 /// <remarks>
-/// Each move lowers the number of replica pairs that share a zone, or else a rack. Balancing never raises these numbers
+/// After each move, fewer replicas share a zone or, failing that, fewer share a rack. Balancing never worsens the spread
 /// (<see cref="SpreadDecider"/>), so nothing moves back.
 /// </remarks>
 internal abstract class SpreadChecker : ShardChecker
@@ -44,7 +44,7 @@ internal abstract class SpreadChecker : ShardChecker
 
     protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning) =>
         planning.Snapshot.FeatureLevel >= FeatureLevels.PlacementFixes && HasEnoughLocations(planning.Health.WorkersFor(CollectionPlacement.Anywhere).Eligible)
-            ? planning.Health.Shards.TakeWhile(_ => !planning.IsBalancingLimitReached && planning.HeldBack < MaxHeldBack)
+            ? planning.Health.Shards.TakeWhile(_ => !planning.IsBalancingLimitReached && planning.HeldBackCount < MaxHeldBack)
                 .Where(shard => IsCrowded(planning.Health, shard) && !CopyRule.NewReplicaMayBeEmpty(planning.Snapshot, shard))
                 .Where(shard => FindCrowdedWorkers(planning.Health, shard).Any())
             : [];
@@ -55,18 +55,19 @@ internal abstract class SpreadChecker : ShardChecker
     /// <summary>Whether too many replicas of a shard share a zone or rack.</summary>
     /// <param name="shard">The shard.</param>
     /// <param name="workers">The workers that satisfy the rules of the shard's collection.</param>
-    /// <param name="together">The number of the shard's replicas in a zone and in a named rack.</param>
-    protected abstract bool IsCrowded(Shard shard, Topology workers, (int InZone, int InRack) together);
+    /// <param name="colocated">The number of the shard's replicas in a zone and in a named rack.</param>
+    protected abstract bool IsCrowded(Shard shard, Topology workers, (int InZone, int InRack) colocated);
 
     /// <summary>
-    /// Given the number of other replicas in the source's zone and rack, returns the exclusive limit for the target.
+    /// Returns the neighbour counts that the target must stay below, given those of the source. Neighbours are the
+    /// shard's other replicas in the same zone or rack.
     /// </summary>
     protected abstract (int InZone, int InRack) LimitFor((int InZone, int InRack) neighbours);
 
-    /// <summary>The reason for moving a replica away from a place.</summary>
+    /// <summary>The reason for moving a replica away from a location.</summary>
     protected abstract CodedMessage Explain(Shard shard, WorkerLocation place, (int InZone, int InRack) neighbours);
 
-    // A moving shard has an extra replica for a while, which is no violation.
+    // A moving shard has an extra replica for a while, which is not a violation.
     private bool IsCrowded(HealthContext context, Shard shard) =>
         context.WorkersFor(shard).Known is var workers
         && HasEnoughLocations(workers)

@@ -20,7 +20,7 @@ internal sealed class UnknownNameChecker : ClusterChecker
                 .Select(capability => $"no worker has the capability {QuotedText.Of(capability)} ({Suggest("capabilities", known.Capabilities)})"));
 
     /// <summary>The zones and capabilities of all workers that can hold replicas.</summary>
-    public static (SortedSet<string> Zones, SortedSet<string> Capabilities) FindNames(HealthContext context)
+    public static (SortedSet<string> Zones, SortedSet<string> Capabilities) FindKnownNames(HealthContext context)
     {
         var workers = context.WorkersFor(CollectionPlacement.Anywhere).Known.Workers;
         return (
@@ -35,7 +35,7 @@ internal sealed class UnknownNameChecker : ClusterChecker
             yield break;
         }
 
-        var known = FindNames(context);
+        var known = FindKnownNames(context);
         foreach (var collection in context.Snapshot.Collections.Values)
         {
             if (Describe(collection.Placement, known).FirstOrDefault() is { } problem)
@@ -48,7 +48,7 @@ internal sealed class UnknownNameChecker : ClusterChecker
         }
     }
 
-    private static string Suggest(string what, SortedSet<string> names) => names.Count == 0
-        ? $"workers report no {what}"
-        : $"known {what}: {string.Join(", ", names.Take(MaxSuggested).Select(name => QuotedText.Of(name)))}{(names.Count > MaxSuggested ? ", ..." : "")}";
+    private static string Suggest(string pluralNoun, SortedSet<string> names) => names.Count == 0
+        ? $"workers report no {pluralNoun}"
+        : $"known {pluralNoun}: {string.Join(", ", names.Take(MaxSuggested).Select(name => QuotedText.Of(name)))}{(names.Count > MaxSuggested ? ", ..." : "")}";
 }

@@ -16,12 +16,12 @@ internal sealed class UnverifiedCopyChecker : ShardChecker
     public override bool IsViolated(HealthContext context, in ShardTally tally) => tally is { Unverified: > 0, Shard: { Bootstrapped: true, Move: null } };
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
-        $"unverified copy on {Wording.Workers(FindUnverified(snapshot, tally.Shard))}";
+        $"unverified copy on {Wording.Workers(FindUnverifiedWorkers(snapshot, tally.Shard))}";
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
     {
         var first = context.Snapshot.Shards[shardIds[0]];
-        var worker = FindUnverified(context.Snapshot, first)[0];
+        var worker = FindUnverifiedWorkers(context.Snapshot, first)[0];
         return new Violation(
             Severity.Warning,
             $"{Wording.Shards(shardIds, "has", "have")} an unverified replica that might lack vectors"
@@ -29,6 +29,6 @@ internal sealed class UnverifiedCopyChecker : ShardChecker
             Sentence.Of($"check it with vectron-pd scrub {QuotedText.Of(first.Collection)}, then run vectron-pd worker confirm {worker}"));
     }
 
-    private static ulong[] FindUnverified(PlacementSnapshot snapshot, Shard shard) =>
+    private static ulong[] FindUnverifiedWorkers(PlacementSnapshot snapshot, Shard shard) =>
         [.. shard.Replicas.Where(id => HealthOf.Copy(snapshot, shard, id) == CopyHealth.Unverified)];
 }

@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.Domain.Validation;
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>
-/// Warns of workers without a zone, and of a zone that is much smaller than the others, as a misspelt one is. Spreading replicas over
-/// zones takes priority over balance, so the few workers of such a zone get a large share.
+/// Warns of workers without a zone, and of a zone that is much smaller than the others, which suggests a misspelt name.
+/// Spreading replicas over zones takes priority over balance, so the few workers in a small zone get many replicas.
 /// </summary>
 internal sealed class ZoneLayoutChecker : ClusterChecker
 {

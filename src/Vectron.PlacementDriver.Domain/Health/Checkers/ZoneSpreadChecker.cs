@@ -19,18 +19,18 @@ internal sealed class ZoneSpreadChecker : SpreadChecker
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
     {
-        var exposed = shardIds.Count(id => !Topology.SurvivesAnyZone(context.Snapshot, context.Snapshot.Shards[id]));
+        var shardsAtRisk = shardIds.Count(id => !Topology.SurvivesAnyZone(context.Snapshot, context.Snapshot.Shards[id]));
         return new Violation(
             Severity.Warning,
             $"{Wording.Shards(shardIds, "has", "have")} too many replicas in one zone"
-                + (exposed == 0 ? "" : exposed == shardIds.Count ? " and would stop if that zone failed" : Sentence.Of($"; {exposed} of them would stop if that zone failed")),
+                + (shardsAtRisk == 0 ? "" : shardsAtRisk == shardIds.Count ? " and would stop if that zone failed" : Sentence.Of($"; {shardsAtRisk} of them would stop if that zone failed")),
             "add workers to the other zones; former members of a shard cannot rejoin it");
     }
 
     protected override bool HasEnoughLocations(Topology workers) => workers.Zones > 1;
 
-    protected override bool IsCrowded(Shard shard, Topology workers, (int InZone, int InRack) together) =>
-        together.InZone > (shard.Replicas.Length + workers.Zones - 1) / workers.Zones;
+    protected override bool IsCrowded(Shard shard, Topology workers, (int InZone, int InRack) colocated) =>
+        colocated.InZone > (shard.Replicas.Length + workers.Zones - 1) / workers.Zones;
 
     protected override (int InZone, int InRack) LimitFor((int InZone, int InRack) neighbours) => (neighbours.InZone, 0);
 

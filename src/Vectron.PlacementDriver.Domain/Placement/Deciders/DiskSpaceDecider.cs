@@ -22,7 +22,7 @@ internal sealed class DiskSpaceDecider : IDecider
     /// <inheritdoc/>
     public CodedMessage Short { get; } = MessageCode.WorkersWithoutSpace.With();
 
-    /// <summary>The value of <see cref="Worker.DiskWasFull"/> after a worker has reported its disk usage.</summary>
+    /// <summary>Computes the new value of <see cref="Worker.DiskWasFull"/> from the reported disk usage.</summary>
     public static bool WasFull(IPlacementState state, Worker worker, int milliPercent) => state.FeatureLevel >= FeatureLevels.PlacementFixes
         && milliPercent >= state.Settings.DiskHighWaterMilliPercent / (worker.DiskWasFull == true ? 2 : 1);
 

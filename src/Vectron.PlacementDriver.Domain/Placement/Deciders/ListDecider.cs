@@ -2,7 +2,7 @@ using Vectron.PlacementDriver.Domain.Messages;
 
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
-/// <summary>Rejects workers whose assignment lists would become longer than their clients accept.</summary>
+/// <summary>Rejects workers whose assignment lists would exceed the size that a worker can receive.</summary>
 internal sealed class ListDecider : IDecider
 {
     /// <inheritdoc/>

@@ -34,7 +34,7 @@ public sealed class PlacementContext
     /// <summary>The moves in progress, including those of the plan that is being made.</summary>
     public MovesInFlight InFlight { get; }
 
-    /// <summary>The workers that may get replicas at all, in order of their ids.</summary>
+    /// <summary>The workers that pass the worker deciders, in order of their ids.</summary>
     public ImmutableArray<Worker> Eligible
     {
         get

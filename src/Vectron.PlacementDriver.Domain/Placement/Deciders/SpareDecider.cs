@@ -18,7 +18,7 @@ internal sealed class SpareDecider : IDecider
     public CodedMessage Short { get; } = MessageCode.WorkersInReserve.With();
 
     /// <summary>Counts the spare workers of a shard.</summary>
-    public static int CountSpare(PlacementContext context, Shard shard)
+    public static int CountSpareWorkers(PlacementContext context, Shard shard)
     {
         var spare = context.Eligible.Length;
         foreach (var host in shard.Hosts)
@@ -36,17 +36,17 @@ internal sealed class SpareDecider : IDecider
 
     /// <inheritdoc/>
     public Verdict Evaluate(in PlacementQuestion question) =>
-        question.Kind != MoveKind.Rebalance || !IsReserved(question.Context.State) || CountSpare(question.Context, question.Shard!) >= 2
+        question.Kind != MoveKind.Rebalance || !ReservesSpareWorker(question.Context.State) || CountSpareWorkers(question.Context, question.Shard!) >= 2
             ? Verdict.Yes
             : Verdict.No;
 
     /// <inheritdoc/>
     public CodedMessage Explain(in PlacementQuestion question) => question.Kind != MoveKind.Rebalance
         ? MessageCode.DeciderMayUseLast.With()
-        : (IsReserved(question.Context.State) ? MessageCode.DeciderUnused : MessageCode.DeciderMayUseSpare)
-            .With(CountSpare(question.Context, question.Shard!), question.Shard!.Id);
+        : (ReservesSpareWorker(question.Context.State) ? MessageCode.DeciderUnused : MessageCode.DeciderMayUseSpare)
+            .With(CountSpareWorkers(question.Context, question.Shard!), question.Shard!.Id);
 
-    private static bool IsReserved(IPlacementState state) =>
+    private static bool ReservesSpareWorker(IPlacementState state) =>
         state.FeatureLevel < FeatureLevels.LastSpareWorker || state.Settings.ReserveSpareWorker == 1;
 
     private static bool IsEligible(PlacementContext context, ulong workerId) =>

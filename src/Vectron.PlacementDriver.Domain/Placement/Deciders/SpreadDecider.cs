@@ -24,7 +24,7 @@ internal sealed class SpreadDecider : IDecider
         }
 
         var source = question.Context.State.FindWorker(question.SourceId);
-        return source is null || Closeness(question, question.Worker).CompareTo(Closeness(question, source)) <= 0
+        return source is null || CountNearbyReplicas(question, question.Worker).CompareTo(CountNearbyReplicas(question, source)) <= 0
             ? Verdict.Yes
             : Verdict.No;
     }
@@ -32,12 +32,12 @@ internal sealed class SpreadDecider : IDecider
     /// <inheritdoc/>
     public CodedMessage Explain(in PlacementQuestion question)
     {
-        var (zone, rack) = Closeness(question, question.Worker);
+        var (zone, rack) = CountNearbyReplicas(question, question.Worker);
         var answer = Evaluate(question) == Verdict.Yes ? MessageCode.DeciderSpread : MessageCode.DeciderTooClose;
         return answer.With(question.Worker.Id, zone, rack);
     }
 
     /// <summary>Counts the other replicas of the shard in the zone and in the rack of a worker.</summary>
-    public static (int InZone, int InRack) Closeness(in PlacementQuestion question, Worker worker) =>
+    public static (int InZone, int InRack) CountNearbyReplicas(in PlacementQuestion question, Worker worker) =>
         Topology.CountNeighbours(question.Context.State, question.Shard!, worker.Location, question.SourceId, worker.Id);
 }

@@ -16,9 +16,9 @@ internal sealed class SteadyDecider : IDecider
 
     /// <summary>
     /// Chooses the workers for new shards. Workers that keep restarting are left out, unless too few workers would
-    /// remain. In that case it is better to use them than to add a replica later, because that replica might be empty.
+    /// remain. Using them is then safer than adding a replica later, because a replica added later might be empty.
     /// </summary>
-    public static ImmutableArray<Worker> Prefer(IPlacementState state, ImmutableArray<Worker> workers, int factor) =>
+    public static ImmutableArray<Worker> PreferSteadyWorkers(IPlacementState state, ImmutableArray<Worker> workers, int factor) =>
         workers.RemoveAll(worker => worker.IsUnsteadyAt(state.ClockUnixMs)) is var steady && steady.Length >= factor ? steady : workers;
 
     /// <inheritdoc/>

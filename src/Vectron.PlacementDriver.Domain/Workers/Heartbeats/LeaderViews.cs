@@ -38,18 +38,18 @@ internal static class LeaderViews
     }
 
     // Whether the sorted part of the views contains the shard.
-    private static bool ContainsShard(List<ShardLeaderReport> views, int sorted, ulong shardId)
+    private static bool ContainsShard(List<ShardLeaderReport> views, int sortedCount, ulong shardId)
     {
         var from = 0;
-        while (from < sorted)
+        while (from < sortedCount)
         {
-            var middle = (from + sorted) / 2;
+            var middle = (from + sortedCount) / 2;
             if (views[middle].ShardId == shardId)
             {
                 return true;
             }
 
-            (from, sorted) = views[middle].ShardId < shardId ? (middle + 1, sorted) : (from, middle);
+            (from, sortedCount) = views[middle].ShardId < shardId ? (middle + 1, sortedCount) : (from, middle);
         }
 
         return false;

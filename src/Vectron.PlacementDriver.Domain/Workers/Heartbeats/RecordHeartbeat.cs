@@ -47,15 +47,15 @@ public sealed record RecordHeartbeat(
     /// <inheritdoc/>
     public override int EstimateBytes()
     {
-        // A 64-bit number with its name.
-        const int Number = 36;
+        // The size of a 64-bit number and its JSON property name.
+        const int BytesPerNumber = 36;
         var numbers = RunningShards.Length + (2 * Leaders.Length) + (3 * (Progress.Length + ShardLoads.Length));
         foreach (var report in Memberships)
         {
             numbers += 2 + report.Members.Length;
         }
 
-        return base.EstimateBytes() + (Number * numbers);
+        return base.EstimateBytes() + (BytesPerNumber * numbers);
     }
 
     /// <summary>The cost depends on what the worker reports and hosts, not on the size of the cluster.</summary>
@@ -78,7 +78,7 @@ public sealed record RecordHeartbeat(
         var unassignedShardId = FindUnassignedShard(draft, worker);
         if ((unassignedShardId != 0 || showsNewerState) != worker.IsHeldBack)
         {
-            draft.ListChanged(worker.Id);
+            draft.MarkListChanged(worker.Id);
         }
 
         RecordRecovery(draft, worker);
@@ -153,8 +153,8 @@ public sealed record RecordHeartbeat(
     }
 
     // Finds a running shard that was never assigned to this worker. Deleted shards and shards that moved away are
-    // expected, because the worker has yet to drop them. A shard whose id a restore skipped is unexpected, because it
-    // may hold data from after the backup. A search-only worker may run any existing shard.
+    // expected, because the worker has yet to drop them. A shard id that was skipped during a restore is unexpected,
+    // because that shard may hold data from after the backup. A search-only worker may run any existing shard.
     private ulong FindUnassignedShard(PlacementDraft draft, Worker worker)
     {
         ulong unassignedShardId = 0;

@@ -27,9 +27,9 @@ public sealed record RecordSteadyBeats(
     /// <inheritdoc/>
     public override int EstimateBytes()
     {
-        // An id with its age.
-        const int Beat = 20;
-        return base.EstimateBytes() + (Beat * WorkerIds.Length) + Loads.Sum(load => load.EstimateBytes());
+        // The size of one worker id and its heartbeat age.
+        const int BytesPerHeartbeat = 20;
+        return base.EstimateBytes() + (BytesPerHeartbeat * WorkerIds.Length) + Loads.Sum(load => load.EstimateBytes());
     }
 
     internal override CommandOutcome Apply(PlacementDraft draft)

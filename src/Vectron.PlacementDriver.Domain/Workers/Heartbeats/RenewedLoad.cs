@@ -30,15 +30,15 @@ public sealed record RenewedLoad(ulong WorkerId)
     /// <summary>Finds the changes that have to be written.</summary>
     /// <param name="written">The worker as it is in the state.</param>
     /// <param name="heard">The worker after its last heartbeat.</param>
-    /// <param name="all">Whether to write every change, not just those that decisions could depend on.</param>
+    /// <param name="includeMinorChanges">Whether to write every change, not just those that decisions could depend on.</param>
     /// <returns>Null when nothing has to be written.</returns>
-    public static RenewedLoad? Find(Worker written, Worker heard, bool all)
+    public static RenewedLoad? Find(Worker written, Worker heard, bool includeMinorChanges)
     {
-        var load = written.Load != heard.Load && (all || IsSignificant(written.Load, heard.Load));
+        var load = written.Load != heard.Load && (includeMinorChanges || IsSignificant(written.Load, heard.Load));
         var shards = !written.ShardLoads.AsSpan().SequenceEqual(heard.ShardLoads.AsSpan())
-            && (all || IsSignificant(written.ShardLoads, heard.ShardLoads));
+            && (includeMinorChanges || IsSignificant(written.ShardLoads, heard.ShardLoads));
         var (before, now) = (written.Indexes ?? [], heard.Indexes ?? []);
-        var indexes = !before.AsSpan().SequenceEqual(now.AsSpan()) && (all || IsSignificant(before, now));
+        var indexes = !before.AsSpan().SequenceEqual(now.AsSpan()) && (includeMinorChanges || IsSignificant(before, now));
         return load || shards || indexes
             ? new RenewedLoad(heard.Id)
             {
@@ -52,13 +52,13 @@ public sealed record RenewedLoad(ulong WorkerId)
     /// <summary>Estimates the size of this record in a log entry.</summary>
     public int EstimateBytes()
     {
-        // A load with its names, and a 64-bit number with its name.
+        // The sizes of a worker load and of a 64-bit number, including their JSON property names.
         const int FixedBytes = 256;
-        const int Number = 36;
-        return FixedBytes + (Number * ((3 * (ShardLoads?.Length ?? 0)) + (2 * (Indexes?.Length ?? 0))));
+        const int BytesPerNumber = 36;
+        return FixedBytes + (BytesPerNumber * ((3 * (ShardLoads?.Length ?? 0)) + (2 * (Indexes?.Length ?? 0))));
     }
 
-    /// <summary>Returns the worker with these loads, without the shards that it no longer hosts.</summary>
+    /// <summary>Returns the worker with these loads applied. Skips shards that the worker no longer hosts.</summary>
     internal Worker ApplyTo(Worker worker) => worker with
     {
         Load = Load ?? worker.Load,

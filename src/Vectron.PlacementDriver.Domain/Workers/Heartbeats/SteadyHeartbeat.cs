@@ -19,7 +19,7 @@ namespace Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 public static class SteadyHeartbeat
 {
     /// <summary>Checks whether a heartbeat is steady. Costs about as much as applying the heartbeat.</summary>
-    /// <param name="state">The state that the answer will show.</param>
+    /// <param name="state">The state that the response will be based on.</param>
     /// <param name="heartbeat">What the worker reports.</param>
     /// <param name="heard">The worker after its last steady heartbeat; null if there was none.</param>
     /// <param name="unixMs">The current time, by the cluster clock.</param>

@@ -84,7 +84,7 @@ public sealed record RegisterWorker(
                 : [],
             HungShards = null,
             ShardLoads = [],
-            // Until it is clear what the worker missed, keep the indexes from before its first restart.
+            // Keep the indexes from before the restart, even across further restarts, until it is clear what the worker missed.
             EarlierIndexes = CopyEvidence.IndexesBeforeRestart(draft, before),
             Indexes = null,
             RetiredSinceUnixMs = 0,
@@ -100,7 +100,7 @@ public sealed record RegisterWorker(
         MoveEvidence.Forget(draft, worker);
         if (worker.IsSearchOnly != before.IsSearchOnly)
         {
-            draft.ListChanged(worker.Id);
+            draft.MarkListChanged(worker.Id);
         }
 
         return CommandOutcome.Accepted(worker.Id);

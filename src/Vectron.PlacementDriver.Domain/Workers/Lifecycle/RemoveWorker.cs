@@ -45,7 +45,7 @@ public sealed record RemoveWorker(ulong WorkerId) : Command
     {
         var refusal = worker switch
         {
-            { IsDown: true } when HoldsCopies(draft, worker) => MessageCode.HoldsCopiesDown,
+            { IsDown: true } when MayHoldNeededCopy(draft, worker) => MessageCode.HoldsCopiesDown,
             { IsDraining: true } => MessageCode.HoldsReplicasDraining,
             { IsDown: true } => MessageCode.HoldsReplicasDown,
             _ => MessageCode.HoldsReplicas,
@@ -55,7 +55,7 @@ public sealed record RemoveWorker(ulong WorkerId) : Command
 
     // Whether a dead worker keeps a replica because its disk may hold a complete copy. Waiting does not help in that
     // case.
-    private static bool HoldsCopies(PlacementDraft draft, Worker worker) => worker.Shards.Any(id =>
+    private static bool MayHoldNeededCopy(PlacementDraft draft, Worker worker) => worker.Shards.Any(id =>
         draft.FindShard(id) is { Retiring: false } shard
         && shard.Replicas.Contains(worker.Id)
         && CopyRule.IsKeptWhileSilent(draft, shard, worker.Id));

@@ -54,7 +54,7 @@ internal static class WorkerIdentity
     /// <returns>Null if the worker needs a new id.</returns>
     public static Worker? FindKnown(PlacementDraft draft, RegisterWorker registration)
     {
-        var known = draft.FindIdentity(registration.RaftAddress);
+        var known = draft.FindByRaftAddress(registration.RaftAddress);
         return known is not null && !IsAnotherDisk(known, registration.DataIncarnation) ? known
             : registration.DataIncarnation.Length == 0 ? null
             : draft.FindRetired(registration.RaftAddress, registration.DataIncarnation);
@@ -65,7 +65,7 @@ internal static class WorkerIdentity
     /// </summary>
     public static void RetirePreviousOwner(PlacementDraft draft, RegisterWorker registration, Worker now)
     {
-        if (draft.FindIdentity(registration.RaftAddress) is { } former && former.Id != now.Id)
+        if (draft.FindByRaftAddress(registration.RaftAddress) is { } former && former.Id != now.Id)
         {
             Retire(
                 draft,

@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Domain.Workers.Liveness;
 
 /// <summary>Finds workers that have gone silent. Runs on the leader.</summary>
 /// <remarks>
-/// Silence counts only while the leader is able to receive heartbeats. Before that, the driver itself may have been
+/// Silence counts only while the leader is able to receive heartbeats. Until then, the driver itself may have been
 /// down, and workers may take minutes to reconnect. So the leader reports a worker only after it has been listening for
 /// the whole timeout.
 /// </remarks>

@@ -199,14 +199,14 @@ internal static class CopyEvidence
         if (!isJoining
             && !shard.Retiring
             && !shard.IsCompleteOn(workerId)
-            && CopyProof.Prove(draft, shard, workerId) is var judged
-            && judged != shard)
+            && CopyProof.Prove(draft, shard, workerId) is var evaluated
+            && evaluated != shard)
         {
-            draft.Put(judged);
+            draft.Put(evaluated);
         }
     }
 
-    // An initial member that starts after its shard has begun to serve may get a snapshot instead of the first entries.
+    // An initial member that starts after its shard is already serving may get a snapshot instead of the first log entries.
     private static void CheckLateStart(PlacementDraft draft, Worker worker, ulong shardId)
     {
         if (draft.FindShard(shardId) is { Bootstrapped: true, Retiring: false } shard

@@ -18,21 +18,21 @@ internal static class ReplicaIndexes
         var known = worker.Indexes ?? [];
         var reports = SortByShard(reported);
         var merged = ImmutableArray.CreateBuilder<ReplicaIndex>(worker.Shards.Count);
-        var (before, next) = (0, 0);
+        var (nextKnown, nextReport) = (0, 0);
         foreach (var id in worker.Shards)
         {
-            while (before < known.Length && known[before].ShardId < id)
+            while (nextKnown < known.Length && known[nextKnown].ShardId < id)
             {
-                before++;
+                nextKnown++;
             }
 
-            while (next < reports.Length && reports[next].ShardId < id)
+            while (nextReport < reports.Length && reports[nextReport].ShardId < id)
             {
-                next++;
+                nextReport++;
             }
 
-            var applied = before < known.Length && known[before].ShardId == id ? known[before].Applied : 0;
-            applied = next < reports.Length && reports[next] is { AppliedIndex: > 0 } report && report.ShardId == id ? report.AppliedIndex : applied;
+            var applied = nextKnown < known.Length && known[nextKnown].ShardId == id ? known[nextKnown].Applied : 0;
+            applied = nextReport < reports.Length && reports[nextReport] is { AppliedIndex: > 0 } report && report.ShardId == id ? report.AppliedIndex : applied;
             if (applied > 0)
             {
                 merged.Add(new ReplicaIndex(id, applied));

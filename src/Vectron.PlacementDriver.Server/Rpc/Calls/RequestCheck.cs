@@ -39,7 +39,7 @@ internal sealed class RequestCheck
     /// <summary>Parses an id: a decimal number from 1, without a sign or leading zeros.</summary>
     public ulong Id(string field, string text)
     {
-        Add(WorkerRule.FindIdFault(text, out var id, field));
+        Add(WorkerRule.ValidateId(text, out var id, field));
         return id;
     }
 

@@ -23,7 +23,7 @@ internal static class CollectionRequests
         new RequestCheck().Pass(new DeleteCollection(request.Name));
 
     /// <summary>Checks the name of a collection.</summary>
-    public static string NameOf(string name) => CollectionRule.FindNameFault(name) is { } fault
+    public static string NameOf(string name) => CollectionRule.ValidateCollectionName(name) is { } fault
         ? throw RpcStatus.InvalidArgument(fault)
         : name;
 

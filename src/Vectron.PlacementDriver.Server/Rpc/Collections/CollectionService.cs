@@ -31,7 +31,7 @@ internal sealed class CollectionService(ReplicationCalls calls) : Protocol.Admin
         var snapshot = await calls.ReadAsync(context);
         if (request.RequireEnoughWorkers
             && snapshot.Collections.ContainsKey(command.Name)
-            && ChangeWarnings.FindTooFewWorkers(snapshot, command.Placement, command.ReplicationFactor) is { } shortage)
+            && ChangeWarnings.DescribeWorkerShortage(snapshot, command.Placement, command.ReplicationFactor) is { } shortage)
         {
             throw new RpcException(new Status(
                 StatusCode.FailedPrecondition, $"{shortage.TrimEnd('.')}. Nothing was changed: correct the rules, or add --force"));

@@ -42,7 +42,7 @@ internal sealed class WorkerService(ReplicationCalls calls) : Protocol.Admin.V1.
         DescribeWorkersRequest request, ServerCallContext context)
     {
         var after = 0UL;
-        if (request.AfterWorkerId.Length > 0 && WorkerRule.FindIdFault(request.AfterWorkerId, out after, "after_worker_id") is { } fault)
+        if (request.AfterWorkerId.Length > 0 && WorkerRule.ValidateId(request.AfterWorkerId, out after, "after_worker_id") is { } fault)
         {
             throw RpcStatus.InvalidArgument(fault);
         }
