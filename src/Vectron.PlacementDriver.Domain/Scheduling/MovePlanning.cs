@@ -15,6 +15,7 @@ internal sealed class MovePlanning
     private readonly SortedSet<ulong> planned = [];
     private readonly SortedDictionary<ulong, bool> cutOff = [];
     private CandidatePool? pool;
+    private ulong[]? safeShardIds;
 
     public MovePlanning(PlacementSnapshot snapshot, bool isLimited)
     {
@@ -58,6 +59,16 @@ internal sealed class MovePlanning
 
     /// <summary>Whether a shard becomes free once its current or planned move is done.</summary>
     public bool IsFreeLater(Shard shard) => planned.Contains(shard.Id) || shard.IsMoving;
+
+    /// <summary>
+    /// Whether a new replica of a shard would be complete. The first call checks all shards, because planners ask about each shard many
+    /// times when none may move.
+    /// </summary>
+    public bool CanCopySafely(ulong shardId)
+    {
+        safeShardIds ??= [.. Snapshot.Shards.Values.Where(shard => !CopyRule.NewReplicaMayBeEmpty(Snapshot, shard)).Select(shard => shard.Id)];
+        return Array.BinarySearch(safeShardIds, shardId) >= 0;
+    }
 
     /// <summary>Whether this plan has a move for a shard.</summary>
     public bool IsPlanned(Shard shard) => planned.Contains(shard.Id);

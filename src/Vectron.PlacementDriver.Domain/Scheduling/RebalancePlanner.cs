@@ -3,7 +3,6 @@ using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
@@ -71,7 +70,7 @@ internal static class RebalancePlanner
     // shards that the donor does not lead, which avoids an election.
     private static (Shard Shard, Candidate Target)? FindMove(MovePlanning planning, Candidate donor, ref bool isThrottled)
     {
-        if (!HasSafelyCopyableShard(planning.Snapshot, donor.Worker))
+        if (!donor.Worker.Shards.Any(planning.CanCopySafely))
         {
             return null;
         }
@@ -99,7 +98,7 @@ internal static class RebalancePlanner
                 || !shard.Replicas.Contains(donor.Id)
                 || !MoveStartRule.IsIntact(planning.Snapshot, shard)
                 || SpareDecider.CountSpareWorkers(planning.Context, shard) >= 2 != keepsSpare
-                || CopyRule.NewReplicaMayBeEmpty(planning.Snapshot, shard))
+                || !planning.CanCopySafely(id))
             {
                 continue;
             }
@@ -115,21 +114,6 @@ internal static class RebalancePlanner
         }
 
         return null;
-    }
-
-    // If the workers' snapshots may be empty, no shard can move. This single pass detects that case faster than the
-    // four passes of FindMove.
-    private static bool HasSafelyCopyableShard(PlacementSnapshot snapshot, Worker donor)
-    {
-        foreach (var id in donor.Shards)
-        {
-            if (!CopyRule.NewReplicaMayBeEmpty(snapshot, snapshot.Shards[id]))
-            {
-                return true;
-            }
-        }
-
-        return false;
     }
 
     private static Candidate? FindTarget(MovePlanning planning, Shard shard, Candidate donor, ref bool isThrottled)

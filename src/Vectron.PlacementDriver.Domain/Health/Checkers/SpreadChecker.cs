@@ -45,7 +45,7 @@ internal abstract class SpreadChecker : ShardChecker
     protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning) =>
         planning.Snapshot.FeatureLevel >= FeatureLevels.PlacementFixes && HasEnoughLocations(planning.Health.WorkersFor(CollectionPlacement.Anywhere).Eligible)
             ? planning.Health.Shards.TakeWhile(_ => !planning.IsBalancingLimitReached && planning.HeldBackCount < MaxHeldBack)
-                .Where(shard => IsCrowded(planning.Health, shard) && !CopyRule.NewReplicaMayBeEmpty(planning.Snapshot, shard))
+                .Where(shard => IsCrowded(planning.Health, shard) && planning.CanCopySafely(shard.Id))
                 .Where(shard => FindCrowdedWorkers(planning.Health, shard).Any())
             : [];
 
