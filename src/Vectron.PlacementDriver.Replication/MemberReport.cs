@@ -41,7 +41,7 @@ public sealed record MemberReport(ulong NodeId, string RaftAddress, string Incar
     public long DiskTotalBytes { get; init; }
 
     /// <summary>
-    /// When the first certificate in its chain expires, in Unix milliseconds; 0 without a certificate.
+    /// The earliest expiry time in its certificate chain, in Unix milliseconds; 0 without a certificate.
     /// </summary>
     public long CertificateEndUnixMs { get; init; }
 

@@ -13,7 +13,7 @@ public sealed record RaftTimings
     /// </summary>
     public TimeSpan ElectionTimeoutMax { get; init; } = TimeSpan.FromMilliseconds(1000);
 
-    /// <summary>Time between two heartbeats of the leader; below half of the shortest election timeout.</summary>
+    /// <summary>The leader's heartbeat interval; less than half the minimum election timeout.</summary>
     public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
@@ -24,7 +24,7 @@ public sealed record RaftTimings
     /// <summary>The deadline of a Resign call. A Hello call gets this time plus <see cref="Connect"/>.</summary>
     public TimeSpan Hello { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Deadline of a request for the hashes of a peer's state: a large state takes seconds to hash.</summary>
+    /// <summary>The deadline for fetching a peer's state hashes. A large state takes seconds to hash.</summary>
     public TimeSpan CompareState { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
@@ -41,10 +41,10 @@ public sealed record RaftTimings
     /// <summary>Pause between two HTTP/2 pings on a peer connection, and the time a ping may take.</summary>
     public TimeSpan KeepAlivePing { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Deadline of a pre-vote in the first election. The answer needs no disk write.</summary>
+    /// <summary>The initial pre-vote deadline, before any backoff. The answer needs no disk write.</summary>
     public TimeSpan PreVote => ElectionTimeoutMin / 4;
 
-    /// <summary>Deadline of a vote in the first election. The voter writes to its disk once.</summary>
+    /// <summary>The initial vote deadline, before any backoff. The voter writes to its disk once.</summary>
     public TimeSpan Vote => ElectionTimeoutMin;
 
     /// <summary>

@@ -12,13 +12,13 @@ public static class ReplicationMetrics
     public const string MeterName = "Vectron.PlacementDriver.Replication";
 
     // The buckets range from an in-memory append to a snapshot of the largest state.
-    private static readonly InstrumentAdvice<double> Seconds = new()
+    private static readonly InstrumentAdvice<double> DurationBuckets = new()
     {
         HistogramBucketBoundaries =
             [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10],
     };
 
-    private static readonly InstrumentAdvice<int> Sizes = new()
+    private static readonly InstrumentAdvice<int> BatchSizeBuckets = new()
     {
         HistogramBucketBoundaries = [1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1024, 2048],
     };
@@ -31,16 +31,16 @@ public static class ReplicationMetrics
     internal static readonly Counter<long> QueueFull = Count(
         "vectron.pd.proposal.queue.full", "{proposal}", "Writes refused at once because the queue was full.");
 
-    internal static readonly Histogram<double> QueueTime = Time(
+    internal static readonly Histogram<double> QueueTime = CreateDurationHistogram(
         "vectron.pd.proposal.queue.duration", "How long the first write of each batch waited for its place.");
 
     internal static readonly Histogram<int> BatchSize = Meter.CreateHistogram(
-        "vectron.pd.proposal.batch.size", "{proposal}", "Writes that shared one log entry.", advice: Sizes);
+        "vectron.pd.proposal.batch.size", "{proposal}", "Writes that shared one log entry.", advice: BatchSizeBuckets);
 
-    internal static readonly Histogram<double> BatchTime = Time(
+    internal static readonly Histogram<double> BatchTime = CreateDurationHistogram(
         "vectron.pd.proposal.batch.duration", "From sending a batch to its outcome, by path: local (this node leads) or forwarded.");
 
-    internal static readonly Histogram<double> ApplyTime = Time(
+    internal static readonly Histogram<double> ApplyTime = CreateDurationHistogram(
         "vectron.pd.apply.duration", "Decoding and applying one log entry to the state.");
 
     internal static readonly Counter<long> Commands = Count(
@@ -49,16 +49,16 @@ public static class ReplicationMetrics
     internal static readonly Counter<long> SteadyHeartbeats = Count(
         "vectron.pd.heartbeats.steady", "{heartbeat}", "Heartbeats that this node answered as the leader without a log entry, because they changed nothing.");
 
-    internal static readonly Histogram<double> ReadIndexTime = Time(
+    internal static readonly Histogram<double> ReadIndexTime = CreateDurationHistogram(
         "vectron.pd.read_index.duration", "One shared round that makes reads linearizable, by who asked: here (readers of this node) or followers (on the leader, when it had to ask a majority for them).");
 
     internal static readonly Counter<long> Reads = Count(
         "vectron.pd.read_index.reads", "{read}", "Reads that waited for such a round, by who asked.");
 
-    internal static readonly Histogram<double> WalAppendTime = Time(
+    internal static readonly Histogram<double> WalAppendTime = CreateDurationHistogram(
         "vectron.pd.wal.append.duration", "Writing one entry into the leader's log, in memory.");
 
-    internal static readonly Histogram<double> WalFlushWaitTime = Time(
+    internal static readonly Histogram<double> WalFlushWaitTime = CreateDurationHistogram(
         "vectron.pd.wal.flush.wait.duration", "How long a follower's acknowledgement waited until its entries were on disk.");
 
     internal static readonly Histogram<double> WalWriteTime = Meter.CreateHistogram(
@@ -72,7 +72,7 @@ public static class ReplicationMetrics
     internal static readonly Counter<long> SlowWrites = Count(
         "vectron.pd.wal.flush.slow", "{flush}", "Flushes of the log that took longer than 40% of the shortest election timeout.");
 
-    internal static readonly Histogram<double> PeerAppendTime = Time(
+    internal static readonly Histogram<double> PeerAppendTime = CreateDurationHistogram(
         "vectron.pd.peer.append.duration", "One append request to a peer and its answer, heartbeats included, by peer.");
 
     internal static readonly Counter<long> PeerFailures = Count(
@@ -99,7 +99,7 @@ public static class ReplicationMetrics
     internal static readonly Counter<long> SnapshotsFailed = Count(
         "vectron.pd.snapshots.failed", "{snapshot}", "Snapshots of its own state that could not be written.");
 
-    internal static readonly Histogram<double> SnapshotTime = Time(
+    internal static readonly Histogram<double> SnapshotTime = CreateDurationHistogram(
         "vectron.pd.snapshot.duration", "Writing one snapshot, in the background.");
 
     internal static readonly Counter<long> SnapshotsSent = Count(
@@ -153,6 +153,6 @@ public static class ReplicationMetrics
     private static Counter<long> Count(string name, string unit, string description) =>
         Meter.CreateCounter<long>(name, unit, description);
 
-    private static Histogram<double> Time(string name, string description) =>
-        Meter.CreateHistogram(name, "s", description, advice: Seconds);
+    private static Histogram<double> CreateDurationHistogram(string name, string description) =>
+        Meter.CreateHistogram(name, "s", description, advice: DurationBuckets);
 }

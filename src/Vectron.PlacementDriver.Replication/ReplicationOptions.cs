@@ -82,7 +82,7 @@ public sealed record ReplicationOptions
 
     /// <summary>Refuses unsupported cluster sizes and contradictory initial members.</summary>
     /// <exception cref="ArgumentException">The initial members are invalid; the message says why.</exception>
-    internal void RequireSupportedSize()
+    internal void ValidateInitialMembers()
     {
         var ids = InitialMembers.Select(member => member.NodeId).ToHashSet();
         var addresses = InitialMembers.Select(member => member.Address).ToHashSet();

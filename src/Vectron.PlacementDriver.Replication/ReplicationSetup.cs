@@ -16,11 +16,11 @@ public static class ReplicationSetup
     /// </summary>
     /// <param name="services">The program's services.</param>
     /// <param name="options">The options, already checked.</param>
-    /// <param name="complete">Adds options that depend on other services; may be null.</param>
+    /// <param name="completeOptions">Adds options that depend on other services; may be null.</param>
     public static IServiceCollection AddReplication(
         this IServiceCollection services,
         ReplicationOptions options,
-        Func<IServiceProvider, ReplicationOptions, ReplicationOptions>? complete = null)
+        Func<IServiceProvider, ReplicationOptions, ReplicationOptions>? completeOptions = null)
     {
         services.AddGrpc().AddServiceOptions<PeerServer>(service =>
         {
@@ -30,7 +30,7 @@ public static class ReplicationSetup
         });
         return services
             .AddSingleton(provider => ReplicationHost.Open(
-                complete?.Invoke(provider, options) ?? options,
+                completeOptions?.Invoke(provider, options) ?? options,
                 provider.GetRequiredService<ILoggerFactory>(),
                 provider.GetRequiredService<TimeProvider>()))
             .AddSingleton<IReplicationHost>(provider => provider.GetRequiredService<ReplicationHost>())

@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Samples;
 internal static class GatewaySample
 {
     private const int Vectors = 100_000;
-    private const int Compared = 1_000;
+    private const int ComparisonCount = 1_000;
     private static readonly TimeSpan Duration = TimeSpan.FromSeconds(5);
 
     public static async Task RunAsync(string[] addresses, CancellationToken cancellationToken)
@@ -31,15 +31,15 @@ internal static class GatewaySample
         var (lookups, seconds) = Measure(routes, collection, vectors, cancellationToken);
         Console.WriteLine(
             $"{lookups / seconds / 1e6:0.0} million lookups/s on one thread, at revision {routes.Table.Revision}, confirmed {routes.Staleness?.TotalMilliseconds:0} ms ago");
-        Console.WriteLine($"{await CompareAsync(client, routes, collection, vectors, cancellationToken)} of {Compared} differ from the driver's answer");
+        Console.WriteLine($"{await CompareAsync(client, routes, collection, vectors, cancellationToken)} of {ComparisonCount} differ from the driver's answer");
     }
 
     private static (long Lookups, double Seconds) Measure(
         RouteCache routes, string collection, string[] vectors, CancellationToken cancellationToken)
     {
-        var watch = Stopwatch.StartNew();
+        var stopwatch = Stopwatch.StartNew();
         var (lookups, found) = (0L, 0L);
-        while (watch.Elapsed < Duration && !cancellationToken.IsCancellationRequested)
+        while (stopwatch.Elapsed < Duration && !cancellationToken.IsCancellationRequested)
         {
             foreach (var vector in vectors)
             {
@@ -50,14 +50,14 @@ internal static class GatewaySample
         }
 
         Console.WriteLine($"{found} of {lookups} lookups found a serving worker");
-        return (lookups, watch.Elapsed.TotalSeconds);
+        return (lookups, stopwatch.Elapsed.TotalSeconds);
     }
 
     private static async Task<int> CompareAsync(
         PlacementDriverClient client, RouteCache routes, string collection, string[] vectors, CancellationToken cancellationToken)
     {
         var different = 0;
-        foreach (var vector in vectors.Take(Compared))
+        foreach (var vector in vectors.Take(ComparisonCount))
         {
             var answer = await client.GetWorkerAsync(
                 new GetWorkerRequest { Collection = collection, VectorId = vector }, null, cancellationToken);

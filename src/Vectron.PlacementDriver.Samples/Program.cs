@@ -2,23 +2,23 @@ using Vectron.PlacementDriver.Samples;
 
 // dotnet run --project src/Vectron.PlacementDriver.Samples -- gateway|worker|operator [host:port,...]
 string[] addresses = args.Length > 1 ? args[1].Split(',') : ["localhost:6001"];
-using var end = new CancellationTokenSource();
+using var shutdown = new CancellationTokenSource();
 Console.CancelKeyPress += (_, key) =>
 {
     key.Cancel = true;
-    end.Cancel();
+    shutdown.Cancel();
 };
 
 switch (args.FirstOrDefault())
 {
     case "gateway":
-        await GatewaySample.RunAsync(addresses, end.Token);
+        await GatewaySample.RunAsync(addresses, shutdown.Token);
         break;
     case "worker":
-        await WorkerSample.RunAsync(addresses, end.Token);
+        await WorkerSample.RunAsync(addresses, shutdown.Token);
         break;
     case "operator":
-        await OperatorSample.RunAsync(addresses, end.Token);
+        await OperatorSample.RunAsync(addresses, shutdown.Token);
         break;
     default:
         Console.Error.WriteLine("usage: gateway|worker|operator [host:port,...]");

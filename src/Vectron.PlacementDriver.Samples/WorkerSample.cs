@@ -36,14 +36,14 @@ internal static class WorkerSample
     private static HeartbeatRequest Report()
     {
         // A real worker asks its shard groups; this one assumes that the first replica leads.
-        var beat = new HeartbeatRequest();
-        beat.RunningShards.AddRange(hosted.Select(shard => shard.ShardId));
-        beat.ShardLeaderInfo.AddRange(hosted.Select(shard => new ShardLeaderInfo
+        var heartbeat = new HeartbeatRequest();
+        heartbeat.RunningShards.AddRange(hosted.Select(shard => shard.ShardId));
+        heartbeat.ShardLeaderInfo.AddRange(hosted.Select(shard => new ShardLeaderInfo
         {
             ShardId = shard.ShardId,
             LeaderId = shard.Replicas.FirstOrDefault(),
         }));
-        return beat;
+        return heartbeat;
     }
 
     private static Task ApplyAsync(ImmutableArray<ShardAssignment> assignments, CancellationToken cancellationToken)

@@ -4,7 +4,7 @@ using DotNext.Net.Cluster;
 
 namespace Vectron.PlacementDriver.Replication.LegacyLog;
 
-/// <summary>One record of the seal: the log's known indexes and term, and this node's vote.</summary>
+/// <summary>A record in the seal file. It stores the log's indexes and term, and this node's vote.</summary>
 /// <param name="Sequence">Grows with each record.</param>
 /// <param name="LastIndex">Entries up to here are on disk.</param>
 /// <param name="CommitIndex">Entries up to here are committed.</param>

@@ -89,7 +89,7 @@ internal sealed class FirstStart(
             return $"{name} speaks protocol {other.MinProtocol} to {other.MaxProtocol}, but this node speaks {LocalPeer.ProtocolVersion}";
         }
 
-        return answer.KnownIncarnations.Count > 0 ? FindMembershipProblem(name, answer, local) : FindDifference(name, other, local);
+        return answer.KnownIncarnations.Count > 0 ? FindMembershipProblem(name, answer, local) : FindInitialStateProblem(name, other, local);
     }
 
     private static string? FindMembershipProblem(string name, HelloResponse answer, LocalPeer local)
@@ -115,7 +115,7 @@ internal sealed class FirstStart(
 
     private static string FormatMemberIds(HelloResponse answer) => string.Join(", ", answer.KnownIncarnations.Keys.Order());
 
-    private static string? FindDifference(string name, NodeIdentity other, LocalPeer local)
+    private static string? FindInitialStateProblem(string name, NodeIdentity other, LocalPeer local)
     {
         if (!other.Empty)
         {

@@ -78,7 +78,7 @@ public sealed class MemberAdministration
 
         return dryRun
             ? new(MemberChangeOutcome.Done, $"{member} would be a member once it is up to date")
-            : Describe(await node.Membership.AddAsync(member, cancellationToken), member, isMember: true, "is a member");
+            : Describe(await node.Membership.AddAsync(member, cancellationToken), member, shouldBeMember: true, "is a member");
     }
 
     /// <summary>Removes a node; refused when the remaining nodes would have no majority.</summary>
@@ -113,7 +113,7 @@ public sealed class MemberAdministration
 
         return dryRun
             ? new(MemberChangeOutcome.Done, $"{member} would no longer be a member; {serving} of the {remaining.Length} other members are serving")
-            : Describe(await node.Membership.RemoveAsync(nodeId, cancellationToken), member, isMember: false, "is no longer a member: stop it");
+            : Describe(await node.Membership.RemoveAsync(nodeId, cancellationToken), member, shouldBeMember: false, "is no longer a member: stop it");
     }
 
     /// <summary>
@@ -153,7 +153,7 @@ public sealed class MemberAdministration
         // If no majority can be reached now, the change could not be committed either.
         return await node.ProveLeadershipAsync(witness: default, cancellationToken) is null ? NotLeader
             : dryRun ? new(MemberChangeOutcome.Done, $"{member} would be a member again once it is up to date")
-            : Describe(await node.Membership.ReadmitAsync(member, cancellationToken), member, isMember: true, "is a member again");
+            : Describe(await node.Membership.ReadmitAsync(member, cancellationToken), member, shouldBeMember: true, "is a member again");
     }
 
     private static MemberChangeResult Refuse(string reason) => new(MemberChangeOutcome.Refused, reason);
@@ -167,15 +167,15 @@ public sealed class MemberAdministration
         _ => null,
     };
 
-    private MemberChangeResult Describe(MemberChangeOutcome outcome, PeerIdentity member, bool isMember, string success) => outcome switch
+    private MemberChangeResult Describe(MemberChangeOutcome outcome, PeerIdentity member, bool shouldBeMember, string successMessage) => outcome switch
     {
         // Check the list too. If leadership changed midway, the awaited index may hold another leader's entry.
-        MemberChangeOutcome.Done when (Current.Find(member.NodeId)?.Incarnation == member.Incarnation) == isMember =>
-            new(outcome, $"{member} {success}"),
+        MemberChangeOutcome.Done when (Current.Find(member.NodeId)?.Incarnation == member.Incarnation) == shouldBeMember =>
+            new(outcome, $"{member} {successMessage}"),
         MemberChangeOutcome.Done or MemberChangeOutcome.NotLeader => NotLeader,
         MemberChangeOutcome.Unreachable => new(outcome, $"{member} could not be brought up to date: check that it is running, then retry"),
         MemberChangeOutcome.UnknownNode => new(outcome, $"node {member.NodeId} is not a member"),
-        _ => Refuse($"{member} cannot be {(isMember ? "added to" : "removed from")} the current members: {Current}"),
+        _ => Refuse($"{member} cannot be {(shouldBeMember ? "added to" : "removed from")} the current members: {Current}"),
     };
 
     // The node may still be starting, so retry for a few seconds.

@@ -42,7 +42,7 @@ internal sealed class MemberSurvey(RaftNode node, StatusReporter status, Replica
             DiskTotalBytes = disk.TotalSize,
             CertificateEndUnixMs = options.CertificateEnd?.Invoke().ToUnixTimeMilliseconds() ?? 0,
             MaxFeatureLevel = (uint)options.MaxFeatureLevel,
-            SlowDisk = node.Disk.Slowness,
+            SlowDisk = node.Disk.SlowWritesMessage,
             Notices = { options.Notices?.Invoke() ?? [] },
         };
     }

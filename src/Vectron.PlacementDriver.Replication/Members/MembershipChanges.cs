@@ -25,7 +25,7 @@ internal sealed class MembershipChanges(
     private readonly SemaphoreSlim changeLock = new(1);
 
     /// <summary>Whether <see cref="PublishListAsync"/> has anything to write.</summary>
-    public bool IsListDue => members.Current.Version == 0 || local.FormerAddress is not null;
+    public bool NeedsPublishing => members.Current.Version == 0 || local.FormerAddress is not null;
 
     /// <summary>
     /// Writes the member list to the log if no entry contains the current list yet. This happens with the initial list,
@@ -42,7 +42,7 @@ internal sealed class MembershipChanges(
             {
                 // Commit an empty entry, so that any list from an earlier leader is applied first.
                 await CommitEmptyEntryAsync(linked.Token);
-                if (IsListDue && !await AnswersAtFormerAddressAsync(linked.Token))
+                if (NeedsPublishing && !await AnswersAtFormerAddressAsync(linked.Token))
                 {
                     var list = new MemberConfiguration(members.Current.Sorted.Select(
                         member => member.MemberId == local.Identity.MemberId ? local.Identity : member));

@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.Replication.Members;
 /// <param name="Address">Where its peers reach it.</param>
 internal sealed record PeerIdentity(ulong NodeId, Guid Incarnation, PeerAddress Address)
 {
-    private const int BytesOfGuid = 16;
+    private const int GuidSize = 16;
 
     /// <summary>
     /// The member's id in DotNext. It excludes the address, so that a member keeps its id when it moves.
@@ -28,7 +28,7 @@ internal sealed record PeerIdentity(ulong NodeId, Guid Incarnation, PeerAddress 
         Span<byte> bytes = stackalloc byte[ClusterMemberId.Size];
         bytes.Clear();
         _ = incarnation.TryWriteBytes(bytes);
-        BinaryPrimitives.WriteUInt64LittleEndian(bytes[BytesOfGuid..], nodeId);
+        BinaryPrimitives.WriteUInt64LittleEndian(bytes[GuidSize..], nodeId);
         return new ClusterMemberId(bytes);
     }
 

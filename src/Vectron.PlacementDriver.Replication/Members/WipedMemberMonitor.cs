@@ -67,8 +67,8 @@ internal sealed class WipedMemberMonitor(
     {
         var members = node.Local.Members;
         var reports = await survey.AskAllAsync(cancellationToken);
-        if (members.Count < 3 || reports.Where(report => report.Status is not { WaitingFor: "" }).ToArray() is not [var silent]
-            || members.Find(silent.NodeId) is not { } member)
+        if (members.Count < 3 || reports.Where(report => report.Status is not { WaitingFor: "" }).ToArray() is not [var notServing]
+            || members.Find(notServing.NodeId) is not { } member)
         {
             return null;
         }

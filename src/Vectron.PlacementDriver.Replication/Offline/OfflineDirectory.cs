@@ -26,7 +26,7 @@ public static class OfflineDirectory
     {
         var directory = FindNodeDirectory(path);
         var identity = DataDirectory.ReadIdentity(directory);
-        var scratch = CreateScratch();
+        var scratch = CreateTempDirectory();
 
         // The source directory may have any name, but DataDirectory expects a directory that is named after the node
         // id.
@@ -50,7 +50,7 @@ public static class OfflineDirectory
         }
     }
 
-    private static string CreateScratch()
+    private static string CreateTempDirectory()
     {
         try
         {

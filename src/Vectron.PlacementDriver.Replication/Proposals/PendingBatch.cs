@@ -14,7 +14,7 @@ internal sealed class PendingBatch(long term, Guid firstId)
 {
     private Stamp? stamp;
 
-    /// <summary>The span under which the entry is committed; null when it is not traced.</summary>
+    /// <summary>The trace span of the entry's commit; null when it is not traced.</summary>
     public Activity? Trace { get; init; }
 
     /// <summary>The outcomes and the index, once this entry has been applied locally.</summary>

@@ -31,7 +31,7 @@ internal sealed partial class ProposalBatcher(
     public static readonly TimeSpan LeaderWait = TimeSpan.FromSeconds(5);
 
     // Leaves time for the answer to reach the caller before the caller's deadline. Otherwise the caller would never
-    // learn the reason. A caller with a shorter timeout waits for half of its timeout.
+    // learn why the call failed. If the caller's timeout is under twice this margin, the wait is half the timeout.
     private static readonly TimeSpan ResponseMargin = TimeSpan.FromMilliseconds(250);
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(20);
@@ -39,7 +39,7 @@ internal sealed partial class ProposalBatcher(
     private readonly SemaphoreSlim slots = new(MaxInFlight);
     private readonly CancellationTokenSource stopping = new();
     private Task loop = Task.CompletedTask;
-    private Task heartbeats = Task.CompletedTask;
+    private Task heartbeatSend = Task.CompletedTask;
 
     /// <summary>Whether a caller has waited long enough for a leader.</summary>
     /// <param name="began">When the wait began, as a timestamp of <paramref name="time"/>.</param>
@@ -77,9 +77,9 @@ internal sealed partial class ProposalBatcher(
         {
             while (await queue.WaitAsync(cancellationToken))
             {
-                if (!heartbeats.IsCompleted && !route.IsLocal)
+                if (!heartbeatSend.IsCompleted && !route.IsLocal)
                 {
-                    await WaitForAsync(Task.WhenAny(heartbeats, queue.WaitForUrgentAsync()).WaitAsync(cancellationToken), cancellationToken);
+                    await WaitForAsync(Task.WhenAny(heartbeatSend, queue.WaitForUrgentAsync()).WaitAsync(cancellationToken), cancellationToken);
                 }
 
                 await WaitForAsync(slots.WaitAsync(cancellationToken), cancellationToken);
@@ -92,7 +92,7 @@ internal sealed partial class ProposalBatcher(
 
                 var isUrgent = batch.Exists(static pending => pending.IsUrgent);
                 var sending = SendAsync(batch, cancellationToken);
-                heartbeats = isUrgent ? heartbeats : sending;
+                heartbeatSend = isUrgent ? heartbeatSend : sending;
             }
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -144,7 +144,7 @@ internal sealed partial class ProposalBatcher(
 #pragma warning restore CA1031
         {
             LogBatchFailed(logger, failure, batch.Count);
-            FailUnknown(batch);
+            FailWithUnknownOutcome(batch);
         }
         finally
         {
@@ -161,7 +161,7 @@ internal sealed partial class ProposalBatcher(
                 return true;
             case SendResult.Unknown:
                 LogOutcomeUnknown(logger, batch.Count, batch[0].Proposal.Id);
-                FailUnknown(batch);
+                FailWithUnknownOutcome(batch);
                 return false;
             default:
                 ReplicationMetrics.Proposals.Add(batch.Count, ReplicationMetrics.Tag("result", "applied"));
@@ -169,7 +169,7 @@ internal sealed partial class ProposalBatcher(
         }
     }
 
-    private static void FailUnknown(List<PendingProposal> batch)
+    private static void FailWithUnknownOutcome(List<PendingProposal> batch)
     {
         ReplicationMetrics.Proposals.Add(batch.Count, ReplicationMetrics.Tag("result", "unknown"));
         batch.ForEach(static pending => pending.Fail(new ReplicationException(

@@ -16,7 +16,7 @@ internal sealed class ProposalForwarder(IConsensus node, LeaderMonitor leaders, 
     /// <summary>How long the leader may take; a leader that lost its quorum fails the call much sooner.</summary>
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
 
-    /// <summary>Makes one attempt with the leader that this node knows.</summary>
+    /// <summary>Sends the batch to the known leader, without retrying.</summary>
     public async Task<(SendResult Result, PendingBatch.Stamp? Applied)> ForwardAsync(
         ImmutableArray<Proposal> proposals, CancellationToken cancellationToken)
     {

@@ -19,12 +19,12 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
     private int urgentCount;
     private TaskCompletionSource urgentArrived = new();
 
-    /// <summary>The most bytes that may wait, measured as in the log. A single proposal may be larger.</summary>
+    /// <summary>The maximum total encoded size of the queued proposals. A single proposal may be larger.</summary>
     public const long ByteCapacity = 256 << 20;
 
     public int Count => waiting.Reader.Count;
 
-    /// <summary>The most proposals that may wait.</summary>
+    /// <summary>The maximum number of queued proposals.</summary>
     public int Capacity => capacity;
 
     /// <summary>Adds a proposal without a trace or a deadline.</summary>
@@ -86,7 +86,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
         waiting.Writer.TryComplete();
     }
 
-    /// <summary>Waits until something can be taken; false once the queue is closed and empty.</summary>
+    /// <summary>Waits until a proposal is available; returns false once the queue is closed and empty.</summary>
     public ValueTask<bool> WaitAsync(CancellationToken cancellationToken) =>
         waiting.Reader.WaitToReadAsync(cancellationToken);
 
@@ -103,9 +103,9 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
         return source.Task;
     }
 
-    /// <summary>Takes proposals whose callers still wait, in order.</summary>
-    /// <param name="most">The most proposals to take.</param>
-    /// <param name="maxBytes">The most bytes to take; the first proposal alone may exceed this.</param>
+    /// <summary>Dequeues proposals in order, skipping those whose callers have stopped waiting.</summary>
+    /// <param name="most">The maximum number of proposals to take.</param>
+    /// <param name="maxBytes">The maximum total size in bytes; the first proposal alone may exceed this.</param>
     public List<PendingProposal> Dequeue(int most, long maxBytes = long.MaxValue)
     {
         var batch = new List<PendingProposal>(Math.Min(most, Count));

@@ -55,7 +55,7 @@ internal sealed class ElectionControl(RaftEngine cluster) : IDisposable
         }
     }
 
-    /// <summary>Keeps this node out of elections until <see cref="ReturnAsync"/>. It still follows and votes.</summary>
+    /// <summary>Keeps this node out of elections until <see cref="ResumeElectionsAsync"/>. It still follows and votes.</summary>
     public async Task SuspendElectionsAsync(CancellationToken cancellationToken)
     {
         await stateLock.WaitAsync(cancellationToken);
@@ -70,7 +70,7 @@ internal sealed class ElectionControl(RaftEngine cluster) : IDisposable
     }
 
     /// <summary>Lets this node start elections again, unless it was excluded permanently.</summary>
-    public async Task ReturnAsync(CancellationToken cancellationToken)
+    public async Task ResumeElectionsAsync(CancellationToken cancellationToken)
     {
         await stateLock.WaitAsync(cancellationToken);
         try

@@ -32,8 +32,8 @@ internal sealed class FollowerReplicator : IDisposable
     private bool isTimerSet;
 
     /// <summary>
-    /// Creates the replicator of one member. It sends while this node is the leader and the member's log is known to
-    /// match.
+    /// Creates a replicator for one member. It sends while this node is the leader and the member's log is known to
+    /// match the leader's.
     /// </summary>
     public FollowerReplicator(AppendSender appends, IRaftEngine engine, TimeProvider time, ILogger logger)
     {
@@ -91,12 +91,12 @@ internal sealed class FollowerReplicator : IDisposable
         do
         {
             handledWakeups = Volatile.Read(ref pendingWakeups);
-            await SendWhatIsDueAsync();
+            await SendDueRequestsAsync();
         }
         while (Interlocked.Add(ref pendingWakeups, -handledWakeups) > 0);
     }
 
-    private async Task SendWhatIsDueAsync()
+    private async Task SendDueRequestsAsync()
     {
         try
         {
@@ -141,7 +141,7 @@ internal sealed class FollowerReplicator : IDisposable
     }
 
     // Only requests with entries count. Heartbeats and commit updates are answered at once, so entries need not wait for them.
-    private TimeSpan TimeUntilEntriesDue() => Appends.EntriesInFlight == 0 ? TimeSpan.Zero : Pace - time.GetElapsedTime(lastSentAt);
+    private TimeSpan TimeUntilEntriesDue() => Appends.RequestsWithEntriesInFlight == 0 ? TimeSpan.Zero : Pace - time.GetElapsedTime(lastSentAt);
 
     // The next entry normally carries the commit index. If no entry follows soon, send the index alone. Waiting for the
     // next heartbeat would delay the watchers on that member.

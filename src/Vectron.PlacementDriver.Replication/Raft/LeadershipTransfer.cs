@@ -82,7 +82,7 @@ internal sealed class LeadershipTransfer(RaftEngine cluster, LocalPeer local, El
         }
         finally
         {
-            await elections.ReturnAsync(cluster.Lifetime);
+            await elections.ResumeElectionsAsync(cluster.Lifetime);
         }
     }
 

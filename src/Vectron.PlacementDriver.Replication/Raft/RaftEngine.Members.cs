@@ -38,7 +38,7 @@ internal sealed partial class RaftEngine
     }
 
     /// <summary>Records that this node is no longer a member.</summary>
-    /// <param name="version">The version of the member list that showed this; a newer list may contain the node again.</param>
+    /// <param name="version">The member list version at which the removal was detected; a newer list may contain the node again.</param>
     public void RecordRemoval(long version)
     {
         if (Volatile.Read(ref removedInVersion) < version && Interlocked.Exchange(ref removedInVersion, version) != version)

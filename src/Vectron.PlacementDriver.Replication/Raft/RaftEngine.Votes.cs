@@ -42,7 +42,7 @@ internal sealed partial class RaftEngine
     }
 
     /// <summary>Records that this node is a candidate in a term and has voted for itself.</summary>
-    public void VotedForItself(long term) => log.Voted(term, local.Identity.MemberId);
+    public void RecordSelfVote(long term) => log.Voted(term, local.Identity.MemberId);
 
     /// <summary>
     /// Adopts a member's newer term without voting, unless this node has recently heard from a leader.

@@ -56,7 +56,7 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
     /// </summary>
     public PeerMember? LeadingMember => Leader is { } leader ? TryGetMember(leader.Id) : null;
 
-    /// <summary>Which entries of this node's leadership are traced.</summary>
+    /// <summary>Tracks which of this leader's entries are traced.</summary>
     public TracedEntries Traced { get; }
 
     /// <summary>Sends and commits entries without waiting for DotNext's replication rounds.</summary>

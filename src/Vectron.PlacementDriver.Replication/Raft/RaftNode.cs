@@ -112,7 +112,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     /// <summary>The DotNext Raft engine.</summary>
     public RaftEngine Engine { get; }
 
-    /// <summary>The service to map on the raft address.</summary>
+    /// <summary>The gRPC service to host at the Raft address.</summary>
     public PeerServer PeerServer { get; }
 
     /// <summary>Handlers for the peers' reads and proposals; set them before <see cref="StartAsync"/>.</summary>
@@ -144,13 +144,13 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     /// <param name="beforeFlush">Awaited before a follower flushes; may be null.</param>
     /// <exception cref="DataDirectoryException">The directory cannot be used; the message says why.</exception>
     /// <exception cref="ArgumentException">
-    /// There are not one, three or five initial members, or this node is not one of them.
+    /// The number of initial members is not one, three or five, or this node is not one of them.
     /// </exception>
     public static RaftNode Open(
         ReplicationOptions options, IReplicatedState state, ILoggerFactory loggers, TimeProvider time,
         Func<CancellationToken, Task>? beforeFlush = null)
     {
-        options.RequireSupportedSize();
+        options.ValidateInitialMembers();
         return new RaftNode(options, state, loggers, time, beforeFlush);
     }
 
@@ -168,7 +168,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
             _ = await members.SaveInitialAsync(new MemberConfiguration([Local.Identity]), cancellationToken);
         }
 
-        Engine.LeadershipChanged += PublishMembersWhenDue;
+        Engine.LeadershipChanged += PublishMembersIfNeeded;
         StateMachine.SnapshotFailed += StartLeadershipTransfer;
         await Engine.StartAsync(cancellationToken);
         await History.StepDownOnConflictAsync();
@@ -198,7 +198,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     /// until this index is applied is linearizable. Concurrent reads should share one call that starts after they have
     /// all arrived.
     /// </summary>
-    /// <param name="witness">A member whose term is part of the proof; default for none.</param>
+    /// <param name="witness">A member that has just reported its term and need not be asked; default for none.</param>
     /// <param name="cancellationToken">Cancels the operation.</param>
     public ValueTask<long?> ProveLeadershipAsync(TermWitness witness, CancellationToken cancellationToken) =>
         proof.GetReadIndexAsync(witness, cancellationToken);
@@ -243,7 +243,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     /// <summary>Stops Raft. Calls from peers are refused from now on.</summary>
     public async Task StopAsync(CancellationToken cancellationToken)
     {
-        Engine.LeadershipChanged -= PublishMembersWhenDue;
+        Engine.LeadershipChanged -= PublishMembersIfNeeded;
         await lifetime.CancelAsync();
         await Engine.StopAsync(cancellationToken);
         await background;
@@ -281,9 +281,9 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     // no up-to-date follower, this node stays the leader.
     private void StartLeadershipTransfer() => _ = Task.Run(() => IgnoreCancellationAsync(LeadershipTransfer.TransferAsync(Lifetime)));
 
-    private void PublishMembersWhenDue()
+    private void PublishMembersIfNeeded()
     {
-        if (Engine.Leader is { IsRemote: false } && Membership.IsListDue)
+        if (Engine.Leader is { IsRemote: false } && Membership.NeedsPublishing)
         {
             _ = Task.Run(() => Membership.PublishListAsync(Lifetime));
         }

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Replication.Reads;
 /// </summary>
 /// <remarks>
 /// Callers resume in batches, one batch per thread, because scheduling each caller separately would cost as much as the
-/// answer itself. An optional pause between rounds keeps a busy machine from spending its time on rounds. A caller that
+/// answer itself. An optional pause between rounds keeps a busy machine from running too many rounds. A caller that
 /// arrives after the pause starts a round at once.
 /// </remarks>
 /// <typeparam name="T">The result of a round.</typeparam>

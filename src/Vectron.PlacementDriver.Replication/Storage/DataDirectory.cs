@@ -34,8 +34,8 @@ internal sealed class DataDirectory : IDisposable
     public DirectoryIdentity Identity { get; private set; } = null!;
 
     /// <summary>
-    /// The names of unused directories of other nodes next to this directory. They suggest that another node's volume
-    /// was mounted by mistake. Empty unless this directory is new.
+    /// The names of sibling directories that belong to other nodes and are not in use. They suggest that another
+    /// node's volume was mounted by mistake. Empty unless this directory is new.
     /// </summary>
     public string Neighbours { get; private set; } = string.Empty;
 
@@ -57,7 +57,7 @@ internal sealed class DataDirectory : IDisposable
     /// <summary>The member list.</summary>
     public string MembersPath => System.IO.Path.Combine(Path, "members.json");
 
-    /// <summary>A second record of the end of the first release's log, and of the node's vote.</summary>
+    /// <summary>The file that redundantly records the node's vote and where the legacy log ends.</summary>
     public string SealPath => System.IO.Path.Combine(Path, "log.seal");
 
     /// <summary>The record of a conflict with the leader's history.</summary>
@@ -194,7 +194,7 @@ internal sealed class DataDirectory : IDisposable
     // Several nodes on one machine may share -data-dir, so ignore the directories of running nodes.
     private string FindNeighbours() => string.Join(" and ", Directory
         .EnumerateDirectories(System.IO.Path.GetDirectoryName(Path)!, "node-*")
-        .Where(other => other != Path && File.Exists(IdentityPathIn(other)) && !DirectoryLock.IsHeldOn(other))
+        .Where(other => other != Path && File.Exists(IdentityPathIn(other)) && !DirectoryLock.IsDirectoryLocked(other))
         .Select(other => System.IO.Path.GetFileName(other))
         .Order(StringComparer.Ordinal));
 

@@ -31,7 +31,7 @@ internal sealed class DirectoryLock : IDisposable
             File.WriteAllText(holder, string.Create(CultureInfo.InvariantCulture, $"{Environment.ProcessId} on {Environment.MachineName}"));
             return new DirectoryLock(file);
         }
-        catch (IOException e) when (IsHeld(e))
+        catch (IOException e) when (IsLockConflict(e))
         {
             throw new DataDirectoryException(Describe(directory, holder, e), e);
         }
@@ -43,7 +43,7 @@ internal sealed class DirectoryLock : IDisposable
     }
 
     /// <summary>Whether a process holds the lock of a directory now.</summary>
-    public static bool IsHeldOn(string directory)
+    public static bool IsDirectoryLocked(string directory)
     {
         try
         {
@@ -52,7 +52,7 @@ internal sealed class DirectoryLock : IDisposable
         }
         catch (IOException e)
         {
-            return IsHeld(e);
+            return IsLockConflict(e);
         }
         catch (UnauthorizedAccessException)
         {
@@ -64,7 +64,7 @@ internal sealed class DirectoryLock : IDisposable
     public void Dispose() => file.Dispose();
 
     // A full or read-only disk also causes an IOException, which must not be reported as a held lock.
-    private static bool IsHeld(IOException failure) => (failure.HResult & 0xFFFF) == (
+    private static bool IsLockConflict(IOException failure) => (failure.HResult & 0xFFFF) == (
         OperatingSystem.IsWindows() ? WindowsSharingViolation : OperatingSystem.IsMacOS() ? MacWouldBlock : LinuxWouldBlock);
 
     private static string Describe(string directory, string holderPath, IOException failure) => ReadHolder(holderPath) is { } holder

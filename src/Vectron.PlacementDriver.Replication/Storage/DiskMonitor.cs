@@ -30,7 +30,7 @@ internal sealed class DiskMonitor(ReplicationOptions options, TimeProvider time,
             : "";
 
     /// <summary>A message if several writes in the last few minutes were slow; otherwise empty.</summary>
-    public string Slowness
+    public string SlowWritesMessage
     {
         get
         {

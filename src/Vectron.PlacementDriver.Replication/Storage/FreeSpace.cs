@@ -9,10 +9,10 @@ internal sealed class FreeSpace
     /// <summary>The number of bytes that must stay free. It is well above the size of all writes in flight.</summary>
     public const long Reserve = 16 * 1024 * 1024;
 
-    /// <summary>With this many free bytes, <see cref="Require"/> reuses its result for <see cref="RecheckInterval"/>.</summary>
-    public const long Plenty = 1L << 30;
+    /// <summary>If at least this many bytes are free, <see cref="Require"/> reuses its result for <see cref="RecheckInterval"/>.</summary>
+    public const long AmpleFreeBytes = 1L << 30;
 
-    /// <summary>Too short for the log to write <see cref="Plenty"/>.</summary>
+    /// <summary>How long a result is reused. The log cannot write <see cref="AmpleFreeBytes"/> bytes in this time.</summary>
     public static readonly TimeSpan RecheckInterval = TimeSpan.FromMilliseconds(100);
 
     private const long Never = long.MinValue;
@@ -20,7 +20,7 @@ internal sealed class FreeSpace
     private readonly string directory;
     private readonly Func<long> available;
     private readonly TimeProvider time;
-    private long plentySeenAt = Never;
+    private long ampleSpaceSeenAt = Never;
 
     /// <summary>Watches the disk of a directory.</summary>
     /// <param name="directory">An existing directory.</param>
@@ -34,20 +34,20 @@ internal sealed class FreeSpace
         this.available = available ?? (() => disk.AvailableFreeSpace);
     }
 
-    /// <summary>Whether a file of this size leaves enough free.</summary>
+    /// <summary>Whether enough free space would remain after writing a file of this size.</summary>
     public bool HasRoomFor(long bytes) => available() - Reserve >= bytes;
 
     /// <summary>Throws when the disk is almost full.</summary>
     /// <exception cref="IOException">Fewer than <see cref="Reserve"/> bytes are free.</exception>
     public void Require()
     {
-        if (Volatile.Read(ref plentySeenAt) is not Never and var checkedAt && time.GetElapsedTime(checkedAt) < RecheckInterval)
+        if (Volatile.Read(ref ampleSpaceSeenAt) is not Never and var checkedAt && time.GetElapsedTime(checkedAt) < RecheckInterval)
         {
             return;
         }
 
         var free = available();
-        Volatile.Write(ref plentySeenAt, free >= Plenty ? time.GetTimestamp() : Never);
+        Volatile.Write(ref ampleSpaceSeenAt, free >= AmpleFreeBytes ? time.GetTimestamp() : Never);
         if (free < Reserve)
         {
             throw new IOException(

@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// </summary>
 internal sealed class MemberList : IClusterConfigurationStorage<PeerIdentity>
 {
-    /// <summary>The version that means that this node has no list yet.</summary>
+    /// <summary>The version used while this node has no list yet.</summary>
     public const long NoVersion = -1;
 
     private const string Kind = "vectron-member-list";
@@ -36,7 +36,7 @@ internal sealed class MemberList : IClusterConfigurationStorage<PeerIdentity>
     /// <inheritdoc />
     public event Func<IClusterConfiguration<PeerIdentity>, CancellationToken, ValueTask>? ConfigurationChanged;
 
-    /// <summary>The newest members that this node has saved.</summary>
+    /// <summary>The latest member list that this node has saved.</summary>
     public MemberConfiguration Current => current;
 
     /// <summary>Saves the initial list, unless this node has already received a list from the leader.</summary>

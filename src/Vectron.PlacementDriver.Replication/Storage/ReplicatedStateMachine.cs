@@ -20,8 +20,8 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// <para>
 /// Apply time matters too, because a restart must replay the log, and just a few entries may place a million shards. A
 /// snapshot is due when the apply time exceeds both <see cref="ReplayAllowance"/> and the duration of the last
-/// snapshot. For a large state, the limit drops to <see cref="IdleReplayAllowance"/> once the last snapshot is at
-/// least 30 seconds old and its age is at least ten times the time it took to write. This lets an idle cluster restart
+/// snapshot. For a large state, the limit drops to <see cref="IdleReplayAllowance"/> after 30 seconds without a
+/// snapshot, or after ten times the last snapshot's duration if that is longer. This lets an idle cluster restart
 /// quickly.
 /// </para>
 /// </remarks>
@@ -173,7 +173,7 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
             return false;
         }
 
-        if (isSnapshotRequested || IsReplayLong())
+        if (isSnapshotRequested || WouldReplayTakeTooLong())
         {
             return true;
         }
@@ -189,7 +189,7 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
                 && (length < LogAllowance || bytesSinceCapture >= length / SnapshotGrowthDivisor));
     }
 
-    private bool IsReplayLong()
+    private bool WouldReplayTakeTooLong()
     {
         if (applyTimeSinceCapture < IdleReplayAllowance)
         {

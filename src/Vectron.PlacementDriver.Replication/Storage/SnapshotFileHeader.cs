@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// <param name="Index">The last entry that the snapshot contains, above 0.</param>
 /// <param name="Term">That entry's term.</param>
 /// <param name="Length">Bytes of state after the header.</param>
-/// <param name="Seal">The SHA-256 of the header's other fields and the state's SHA-256, as 64 lower-case hex digits.</param>
+/// <param name="Seal">A SHA-256 over the other header fields plus the hash of the state, as 64 lower-case hex digits.</param>
 internal sealed record SnapshotFileHeader(long Index, long Term, long Length, string Seal)
 {
     /// <summary>Bytes of the header.</summary>
@@ -26,8 +26,8 @@ internal sealed record SnapshotFileHeader(long Index, long Term, long Length, st
     /// <param name="hash">The state's SHA-256.</param>
     public static SnapshotFileHeader For(long index, long term, long length, string hash)
     {
-        var unsealed = string.Create(CultureInfo.InvariantCulture, $"{Version} {index} {term} {length} {hash}");
-        return new SnapshotFileHeader(index, term, length, Convert.ToHexStringLower(SHA256.HashData(Encoding.ASCII.GetBytes(unsealed))));
+        var hashInput = string.Create(CultureInfo.InvariantCulture, $"{Version} {index} {term} {length} {hash}");
+        return new SnapshotFileHeader(index, term, length, Convert.ToHexStringLower(SHA256.HashData(Encoding.ASCII.GetBytes(hashInput))));
     }
 
     /// <summary>The header's bytes.</summary>
@@ -53,11 +53,11 @@ internal sealed record SnapshotFileHeader(long Index, long Term, long Length, st
                 $"{name} has version {version}, but this program knows versions up to {Version}: run the newer program");
         }
 
-        return TryNumber(parts[2], out var index) && TryNumber(parts[3], out var term) && TryNumber(parts[4], out var length)
+        return TryParseNumber(parts[2], out var index) && TryParseNumber(parts[3], out var term) && TryParseNumber(parts[4], out var length)
             ? new SnapshotFileHeader(index, term, length, parts[5])
             : throw DataDirectoryException.Damaged($"{name} is damaged: its header has an invalid index, term or length");
     }
 
-    private static bool TryNumber(string text, out long number) =>
+    private static bool TryParseNumber(string text, out long number) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number);
 }

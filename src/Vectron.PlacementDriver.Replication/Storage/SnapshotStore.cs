@@ -103,7 +103,7 @@ internal sealed class SnapshotStore
     /// <summary>Makes <see cref="IsBeingSent"/> true until <see cref="EndSending"/>.</summary>
     public void BeginSending() => Interlocked.Increment(ref activeTransfers);
 
-    /// <inheritdoc cref="BeginSending"/>
+    /// <summary>Ends a transfer that <see cref="BeginSending"/> started.</summary>
     public void EndSending() => Interlocked.Decrement(ref activeTransfers);
 
     /// <summary>Deletes the snapshots below an index.</summary>

@@ -24,7 +24,7 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
     public event Action<HistoryConflict>? ConflictFound;
 
     /// <summary>
-    /// Raised before a snapshot is installed that may belong to another history. If a handler throws, the snapshot is
+    /// Raised before installing a snapshot that may belong to another history. If a handler throws, the snapshot is
     /// not installed.
     /// </summary>
     public event Action<SnapshotHeader>? Replacing;

@@ -16,7 +16,7 @@ internal static class AppendIntake
     /// <summary>Answers every request in turn until the leader or <paramref name="cancellationToken"/> ends the stream.</summary>
     /// <param name="requests">The leader's requests.</param>
     /// <param name="answers">The answers to the leader.</param>
-    /// <param name="appendAsync">Handles one append, joined or not.</param>
+    /// <param name="appendAsync">Handles one append, which may consist of several merged requests.</param>
     /// <param name="cancellationToken">Ends the stream.</param>
     /// <exception cref="RpcException"><paramref name="appendAsync"/> refused an append; the stream has then ended.</exception>
     public static async Task RunAsync(
@@ -33,7 +33,7 @@ internal static class AppendIntake
                 var mergedCount = 1;
                 nextRead = requests.MoveNext(reading.Token);
                 while (mergedCount < MaxMergedRequests && nextRead.IsCompletedSuccessfully && await nextRead
-                    && TryJoin(request, requests.Current))
+                    && TryMerge(request, requests.Current))
                 {
                     mergedCount++;
                     nextRead = requests.MoveNext(reading.Token);
@@ -58,7 +58,7 @@ internal static class AppendIntake
     /// Merges the next request into the first. Returns false if they are not consecutive or would be too large
     /// together.
     /// </summary>
-    public static bool TryJoin(AppendEntriesRequest request, AppendEntriesRequest next)
+    public static bool TryMerge(AppendEntriesRequest request, AppendEntriesRequest next)
     {
         var count = request.Entries.Count;
         if (next.Term != request.Term

@@ -28,11 +28,11 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     private readonly SemaphoreSlim sendLock = new(1);
     private readonly FollowerProgress progress = new();
     private int inFlight;
-    private int entriesInFlight;
+    private int requestsWithEntriesInFlight;
     private long bytesInFlight;
     private long commitSent;
 
-    /// <summary>Raised when a request of the replicator or of a round was answered or has failed. Handlers must only signal.</summary>
+    /// <summary>Raised when any request is answered or fails. Handlers must only wake up other tasks, and must not block.</summary>
     public event Action? Answered;
 
     /// <summary>
@@ -47,8 +47,8 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     /// <summary>The number of unanswered requests.</summary>
     public int InFlight => Volatile.Read(ref inFlight);
 
-    /// <summary>The number of unanswered requests with entries, which the member has to write to disk before it answers.</summary>
-    public int EntriesInFlight => Volatile.Read(ref entriesInFlight);
+    /// <summary>The number of unanswered requests that contain entries. The member answers them only after a disk write.</summary>
+    public int RequestsWithEntriesInFlight => Volatile.Read(ref requestsWithEntriesInFlight);
 
     /// <summary>The total size of the unanswered requests.</summary>
     public long BytesInFlight => Interlocked.Read(ref bytesInFlight);
@@ -59,8 +59,8 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     /// <inheritdoc cref="FollowerProgress.MatchIndexIn"/>
     public long MatchIndexIn(long term) => progress.MatchIndexIn(term);
 
-    /// <inheritdoc cref="FollowerProgress.SentIn"/>
-    public long? SentIndexIn(long term) => progress.SentIn(term)?.Index;
+    /// <inheritdoc cref="FollowerProgress.LastSentInTerm"/>
+    public long? SentIndexIn(long term) => progress.LastSentInTerm(term)?.Index;
 
     /// <summary>Sends the entries after <paramref name="prevIndex"/>, or a heartbeat when there are none.</summary>
     public async Task<Result<ReplicationStatus>> SendAsync<TEntry, TList>(
@@ -74,8 +74,8 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
             await sendLock.WaitAsync(cancellationToken);
             try
             {
-                var known = SentIndexIn(term) ?? 0;
-                next = (int)Math.Clamp(known - prevIndex, next, entries.Count);
+                var sentIndex = SentIndexIn(term) ?? 0;
+                next = (int)Math.Clamp(sentIndex - prevIndex, next, entries.Count);
                 var request = new AppendEntriesRequest
                 {
                     Term = term,
@@ -122,7 +122,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     /// </summary>
     public async Task FeedAsync(IRaftEngine log, long term, CancellationToken cancellationToken)
     {
-        if (progress.SentIn(term) is not { } from)
+        if (progress.LastSentInTerm(term) is not { } from)
         {
             return;
         }
@@ -138,7 +138,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
             // The log's term changes before a newer leader's entries or commit index can arrive. So if the term is
             // still unchanged here, the entries and the commit index belong to this leader.
             request.CommitIndex = log.CommitIndex;
-            if (log.Term != term || progress.SentIn(term) != from)
+            if (log.Term != term || progress.LastSentInTerm(term) != from)
             {
                 return;
             }
@@ -215,7 +215,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         request.Traceparent = span?.Id ?? string.Empty;
         var (start, size, hasEntries) = (Stopwatch.GetTimestamp(), request.CalculateSize(), Math.Min(request.Entries.Count, 1));
         _ = Interlocked.Increment(ref inFlight);
-        _ = Interlocked.Add(ref entriesInFlight, hasEntries);
+        _ = Interlocked.Add(ref requestsWithEntriesInFlight, hasEntries);
         _ = Interlocked.Add(ref bytesInFlight, size);
         try
         {
@@ -233,7 +233,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         finally
         {
             _ = Interlocked.Add(ref bytesInFlight, -size);
-            _ = Interlocked.Add(ref entriesInFlight, -hasEntries);
+            _ = Interlocked.Add(ref requestsWithEntriesInFlight, -hasEntries);
             _ = Interlocked.Decrement(ref inFlight);
             Answered?.Invoke();
         }
@@ -241,7 +241,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
 
     private Result<ReplicationStatus> HandleResponse(AppendEntriesResponse response, FollowerProgress.Place end, long start)
     {
-        if (response.Term <= end.Leadership)
+        if (response.Term <= end.LeaderTerm)
         {
             progress.Confirmed(start);
         }
@@ -254,11 +254,11 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
             // Once DotNext on a member has answered ReplicatedWithLeaderTerm, it keeps doing so, even for entries of
             // earlier terms. The leader would then commit those entries by counting replicas, although a newer leader
             // may still replace them (Raft, figure 8).
-            outcome = end.Term == end.Leadership ? outcome : HeartbeatResult.Replicated;
+            outcome = end.Term == end.LeaderTerm ? outcome : HeartbeatResult.Replicated;
         }
         else
         {
-            progress.Lost(end.Leadership);
+            progress.Lost(end.LeaderTerm);
         }
 
         return new Result<ReplicationStatus>

@@ -103,7 +103,7 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
     private RpcException RefuseDirectory(string reason) =>
         new(Refuse(reason).Status, new Metadata { { OtherDirectoryKey, local.Identity.Incarnation.ToString("N") } });
 
-    // A refused peer retries many times a second, so the same reason is not logged again until the reason changes.
+    // A refused peer retries many times a second, so log a reason only if it differs from the previous one.
     private RpcException Refuse(string reason)
     {
         if (Interlocked.Exchange(ref lastRefusal, reason) != reason)

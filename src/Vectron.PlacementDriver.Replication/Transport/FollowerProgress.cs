@@ -34,7 +34,7 @@ internal sealed class FollowerProgress
     {
         lock (sync)
         {
-            return matched.Leadership == term && matched.Term == term ? matched.Index : 0;
+            return matched.LeaderTerm == term && matched.Term == term ? matched.Index : 0;
         }
     }
 
@@ -42,11 +42,11 @@ internal sealed class FollowerProgress
     /// Returns the last entry that was sent in a leader term. It is null if the member's log is not known to match, for
     /// example after a failed append. DotNext's rounds then find out where the member's log ends.
     /// </summary>
-    public Place? SentIn(long term)
+    public Place? LastSentInTerm(long term)
     {
         lock (sync)
         {
-            return sent.Leadership == term ? sent : null;
+            return sent.LeaderTerm == term ? sent : null;
         }
     }
 
@@ -55,7 +55,7 @@ internal sealed class FollowerProgress
     {
         lock (sync)
         {
-            sent = sent.Leadership == end.Leadership && end.IsBeyond(sent) ? end : sent;
+            sent = sent.LeaderTerm == end.LeaderTerm && end.IsBeyond(sent) ? end : sent;
         }
     }
 
@@ -69,7 +69,7 @@ internal sealed class FollowerProgress
         }
     }
 
-    /// <summary>Records that the member answered an append with this start time and reported no newer term.</summary>
+    /// <summary>Records that the member answered the append sent at this time without reporting a newer term.</summary>
     public void Confirmed(long start)
     {
         lock (sync)
@@ -85,18 +85,18 @@ internal sealed class FollowerProgress
     {
         lock (sync)
         {
-            sent = sent.Leadership == term ? default : sent;
+            sent = sent.LeaderTerm == term ? default : sent;
         }
     }
 
     /// <summary>A position in a leader's log.</summary>
-    /// <param name="Leadership">The leader's term.</param>
+    /// <param name="LeaderTerm">The leader's term.</param>
     /// <param name="Index">The entry's index; 0 before the first.</param>
     /// <param name="Term">The entry's own term, which is never above the leader's.</param>
-    public readonly record struct Place(long Leadership, long Index, long Term)
+    public readonly record struct Place(long LeaderTerm, long Index, long Term)
     {
         /// <summary>Whether this position has a newer leader term, or the same term and a higher index.</summary>
         public bool IsBeyond(Place other) =>
-            Leadership > other.Leadership || (Leadership == other.Leadership && Index > other.Index);
+            LeaderTerm > other.LeaderTerm || (LeaderTerm == other.LeaderTerm && Index > other.Index);
     }
 }

@@ -44,8 +44,8 @@ internal static class HistoryCheck
     private static async ValueTask<HistoryConflict?> FindAsync(IRaftEngine log, long index, long term, ulong leader, CancellationToken cancellationToken)
     {
         var commit = log.CommitIndex;
-        var own = await TermAtAsync(log, Math.Min(index, commit), cancellationToken);
-        return index > 0 && ((index <= commit && term > own) || (index >= commit && term < own))
+        var local = await TermAtAsync(log, Math.Min(index, commit), cancellationToken);
+        return index > 0 && ((index <= commit && term > local) || (index >= commit && term < local))
             ? new HistoryConflict(commit, await TermAtAsync(log, commit, cancellationToken), leader, index, term)
             : null;
     }
@@ -55,11 +55,11 @@ internal static class HistoryCheck
     private static async ValueTask<HistoryConflict?> CompareContentAsync(
         IRaftEngine log, AppendEntriesRequest request, int count, ulong leader, CancellationToken cancellationToken)
     {
-        var own = new AppendEntriesRequest();
-        var isInLog = await log.ReadEntriesAsync(request.PrevIndex + 1, request.PrevIndex + count, own, cancellationToken);
-        for (var i = 0; isInLog && i < own.Entries.Count; i++)
+        var local = new AppendEntriesRequest();
+        var isInLog = await log.ReadEntriesAsync(request.PrevIndex + 1, request.PrevIndex + count, local, cancellationToken);
+        for (var i = 0; isInLog && i < local.Entries.Count; i++)
         {
-            if (own.Entries[i].Data != request.Entries[i].Data)
+            if (local.Entries[i].Data != request.Entries[i].Data)
             {
                 var commit = log.CommitIndex;
                 return new HistoryConflict(

@@ -22,7 +22,7 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
     public string ClusterUid => directory.LearnedClusterUid ?? string.Empty;
 
     /// <summary>
-    /// The names of unused directories of other nodes next to this node's data directory. Empty unless the data
+    /// The names of sibling directories that belong to other nodes and are not in use. Empty unless this node's data
     /// directory is new.
     /// </summary>
     public string Neighbours => directory.Neighbours;
@@ -53,7 +53,7 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
         PeerConnection.Open(nodeId, address, options.Timings, options.SecureConnection, options.Dial);
 
     /// <summary>Returns the identities of both ends for a call to a peer.</summary>
-    public PeerCaller CallTo(PeerIdentity peer) => new(
+    public PeerCaller CreateCallerFor(PeerIdentity peer) => new(
         ClusterNumber, ClusterUid, Identity.NodeId, Identity.Incarnation, members.Current.Version, peer.NodeId, peer.Incarnation);
 
     /// <summary>Builds the identity that this node sends in Hello calls.</summary>

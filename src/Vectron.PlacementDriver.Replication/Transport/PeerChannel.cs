@@ -15,7 +15,7 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
     /// <summary>The largest chunk of a snapshot, and the approximate limit for a batch of entries, in bytes.</summary>
     public const int ChunkSize = 1 << 20;
 
-    private static readonly AskTermRequest AnyTerm = new();
+    private static readonly AskTermRequest EmptyAskTermRequest = new();
 
     private readonly PeerIdentity peer;
     private readonly LocalPeer local;
@@ -74,10 +74,10 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
 
     /// <summary>Asks for the peer's term.</summary>
     public async Task<long> AskTermAsync(CancellationToken cancellationToken) =>
-        (await CallAsync(options => controlClient.AskTermAsync(AnyTerm, options), timings.Append, cancellationToken)).Term;
+        (await CallAsync(options => controlClient.AskTermAsync(EmptyAskTermRequest, options), timings.Append, cancellationToken)).Term;
 
     /// <summary>Asks the leader for the index that a linearizable read must wait for.</summary>
-    /// <param name="term">This node's term, taken after the last of the waiting reads had arrived.</param>
+    /// <param name="term">This node's term, sampled after all waiting reads have arrived.</param>
     /// <param name="deadline">How long the leader may take.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="RpcException">
@@ -112,7 +112,7 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         try
         {
-            using var call = bulkClient.InstallSnapshot(new CallOptions(Identify().Metadata, cancellationToken: linked.Token));
+            using var call = bulkClient.InstallSnapshot(new CallOptions(GetIdentification().Metadata, cancellationToken: linked.Token));
             try
             {
                 await WriteAsync(call.RequestStream, header, content, () => timeout.CancelAfter(timings.Snapshot), linked.Token);
@@ -170,7 +170,7 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
     {
         lock (streamLock)
         {
-            var identity = Identify();
+            var identity = GetIdentification();
             if (stream is null or { HasFailed: true } || (streamIdentity != identity && stream.IsIdle))
             {
                 stream?.Dispose();
@@ -183,12 +183,12 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
     }
 
     private CallOptions Options(TimeSpan deadline, CancellationToken cancellationToken) =>
-        new(Identify().Metadata, (time.GetUtcNow() + deadline).UtcDateTime, cancellationToken);
+        new(GetIdentification().Metadata, (time.GetUtcNow() + deadline).UtcDateTime, cancellationToken);
 
     // The metadata is cached, because there may be thousands of calls per second.
-    private Identification Identify()
+    private Identification GetIdentification()
     {
-        var caller = local.CallTo(peer);
+        var caller = local.CreateCallerFor(peer);
         var known = Volatile.Read(ref identification);
         if (known?.Caller != caller)
         {

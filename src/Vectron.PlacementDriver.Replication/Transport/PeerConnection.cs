@@ -16,7 +16,7 @@ internal static class PeerConnection
         {
             ConnectCallback = (context, cancellationToken) => ConnectAsync(dial ?? DialAsync, context.DnsEndPoint, timings.Connect, cancellationToken),
 
-            // This limit includes the TLS handshake, which takes a few more messages and some computing.
+            // This limit includes the TLS handshake, which needs extra round trips and CPU time.
             ConnectTimeout = secure is null ? Timeout.InfiniteTimeSpan : timings.Connect * 2,
             EnableMultipleHttp2Connections = false,
             PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,

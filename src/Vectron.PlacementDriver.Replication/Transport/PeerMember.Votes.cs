@@ -36,7 +36,7 @@ internal sealed partial class PeerMember
     {
         if (Channel is null)
         {
-            cluster.VotedForItself(term);
+            cluster.RecordSelfVote(term);
         }
 
         var request = cluster.NewVoteRequest(term, lastLogIndex, lastLogTerm);

@@ -28,7 +28,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IElec
     private readonly RaftEngine cluster;
     private readonly AppendSender? appends;
     private readonly SnapshotSender? snapshotSender;
-    private readonly RequestCoalescer<long?>? terms;
+    private readonly RequestCoalescer<long?>? termRequests;
     private readonly PeerStatus status;
     private readonly KeyValuePair<string, object?> tag;
     private readonly CancellationTokenSource lifetime = new();
@@ -55,7 +55,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IElec
             appends.Answered += cluster.Pipeline.Advance;
             appends.Answered += Replicator.Wake;
             snapshotSender = new SnapshotSender(identity, Channel, appends, snapshots, timings, logger);
-            terms = new RequestCoalescer<long?>(AskTermOnceAsync);
+            termRequests = new RequestCoalescer<long?>(AskTermOnceAsync);
         }
     }
 
@@ -97,7 +97,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IElec
     /// Asks the member for its current term, or returns null if it does not answer. Concurrent callers share one
     /// request, so a member that hangs has only one pending request at a time.
     /// </summary>
-    public Task<long?> AskTermAsync() => terms?.JoinAsync(CancellationToken.None) ?? Task.FromResult<long?>(cluster.AuditTrail.Term);
+    public Task<long?> AskTermAsync() => termRequests?.JoinAsync(CancellationToken.None) ?? Task.FromResult<long?>(cluster.AuditTrail.Term);
 
     /// <summary>Records that a committed member list has dropped this member, or given it another address.</summary>
     public void MarkAsRemoved() => isRemoved = true;
@@ -113,9 +113,10 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IElec
 
     ulong IElector.NodeId => Identity.NodeId;
 
-    // Where DotNext's next round starts. If a follower is far behind, a round sends only part of the missing entries,
+    // Tells DotNext where to start its next round.
+    // If a follower is far behind, a round sends only part of the missing entries,
     // and the pipeline sends the rest. The next round must skip the entries that the pipeline has delivered. Otherwise
-    // every round would be partial, so no round would count, and every round would wait for nodes that hang.
+    // every round would be partial: it would not count towards a commit, and it would wait for hung nodes.
     ref IRaftClusterMember.ReplicationState IRaftClusterMember.State
     {
         get

@@ -22,13 +22,13 @@ internal static class PeerMetadata
     /// <exception cref="RpcException">INVALID_ARGUMENT: the metadata is missing or malformed.</exception>
     public static PeerCaller Read(Metadata metadata)
     {
-        var cluster = Parts(metadata, ClusterKey, 2);
-        var from = Parts(metadata, FromKey, 3);
-        var to = Parts(metadata, ToKey, 2);
+        var cluster = SplitValue(metadata, ClusterKey, 2);
+        var from = SplitValue(metadata, FromKey, 3);
+        var to = SplitValue(metadata, ToKey, 2);
         if (ulong.TryParse(cluster[0], NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-            && TryNode(from, out var fromNode, out var fromIncarnation)
+            && TryParseNode(from, out var fromNode, out var fromIncarnation)
             && long.TryParse(from[2], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var version)
-            && TryNode(to, out var toNode, out var toIncarnation))
+            && TryParseNode(to, out var toNode, out var toIncarnation))
         {
             return new PeerCaller(number, cluster[1], fromNode, fromIncarnation, version, toNode, toIncarnation);
         }
@@ -36,13 +36,13 @@ internal static class PeerMetadata
         throw Invalid($"'{ClusterKey}', '{FromKey}' or '{ToKey}' is malformed");
     }
 
-    private static string[] Parts(Metadata metadata, string key, int count)
+    private static string[] SplitValue(Metadata metadata, string key, int count)
     {
         var parts = metadata.GetValue(key)?.Split('/') ?? [];
         return parts.Length == count ? parts : throw Invalid($"'{key}' is missing or malformed");
     }
 
-    private static bool TryNode(string[] parts, out ulong node, out Guid incarnation)
+    private static bool TryParseNode(string[] parts, out ulong node, out Guid incarnation)
     {
         incarnation = default;
         return ulong.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out node)

@@ -17,7 +17,7 @@ internal sealed class PeerStatus(PeerIdentity peer, ILogger logger)
     /// <summary>Records that the peer answered a call.</summary>
     public void Answered()
     {
-        if (Change(ClusterMemberStatus.Available))
+        if (TryChangeStatus(ClusterMemberStatus.Available))
         {
             TransportLog.PeerAnswers(logger, peer.NodeId, peer.Address);
         }
@@ -26,7 +26,7 @@ internal sealed class PeerStatus(PeerIdentity peer, ILogger logger)
     /// <summary>Records that a call failed.</summary>
     public void Failed(Exception failure)
     {
-        var changed = Change(ClusterMemberStatus.Unavailable);
+        var changed = TryChangeStatus(ClusterMemberStatus.Unavailable);
         if (failure is RpcException { StatusCode: StatusCode.FailedPrecondition } refusal)
         {
             if (Interlocked.Exchange(ref lastRefusal, refusal.Status.Detail) != refusal.Status.Detail)
@@ -42,5 +42,5 @@ internal sealed class PeerStatus(PeerIdentity peer, ILogger logger)
         }
     }
 
-    private bool Change(ClusterMemberStatus next) => Interlocked.Exchange(ref current, (int)next) != (int)next;
+    private bool TryChangeStatus(ClusterMemberStatus next) => Interlocked.Exchange(ref current, (int)next) != (int)next;
 }

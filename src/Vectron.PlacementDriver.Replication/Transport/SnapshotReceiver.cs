@@ -31,14 +31,14 @@ internal sealed class SnapshotReceiver(
             return new InstallSnapshotResponse { Term = term, Outcome = AppendOutcome.Rejected };
         }
 
-        var replaced = new CancellationTokenSource();
-        await Interlocked.Exchange(ref currentTransfer, replaced).CancelAsync();
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, replaced.Token);
+        var thisTransfer = new CancellationTokenSource();
+        await Interlocked.Exchange(ref currentTransfer, thisTransfer).CancelAsync();
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, thisTransfer.Token);
         try
         {
             return await ReceiveAsync(stream, header, caller, linked.Token);
         }
-        catch (OperationCanceledException) when (replaced.IsCancellationRequested)
+        catch (OperationCanceledException) when (thisTransfer.IsCancellationRequested)
         {
             throw new RpcException(new Status(StatusCode.Aborted, "a newer snapshot transfer has started"));
         }

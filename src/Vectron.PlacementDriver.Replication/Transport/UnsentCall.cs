@@ -40,7 +40,7 @@ internal static class UnsentCall
         Causes(failure).Any(cause => cause is AuthenticationException { InnerException: null }
             && cause.Message.Contains("frame", StringComparison.Ordinal));
 
-    // A listener with TLS answers plain text with this error. The first release only closed the connection.
+    // A TLS listener answers plain text with this error. Nodes running the first release just close the connection.
     private static bool PeerRequiresTls(RpcException failure) =>
         Causes(failure).Any(cause => cause is HttpProtocolException { ErrorCode: InadequateSecurity })
         || failure.Status.DebugException is HttpRequestException { HttpRequestError: HttpRequestError.InvalidResponse or HttpRequestError.ResponseEnded };

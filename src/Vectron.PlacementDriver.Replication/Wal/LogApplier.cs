@@ -7,10 +7,10 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 /// Applies committed entries to the state machine in order, on the thread that signals first, and wakes the callers that wait for them.
 /// </summary>
 /// <param name="machine">The state machine, already restored.</param>
-/// <param name="next">Returns the entry at an index once it is committed and on this node's disk; null before that.</param>
-/// <param name="applied">Called with the last index that was applied.</param>
+/// <param name="findCommittedEntry">Returns the entry at an index once it is committed and on this node's disk; null before that.</param>
+/// <param name="onApplied">Called with the last index that was applied.</param>
 #pragma warning disable CA1001 // The semaphore is never disposed: late signals may still use it, and it holds no handle.
-internal sealed class LogApplier(ReplicatedStateMachine machine, Func<long, LogEntry?> next, Action<long> applied)
+internal sealed class LogApplier(ReplicatedStateMachine machine, Func<long, LogEntry?> findCommittedEntry, Action<long> onApplied)
 #pragma warning restore CA1001
 {
     private readonly SemaphoreSlim applyLock = new(1);
@@ -27,11 +27,11 @@ internal sealed class LogApplier(ReplicatedStateMachine machine, Func<long, LogE
     public Task<Exception> Failed => failed.Task;
 
     /// <summary>Whether applying has stopped, because of an error or because the log was closed.</summary>
-    public bool IsEnded => stopError is not null;
+    public bool IsStopped => stopError is not null;
 
     /// <summary>Throws if applying has stopped.</summary>
     /// <exception cref="IOException">The log or the state machine has failed, or was closed.</exception>
-    public void ThrowIfEnded()
+    public void ThrowIfStopped()
     {
         if (stopError is { } error)
         {
@@ -148,7 +148,7 @@ internal sealed class LogApplier(ReplicatedStateMachine machine, Func<long, LogE
             handledSignals = Volatile.Read(ref signals);
             try
             {
-                while (!IsEnded && next(AppliedIndex + 1) is { } entry)
+                while (!IsStopped && findCommittedEntry(AppliedIndex + 1) is { } entry)
                 {
                     var index = AppliedIndex + 1;
                     await machine.ApplyAsync(entry, index, new ReadOnlySequence<byte>(entry.Payload), entry.Context, CancellationToken.None);
@@ -156,7 +156,7 @@ internal sealed class LogApplier(ReplicatedStateMachine machine, Func<long, LogE
                     Volatile.Write(ref appliedIndex, index);
                 }
 
-                applied(AppliedIndex);
+                onApplied(AppliedIndex);
             }
 #pragma warning disable CA1031 // Any exception here must stop the node.
             catch (Exception e)
@@ -169,7 +169,7 @@ internal sealed class LogApplier(ReplicatedStateMachine machine, Func<long, LogE
             _ = applyLock.Release();
             CompleteWaiters();
         }
-        while (!IsEnded && Volatile.Read(ref signals) != handledSignals && applyLock.Wait(0));
+        while (!IsStopped && Volatile.Read(ref signals) != handledSignals && applyLock.Wait(0));
     }
 
     private void CompleteWaiters()

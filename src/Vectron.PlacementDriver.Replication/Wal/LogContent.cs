@@ -36,7 +36,7 @@ internal sealed class LogContent
     /// <summary>The term of the entry at an index from <see cref="BaseIndex"/> on.</summary>
     public long TermOf(long index) => index == BaseIndex ? BaseTerm : this[index].Term;
 
-    /// <summary>Returns an inclusive range of entries. The entry at <see cref="BaseIndex"/> has only its term.</summary>
+    /// <summary>Returns an inclusive range of entries. The entry at <see cref="BaseIndex"/> is a placeholder with only a term.</summary>
     public LogEntry[] CopyOf(long first, long last)
     {
         if (first > last)

@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Replication.Storage;
 namespace Vectron.PlacementDriver.Replication.Wal;
 
 /// <summary>
-/// A small file that records how far the log was certainly written, and the last applied entry. Only the first write is
+/// A small file that records a position that the log is known to have reached, and the last applied index. Only the first write is
 /// flushed, so the file may be out of date after a power failure. A log that ends before the recorded position was
 /// truncated.
 /// </summary>

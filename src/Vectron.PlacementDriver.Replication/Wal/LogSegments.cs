@@ -34,7 +34,7 @@ internal sealed class LogSegments : IDisposable
 
     private LogSegments(string folder) => this.folder = folder;
 
-    /// <summary>Called when a read finds damage. The reader may be sending to a follower, which would take the error for a network fault.</summary>
+    /// <summary>Called when a read finds damage. Throwing is not enough: code that sends to a follower would mistake it for a network fault.</summary>
     public Action<IOException>? OnDamage { get; set; }
 
     /// <summary>Where the next frame begins.</summary>
@@ -55,7 +55,7 @@ internal sealed class LogSegments : IDisposable
 
     /// <summary>Checks all files and reads them.</summary>
     /// <param name="folder">The log's folder. If it has no files, an empty log is created.</param>
-    /// <param name="known">The position up to which the log was certainly written; null if the log exists but its end file is lost.</param>
+    /// <param name="known">A position that the log is known to have reached; null if the log exists but its end file is lost.</param>
     /// <param name="log">Receives the content.</param>
     /// <param name="logger">Where to report an incomplete write.</param>
     /// <exception cref="DataDirectoryException">A file is missing or damaged; the message names it.</exception>
@@ -138,7 +138,7 @@ internal sealed class LogSegments : IDisposable
     /// <summary>Prevents <see cref="ReleaseUpTo"/> from releasing segments until <see cref="EndReading"/>.</summary>
     public void BeginReading() => Interlocked.Increment(ref readers);
 
-    /// <inheritdoc cref="BeginReading"/>
+    /// <summary>Ends a read that <see cref="BeginReading"/> started.</summary>
     public void EndReading() => Interlocked.Decrement(ref readers);
 
     /// <summary>Releases the segments that hold only entries up to an index, unless a read is in progress.</summary>
@@ -221,13 +221,13 @@ internal sealed class LogSegments : IDisposable
         }
 
         End = position + read;
-        var isLost = read == 0 && segments.Count == 0 && position > 0; // Earlier files are deleted only after this one has a frame.
+        var isOldestSegmentLost = read == 0 && segments.Count == 0 && position > 0; // Earlier files are deleted only after this one has a frame.
         if (isLast && End < known && read > 0 && read == bytes.Length)
         {
             throw DataDirectoryException.Damaged($"the last {known - End} bytes of the log are lost: {PathOf(End)} is missing, or {path} was truncated");
         }
 
-        if (isLost || (isLast && End < known) || (read < bytes.Length && (!isLast || LogFrame.FollowsIn(bytes.AsSpan(read), End))))
+        if (isOldestSegmentLost || (isLast && End < known) || (read < bytes.Length && (!isLast || LogFrame.FollowsIn(bytes.AsSpan(read), End))))
         {
             throw DataDirectoryException.Damaged($"the log is damaged: {path} is invalid after byte {read}");
         }
@@ -236,7 +236,7 @@ internal sealed class LogSegments : IDisposable
         {
             throw DataDirectoryException.Damaged(
                 $"{path} is invalid after byte {read}, and the log's end marker {Path.Combine(folder, LogEnd.FileName)} is missing or " +
-                $"damaged. Acknowledged writes may be lost. To accept that, {(read == 0 ? "remove the first file" : $"truncate the first file to {read} bytes")}");
+                $"damaged. Acknowledged writes may be lost. To accept that, {(read == 0 ? $"remove {path}" : $"truncate {path} to {read} bytes")}");
         }
 
         if (read == 0)

@@ -11,7 +11,7 @@ internal sealed partial class SegmentLog
     /// <param name="machine">The state machine, already restored.</param>
     /// <param name="disk">Measures the writes.</param>
     /// <param name="logger">Where to log.</param>
-    /// <param name="beforeFlush">Awaited before a follower's entries are written; null for nothing.</param>
+    /// <param name="beforeFlush">Awaited before a follower's entries are written; may be null.</param>
     /// <exception cref="DataDirectoryException">The log is damaged; the message names the file.</exception>
     public static SegmentLog Open(
         DataDirectory directory, ReplicatedStateMachine machine, DiskMonitor disk, ILogger logger, Func<CancellationToken, Task>? beforeFlush = null)

@@ -11,7 +11,7 @@ internal sealed partial class SegmentLog
 {
     /// <inheritdoc/>
     public ValueTask<bool> CopyAsync(long first, long last, AppendEntriesRequest request, CancellationToken cancellationToken) =>
-        applier.IsEnded
+        applier.IsStopped
             ? throw new OperationCanceledException("the log is closed")
             : ReadAsync(new EntryCopier(request), first, last, cancellationToken);
 

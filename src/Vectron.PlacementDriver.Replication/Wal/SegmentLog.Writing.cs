@@ -40,7 +40,7 @@ internal sealed partial class SegmentLog
         {
             Write();
         }
-#pragma warning disable CA1031 // The watchdog sees the error in Failed, and callers that wait for these entries get it too.
+#pragma warning disable CA1031 // The watchdog gets the error from the Failed task, and callers that wait for these entries get it too.
         catch (Exception)
 #pragma warning restore CA1031
         {
@@ -52,7 +52,7 @@ internal sealed partial class SegmentLog
     {
         try
         {
-            applier.ThrowIfEnded();
+            applier.ThrowIfStopped();
             lock (writeLock)
             {
                 BeginWriting();
@@ -60,7 +60,7 @@ internal sealed partial class SegmentLog
                 // Reset inside the lock, so that a stalled disk blocks only one more thread, not one per entry.
                 Volatile.Write(ref isWriteDue, 0);
                 WritePending();
-                RemoveReplaced();
+                CompactLog();
                 isWriting = false;
             }
         }
@@ -79,19 +79,19 @@ internal sealed partial class SegmentLog
     private long Commit(long endIndex)
     {
         long count;
-        var isSmall = false;
+        var applyInline = false;
         lock (sync)
         {
             ArgumentOutOfRangeException.ThrowIfGreaterThan(endIndex, content.LastIndex);
             count = Math.Max(0, endIndex - commitIndex);
             if (count > 0)
             {
-                isSmall = isLeader && count == 1 && content[endIndex].Length <= MaxInlineBytes;
+                applyInline = isLeader && count == 1 && content[endIndex].Length <= MaxInlineBytes;
                 Volatile.Write(ref commitIndex, endIndex);
             }
         }
 
-        if (isSmall)
+        if (applyInline)
         {
             applier.Signal();
         }
@@ -103,7 +103,7 @@ internal sealed partial class SegmentLog
         return count;
     }
 
-    // The caller holds the lock. After a failed write the files may end anywhere, so no further write is allowed.
+    // The caller holds the lock. After a failed write the end of the log is unknown, so no further write is allowed.
     private void BeginWriting()
     {
         if (isWriting)
@@ -174,7 +174,7 @@ internal sealed partial class SegmentLog
     }
 
     // Snapshots are written in the background. The entries that they replace are removed after the next write.
-    private void RemoveReplaced()
+    private void CompactLog()
     {
         // Skip a snapshot that is still being installed.
         var index = machine.Snapshot?.Index ?? 0;
@@ -206,7 +206,7 @@ internal sealed partial class SegmentLog
     }
 
     // Aligns the log with the snapshot, at start-up and after an install. The snapshot may be ahead of the log or conflict with it.
-    private void FollowSnapshot()
+    private void AlignWithSnapshot()
     {
         var (index, term) = machine.Snapshot is { } snapshot ? (snapshot.Index, snapshot.Term) : (0, 0);
         lock (writeLock)

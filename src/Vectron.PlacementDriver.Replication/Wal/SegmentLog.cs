@@ -59,7 +59,7 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
         nextStart = NextSegmentStart();
         applier = new LogApplier(machine, FindDue, applied => endMarker.Reach(position: 0, applied));
         segments.OnDamage = applier.Fail;
-        FollowSnapshot();
+        AlignWithSnapshot();
         commitIndex = Math.Max(content.BaseIndex, Math.Min(endMarker.CommitIndex, content.LastIndex));
     }
 
@@ -130,7 +130,7 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
     public new async ValueTask<long> AppendAsync<TEntry>(TEntry entry, CancellationToken cancellationToken)
         where TEntry : IRaftLogEntry
     {
-        applier.ThrowIfEnded();
+        applier.ThrowIfStopped();
         RequireSpace();
         var began = Stopwatch.GetTimestamp();
         var own = await LogEntry.CopyAsync(entry, cancellationToken);
@@ -179,7 +179,7 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
                 await machine.ApplyAsync(entry, startIndex, ReadOnlySequence<byte>.Empty, context: null, cancellationToken);
                 try
                 {
-                    FollowSnapshot();
+                    AlignWithSnapshot();
                 }
                 catch (Exception e)
                 {
@@ -225,7 +225,7 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
         // power failure could leave the entry on fewer nodes than a majority.
         for (var next = Volatile.Read(ref nextWrite); !IsOnDisk(endIndex); next = Volatile.Read(ref nextWrite))
         {
-            applier.ThrowIfEnded();
+            applier.ThrowIfStopped();
             await next.Task.WaitAsync(cancellationToken);
         }
 

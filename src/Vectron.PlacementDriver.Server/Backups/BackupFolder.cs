@@ -49,7 +49,7 @@ internal sealed partial class BackupFolder(string path, ulong nodeId)
                 output.Flush();
             }
 
-            Check(temporaryPath, state);
+            VerifyFile(temporaryPath, state);
             File.Move(temporaryPath, file, overwrite: true);
             return file;
         }
@@ -78,8 +78,8 @@ internal sealed partial class BackupFolder(string path, ulong nodeId)
         }
     }
 
-    // Compares hashes instead of reading the state back, which would double the node's memory.
-    private static void Check(string file, PlacementSnapshot state)
+    // Compares hashes instead of reading the state back, which would double the node's memory use.
+    private static void VerifyFile(string file, PlacementSnapshot state)
     {
         using var input = File.OpenRead(file);
         if (Convert.ToHexStringLower(SHA256.HashData(input)) != SnapshotCodec.Hash(state))

@@ -37,12 +37,12 @@ internal sealed partial class BackupService(ReplicationCalls calls, IReplication
         }
     }
 
-    private static async Task WriteAsync(PlacementSnapshot snapshot, int newestLevel, PipeWriter writer)
+    private static async Task WriteAsync(PlacementSnapshot snapshot, int maxFeatureLevel, PipeWriter writer)
     {
         Exception? failure = null;
         try
         {
-            SnapshotCodec.Write(snapshot, writer.AsStream(leaveOpen: true), newestLevel);
+            SnapshotCodec.Write(snapshot, writer.AsStream(leaveOpen: true), maxFeatureLevel);
         }
 #pragma warning disable CA1031 // Every exception is passed to the reader, which ends the call with it.
         catch (Exception exception)

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 
-/// <summary>The answer of <c>/debug/state</c>.</summary>
+/// <summary>The response from <c>/debug/state</c>.</summary>
 /// <param name="NodeId">This node.</param>
 /// <param name="Role">The node's role, in lower case.</param>
 /// <param name="Term">The node's Raft term.</param>
@@ -18,7 +18,7 @@ namespace Vectron.PlacementDriver.Server.Diagnostics;
 /// <param name="Collections">Collections.</param>
 /// <param name="Shards">Shards, including those that are being deleted.</param>
 /// <param name="WaitingFor">Why the node cannot serve; empty if the node is serving.</param>
-/// <param name="StateHash">SHA-256 of the canonical state: equal on all nodes at equal state indexes.</param>
+/// <param name="StateHash">SHA-256 of the canonical state: the same on all nodes that have the same state index.</param>
 internal sealed record StateDescription(
     ulong NodeId,
     string Role,

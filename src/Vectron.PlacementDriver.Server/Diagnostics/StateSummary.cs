@@ -22,13 +22,13 @@ internal sealed record StateSummary
     /// <summary>Most replicas on one worker.</summary>
     public int MaxReplicas { get; private set; }
 
-    /// <summary>Fewest replicas on a serving worker, not counting those that only serve searches.</summary>
+    /// <summary>Fewest replicas on a serving worker, not counting search-only workers.</summary>
     public int FewestReplicas { get; private set; }
 
     /// <summary>Vectors on all workers.</summary>
     public long Vectors { get; private set; }
 
-    /// <summary>Thousandths of a query per second on all workers.</summary>
+    /// <summary>The total query rate of all workers, in thousandths of a query per second.</summary>
     public long MilliQueriesPerSecond { get; private set; }
 
     /// <summary>The longest silence of a healthy worker, in cluster time.</summary>

@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Shared;
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 
 /// <summary>
-/// Escapes the texts in a log line. Names, paths and reasons come from callers, and must not be able to inject line
+/// Escapes the string values in a log line. Names, paths and reasons come from callers, and must not be able to inject line
 /// breaks or terminal control codes.
 /// </summary>
 internal sealed class VisibleProperties : ILogEventEnricher

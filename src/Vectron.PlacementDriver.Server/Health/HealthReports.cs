@@ -9,8 +9,8 @@ namespace Vectron.PlacementDriver.Server.Health;
 /// </summary>
 internal sealed class HealthReports(TimeProvider time)
 {
-    // Periodic readers reuse a report until its age is this multiple of its build time. That limits their cost to 5 %
-    // of a core.
+    // Periodic readers reuse a report for this many times as long as it took to build. That limits building reports
+    // to 5 % of a core.
     private const int LifetimeFactor = 20;
 
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(5);

@@ -26,7 +26,7 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot start, TimeProvi
     private readonly Dictionary<string, int> loggedCounts = [];
     private readonly Dictionary<string, int> suppressedCounts = [];
 
-    // Workers whose recovery is still to be logged. A restarted worker is first joining, and only then up.
+    // Workers whose recovery is still to be logged. A restarted worker is Joining before it is Up.
     private readonly HashSet<ulong> unhealthyWorkerIds = [.. start.Workers.Values.Where(worker => IsUnhealthy(HealthOf.Worker(worker))).Select(worker => worker.Id)];
 
     private PlacementSnapshot previousState = start;
@@ -57,7 +57,7 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot start, TimeProvi
         // A retired worker without replicas leaves the list at once.
         foreach (var worker in changed.Concat(removed.Select(id => now.AbsentWorkers.GetValueOrDefault(id)?.Worker).OfType<Worker>().Where(absentWorker => absentWorker.IsRetired)))
         {
-            Compare(previousState.Workers.GetValueOrDefault(worker.Id), worker, now);
+            LogChanges(previousState.Workers.GetValueOrDefault(worker.Id), worker, now);
         }
 
         unhealthyWorkerIds.ExceptWith(removed);
@@ -75,7 +75,7 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot start, TimeProvi
 
     private static bool IsUnhealthy(WorkerHealth health) => health is not (WorkerHealth.Up or WorkerHealth.Joining);
 
-    private void Compare(Worker? before, Worker worker, PlacementSnapshot now)
+    private void LogChanges(Worker? before, Worker worker, PlacementSnapshot now)
     {
         var health = HealthOf.Worker(worker);
         if (IsUnhealthy(health) && (before is null || HealthOf.Worker(before) != health))

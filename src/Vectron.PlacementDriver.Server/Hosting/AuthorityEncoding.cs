@@ -30,8 +30,8 @@ internal sealed class AuthorityEncoding : Encoding
     {
         for (var i = 0; i < byteCount; i++)
         {
-            var letter = bytes[byteIndex + i];
-            chars[charIndex + i] = HostCharacters.Contains(letter) ? (char)letter : '_';
+            var octet = bytes[byteIndex + i];
+            chars[charIndex + i] = HostCharacters.Contains(octet) ? (char)octet : '_';
         }
 
         return byteCount;

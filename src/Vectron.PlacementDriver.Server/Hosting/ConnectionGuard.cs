@@ -18,7 +18,7 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 internal sealed class ConnectionGuard(RefusalLog refusals, TimeProvider time)
 {
     // Tolerate harmless clients, such as port probes, which connect a few times a minute.
-    private const double FreeStrikes = 20;
+    private const double ToleratedStrikes = 20;
     private const double MaxStrikes = 120;
     private const double FloodStrikes = 20;
     private const int MaxRecords = 10_000;
@@ -73,7 +73,7 @@ internal sealed class ConnectionGuard(RefusalLog refusals, TimeProvider time)
     private static async Task CallAndCreditAsync(HttpContext context, RequestDelegate next)
     {
         await next(context);
-        context.Features.Get<FrameBudget>()?.Earn();
+        context.Features.Get<FrameBudget>()?.RecordAnsweredCall();
     }
 
     private async Task PauseAsync(ConnectionContext connection, IPAddress clientAddress, TimeSpan wait)
@@ -96,14 +96,14 @@ internal sealed class ConnectionGuard(RefusalLog refusals, TimeProvider time)
             return true;
         }
 
-        var wait = (record.StrikesAt(time) - FreeStrikes) * WaitPerStrike;
+        var wait = (record.StrikesAt(time) - ToleratedStrikes) * WaitPerStrike;
         if (wait <= TimeSpan.Zero)
         {
             return true;
         }
 
         refusals.Tarpit(connection.RemoteEndPoint);
-        if (!record.TryWait())
+        if (!record.TryStartWaiting())
         {
             connection.Abort();
             return false;
@@ -187,7 +187,7 @@ internal sealed class ConnectionGuard(RefusalLog refusals, TimeProvider time)
             }
         }
 
-        public bool TryWait()
+        public bool TryStartWaiting()
         {
             lock (sync)
             {

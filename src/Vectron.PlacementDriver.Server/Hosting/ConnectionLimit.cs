@@ -4,8 +4,8 @@ using Vectron.PlacementDriver.Server.Security;
 namespace Vectron.PlacementDriver.Server.Hosting;
 
 /// <summary>
-/// Closes connections beyond the limit at once. All listeners share the limit, because they share the process's file
-/// descriptors, and the Raft log needs free descriptors for every flush. Clients reach the limit first, so that the
+/// Immediately closes connections over the limit. All listeners share the limit, because they share the process's file
+/// descriptors, and the Raft log needs free descriptors for every flush. Clients get a lower limit, so that the
 /// other nodes and health checks still get through.
 /// </summary>
 internal sealed class ConnectionLimit(RefusalLog refusals)
@@ -20,7 +20,7 @@ internal sealed class ConnectionLimit(RefusalLog refusals)
     /// <summary>The maximum number of connections that the process may accept.</summary>
     /// <param name="configuredLimit">The limit that the operator set.</param>
     /// <param name="files">How many files the process may have open; null for no limit.</param>
-    public static int MaxOf(int configuredLimit, long? files) => files is { } limit
+    public static int ComputeTotalLimit(int configuredLimit, long? files) => files is { } limit
         ? (int)Math.Min(configuredLimit, Math.Max(MinConnections, limit - Math.Max(ReservedFiles, limit / 10)))
         : configuredLimit;
 

@@ -23,16 +23,16 @@ internal sealed class FrameBudget(TimeProvider time)
     /// <summary>The cost of a reset that is not free, in frames.</summary>
     public const int PerReset = 4;
 
-    /// <summary>The most free resets that a connection can save up from answered calls.</summary>
+    /// <summary>The maximum number of free resets that a connection can save up from answered calls.</summary>
     public const int MaxFreeResets = 5_000;
 
     // Covers two window updates, a ping acknowledgement and one spare frame.
-    private const int PerAnswer = 4;
+    private const int FramesPerAnswer = 4;
 
-    // Clients send window updates after an eighth of 64 KiB at the earliest.
+    // Clients send at most one window update per 8 KiB received (an eighth of the 64 KiB window).
     private const int BytesPerFrame = 4_096;
 
-    private static readonly TimeSpan ShortDeadline = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan MinAgeForFreeReset = TimeSpan.FromMilliseconds(20);
 
     private long earnedFrames = Burst;
     private long newFreeResets;
@@ -49,21 +49,21 @@ internal sealed class FrameBudget(TimeProvider time)
     public long Answers => Interlocked.Read(ref answers);
 
     /// <summary>Counts an answered call.</summary>
-    public void Earn()
+    public void RecordAnsweredCall()
     {
         Interlocked.Increment(ref answers);
         Interlocked.Increment(ref newFreeResets);
-        Interlocked.Add(ref earnedFrames, PerAnswer);
+        Interlocked.Add(ref earnedFrames, FramesPerAnswer);
     }
 
     /// <summary>
     /// Records the newest call of the connection. Returns the stream id of a call that is at least
-    /// <see cref="ShortDeadline"/> old.
+    /// <see cref="MinAgeForFreeReset"/> old.
     /// </summary>
     /// <param name="stream">The call's stream id. Stream ids only grow (RFC 9113, section 5.1.1).</param>
     public int Settle(int stream)
     {
-        if (time.GetElapsedTime(checkpointAt) >= ShortDeadline)
+        if (time.GetElapsedTime(checkpointAt) >= MinAgeForFreeReset)
         {
             (oldStreamId, checkpointStreamId, checkpointAt) = (checkpointStreamId, stream, time.GetTimestamp());
         }

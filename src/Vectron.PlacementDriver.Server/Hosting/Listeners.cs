@@ -40,7 +40,7 @@ internal static class Listeners
         ConnectionLimit limit,
         ConnectionGuard guard)
     {
-        var totalLimit = ConnectionLimit.MaxOf(options.MaxConnections, FileLimit.Read());
+        var totalLimit = ConnectionLimit.ComputeTotalLimit(options.MaxConnections, FileLimit.Read());
         kestrel.AddServerHeader = false;
         kestrel.AllowResponseHeaderCompression = true;
 

@@ -13,17 +13,17 @@ using Vectron.PlacementDriver.Server.Shedding;
 
 namespace Vectron.PlacementDriver.Server.Hosting;
 
-/// <summary>Assembles the node: an overview of the program's parts.</summary>
+/// <summary>Assembles the node. Read this class for an overview of the program's parts.</summary>
 internal static class PlacementDriverApp
 {
     /// <summary>Builds the node, ready to be started.</summary>
-    /// <param name="options">Checked settings.</param>
-    /// <param name="addReplica">Registers the replica and what it needs.</param>
+    /// <param name="options">The validated settings.</param>
+    /// <param name="addReplication">Registers the replication host and its dependencies.</param>
     /// <param name="mapPeers">Maps the services that the other nodes call.</param>
     /// <exception cref="CredentialException">Certificates or tokens cannot be used.</exception>
     public static WebApplication Build(
         PlacementDriverOptions options,
-        Action<WebApplicationBuilder> addReplica,
+        Action<WebApplicationBuilder> addReplication,
         Action<IEndpointRouteBuilder> mapPeers)
     {
         var credentials = Credentials.Open(options);
@@ -38,7 +38,7 @@ internal static class PlacementDriverApp
             .AddSingleton(options)
             .AddSingleton(TimeProvider.System)
             .AddRouting();
-        addReplica(builder);
+        addReplication(builder);
         builder.Services
             .AddMetrics()
             .AddSecurity(credentials)

@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 internal sealed class PlainTextPipe(IDuplexPipe inner, Action handshake) : PipeReader, IDuplexPipe
 {
     // The record type of a TLS handshake: RFC 8446, section 5.1. No HTTP request begins with a control character.
-    private const byte Handshake = 22;
+    private const byte HandshakeRecordType = 22;
 
     private bool hasChecked;
 
@@ -54,7 +54,7 @@ internal sealed class PlainTextPipe(IDuplexPipe inner, Action handshake) : PipeR
         if (!hasChecked && !result.Buffer.IsEmpty)
         {
             hasChecked = true;
-            if (result.Buffer.FirstSpan[0] == Handshake)
+            if (result.Buffer.FirstSpan[0] == HandshakeRecordType)
             {
                 handshake();
             }

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// <summary>The <c>readmit</c> subcommand: asks the leader to take back a node that lost its data directory.</summary>
 internal static class ReadmitCommand
 {
-    /// <summary>The subcommand.</summary>
+    /// <summary>The name of the subcommand.</summary>
     public const string Name = "readmit";
 
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);

@@ -6,17 +6,17 @@ using Vectron.PlacementDriver.Server.Settings;
 
 namespace Vectron.PlacementDriver.Server.Hosting;
 
-/// <summary>Connects the program to its Raft replica. Only this class chooses the implementation.</summary>
+/// <summary>Connects the program to the replication layer. Only this class chooses the implementation.</summary>
 internal static class ReplicationWiring
 {
-    /// <summary>Registers the replica, the hosted service that runs it, and the incarnation of its data directory.</summary>
+    /// <summary>Registers the replication host, the hosted service that runs it, and the incarnation of its data directory.</summary>
     /// <remarks>
     /// Hosted services stop in reverse order of registration, and these services are registered first. So when the
-    /// replica hands over leadership, calls in flight have ended and the listeners are still up.
+    /// node hands over leadership, calls in flight have ended and the listeners are still up.
     /// </remarks>
     public static void AddReplica(WebApplicationBuilder builder, PlacementDriverOptions options) =>
         builder.Services
-            .AddReplication(ToReplication(options), (services, replicationOptions) =>
+            .AddReplication(ToReplicationOptions(options), (services, replicationOptions) =>
             {
                 replicationOptions = replicationOptions with { Notices = services.GetRequiredService<OperatorNotices>().Recent };
                 return services.GetService<PeerTls>() is { } tls
@@ -29,7 +29,7 @@ internal static class ReplicationWiring
     /// <summary>Maps the services that the other nodes call.</summary>
     public static void MapPeers(IEndpointRouteBuilder endpoints) => ReplicationSetup.MapPeers(endpoints);
 
-    private static ReplicationOptions ToReplication(PlacementDriverOptions options) => new()
+    private static ReplicationOptions ToReplicationOptions(PlacementDriverOptions options) => new()
     {
         NodeId = options.NodeId,
         ClusterNumber = options.ClusterId,

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// send many window updates.
 /// </summary>
 /// <param name="inner">Where the bytes go.</param>
-/// <param name="budget">The frames that the connection may send.</param>
+/// <param name="budget">Limits the frames that the client may send.</param>
 internal sealed class SentMeter(PipeWriter inner, FrameBudget budget) : PipeWriter
 {
     /// <inheritdoc/>

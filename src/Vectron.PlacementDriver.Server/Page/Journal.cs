@@ -38,7 +38,7 @@ internal sealed class Journal
         }
     }
 
-    /// <summary>Starts with the latest decisions from the cluster's history, made before this node began to watch.</summary>
+    /// <summary>Seeds the journal with the latest decisions from the cluster's history, which predate the journal.</summary>
     public void Begin(PlacementSnapshot state)
     {
         lock (sync)

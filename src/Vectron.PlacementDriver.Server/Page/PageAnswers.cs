@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// </summary>
 internal sealed class PageAnswers(IReplicationHost replication, TimeProvider time)
 {
-    // Browsers share an answer for this long: finding all moves that a large state needs takes a while.
+    // Browsers share an answer for this long: in a large cluster, finding the needed moves is slow.
     private static readonly TimeSpan MaxProgressAge = TimeSpan.FromSeconds(3);
 
     private readonly Lock sync = new();

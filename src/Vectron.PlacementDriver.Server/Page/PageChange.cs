@@ -84,7 +84,7 @@ internal sealed record PageChange
             WorkersGone = workers.Removed,
             Collections = collections.Changed.ConvertAll(PageCollection.Of),
             CollectionsGone = collections.Removed,
-            Shards = [.. shards.Changed.UnionBy(now.FindChangedHealth(before ?? now), shard => shard.Id).Select(shard => PageShard.Of(now, shard))],
+            Shards = [.. shards.Changed.UnionBy(now.FindShardsWithChangedHealth(before ?? now), shard => shard.Id).Select(shard => PageShard.Of(now, shard))],
             ShardsGone = shards.Removed,
             Journal = journal,
         };

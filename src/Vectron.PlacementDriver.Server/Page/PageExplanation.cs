@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <param name="Id">The shard.</param>
 /// <param name="Revision">The revision of the state that this is based on.</param>
 /// <param name="Summary">The shard's health, in one sentence.</param>
-/// <param name="Sentences">The answer of <c>explain</c>.</param>
+/// <param name="Sentences">The sentences that the <c>explain</c> command prints.</param>
 /// <param name="Decisions">What each decider says about the worker in question; empty if no worker was given.</param>
 /// <param name="Replicas">The shard's replicas.</param>
 internal sealed record PageExplanation(

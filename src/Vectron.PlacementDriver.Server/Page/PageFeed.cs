@@ -54,7 +54,7 @@ internal sealed class PageFeed(
         }
         catch (OperationCanceledException)
         {
-            // The browser left, or the node stops.
+            // The browser disconnected, or the node is stopping.
         }
         finally
         {
@@ -74,14 +74,14 @@ internal sealed class PageFeed(
         while (true)
         {
             // Exclude this from the measured time, because waiting for other nodes uses no processor time here.
-            var nodes = await MembersAsync(replication.Current, cancellationToken);
+            var nodes = await DescribeMembersAsync(replication.Current, cancellationToken);
             var startedAt = time.GetTimestamp();
             var state = CurrentState();
             var newEntries = journal.After(journalSequence);
             journalSequence = newEntries.Count > 0 ? newEntries[^1].Sequence : journalSequence;
             var samples = charts.After(chartSequence);
             chartSequence = samples.Count > 0 ? samples[^1].Sequence : chartSequence;
-            var change = PageChange.Between(lastSentState, state, Node(), nodes, newEntries) with { Samples = samples };
+            var change = PageChange.Between(lastSentState, state, DescribeNode(), nodes, newEntries) with { Samples = samples };
             await WriteAsync(output, change, cancellationToken);
             lastSentState = state;
             var spent = time.GetElapsedTime(startedAt);
@@ -117,7 +117,7 @@ internal sealed class PageFeed(
         await output.FlushAsync(cancellationToken);
     }
 
-    private PageNode Node()
+    private PageNode DescribeNode()
     {
         var status = replication.Status;
         return new PageNode(
@@ -125,7 +125,7 @@ internal sealed class PageFeed(
             status.AppliedIndex, status.WaitingFor, ProgramVersion.Text);
     }
 
-    private async ValueTask<PageMember[]> MembersAsync(PlacementSnapshot state, CancellationToken cancellationToken) =>
+    private async ValueTask<PageMember[]> DescribeMembersAsync(PlacementSnapshot state, CancellationToken cancellationToken) =>
     [
         .. (await members.GetAsync(cancellationToken))
             .Select(report => PageMember.Of(report, state.Peers.GetValueOrDefault(report.NodeId)?.GrpcAddress ?? "")),

@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <param name="Since">When the current phase began, by the same clock.</param>
 /// <param name="Attempts">How often the current phase has timed out.</param>
 /// <param name="Behind">
-/// Log entries of the shard's group that the target lacked at its last heartbeat; 0 when not known.
+/// How many log entries the target was behind at its last heartbeat; 0 if unknown.
 /// </param>
 /// <param name="Waits">What the move waits for, in words.</param>
 /// <param name="Reason">Why the move was started, in words.</param>

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <summary>The progress of all moves, as the page shows it.</summary>
 /// <param name="Revision">The revision of the state that this is based on.</param>
 /// <param name="Moving">Moves in progress.</param>
-/// <param name="Wanted">Moves that the state needs and that have not started.</param>
+/// <param name="Wanted">Moves that are needed but have not started.</param>
 /// <param name="Completed">Moves completed in the last ten minutes.</param>
 /// <param name="Sentences">The progress in words, with an estimate of what is left.</param>
 internal sealed record PageProgress(

@@ -16,7 +16,7 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <param name="R">The shard's replicas, in order of placement.</param>
 /// <param name="Gone">Whether the shard's collection was deleted.</param>
 /// <param name="H">The name of the shard's health status.</param>
-/// <param name="Led">Whether the shard's leader serves.</param>
+/// <param name="Led">Whether the shard has a leader that is serving.</param>
 /// <param name="M">The shard's current move; null if there is no move.</param>
 internal sealed record PageShard(
     ulong Id, string C, string S, string E, ulong Ep, ulong L, ImmutableArray<ulong> R, bool Gone, string H, bool Led, PageMove? M)

@@ -45,7 +45,7 @@ internal sealed class PageState
     /// Finds the shards whose health differs from an earlier state. A shard's health can change even if only its
     /// workers changed.
     /// </summary>
-    public IEnumerable<Shard> FindChangedHealth(PageState before) => ReferenceEquals(before, this) ? [] : unsound.Keys.Union(before.unsound.Keys)
+    public IEnumerable<Shard> FindShardsWithChangedHealth(PageState before) => ReferenceEquals(before, this) ? [] : unsound.Keys.Union(before.unsound.Keys)
         .Where(id => HealthOf(id) != before.HealthOf(id))
         .Select(Snapshot.FindShard)
         .OfType<Shard>();

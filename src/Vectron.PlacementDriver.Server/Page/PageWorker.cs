@@ -20,10 +20,10 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <param name="Disk">Percent in use.</param>
 /// <param name="Qps">Queries per second.</param>
 /// <param name="Vectors">Vectors held.</param>
-/// <param name="Replicas">Number of shards of which the worker must host a replica.</param>
+/// <param name="Replicas">Number of replicas that the worker must host.</param>
 /// <param name="Strange">A shard that the worker runs but was never assigned; 0 for none.</param>
 /// <param name="Later">
-/// Whether the worker reports a state newer than the driver's. Such a worker gets empty lists.
+/// Whether the worker reports a state newer than the driver's. Such a worker gets empty assignment lists.
 /// </param>
 /// <param name="Hung">Number of shards that the worker does not serve although it sends heartbeats.</param>
 internal sealed record PageWorker(

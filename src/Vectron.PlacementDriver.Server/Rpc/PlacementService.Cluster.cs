@@ -39,7 +39,7 @@ internal sealed partial class PlacementService
                 RejectionReason.FailedPrecondition, "rebalancing is paused: resume it first"));
         }
 
-        // The round counts as started even if the state machine refuses some moves, because they were valid when planned.
+        // Rebalancing counts as started even if the state machine refuses some moves: they were valid when planned.
         var moves = MovePlanner.PlanRebalance(snapshot);
         if (!moves.IsEmpty)
         {

@@ -44,7 +44,7 @@ internal sealed partial class PlacementService
             return Refuse(WorkerRule.NotFound(command.WorkerId), snapshot);
         }
 
-        // A frozen state is outdated, so an unknown shard may really belong to the worker. The same may be true for the
+        // A frozen state may be outdated, so an unknown shard may really belong to the worker. This also applies to the
         // first worker that reports a newer state. That worker gets an empty list.
         if (worker.ShowsLaterState == true && snapshot.Freeze is null)
         {

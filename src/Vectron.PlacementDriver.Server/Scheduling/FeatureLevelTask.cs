@@ -40,11 +40,11 @@ internal sealed class FeatureLevelTask(IReplicationHost replication, PlacementDr
 
         // Use each survey only once: a member may be downgraded at any moment.
         survey = null;
-        return completedSurvey.IsCompletedSuccessfully && FindLevel(completedSurvey.GetAwaiter().GetResult()) is var level && level > state.FeatureLevel
+        return completedSurvey.IsCompletedSuccessfully && HighestCommonLevel(completedSurvey.GetAwaiter().GetResult()) is var level && level > state.FeatureLevel
             ? new RaiseFeatureLevel(level)
             : null;
     }
 
-    private static int FindLevel(ImmutableArray<MemberReport> members) =>
+    private static int HighestCommonLevel(ImmutableArray<MemberReport> members) =>
         members.Select(member => member.MaxFeatureLevel).DefaultIfEmpty().Min();
 }

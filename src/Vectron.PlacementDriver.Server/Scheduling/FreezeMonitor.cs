@@ -8,7 +8,7 @@ internal sealed partial class FreezeMonitor(IReplicationHost replication, TimePr
 {
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
 
-    // The category name of earlier releases, because operators filter by it.
+    // Keeps the category name from earlier releases, because operators filter by it.
     private readonly ILogger logger = loggers.CreateLogger("Vectron.PlacementDriver.Server.Scheduling.FreezeWatch");
 
     private bool hasLogged;

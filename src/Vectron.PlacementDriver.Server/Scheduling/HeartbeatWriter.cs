@@ -24,7 +24,7 @@ internal sealed class HeartbeatWriter(IReplicationHost replication, TimeProvider
             return null;
         }
 
-        // With more workers than fit into one entry, look again at once.
+        // If the entry is full, more workers may be due, so skip the wait before the next check.
         var due = replication.Beats.FindDue(state, replication.NowUnixMs);
         lastCheck = due is not null && HeartbeatBuffer.IsFull(due) ? 0 : time.GetTimestamp();
         return due;

@@ -21,7 +21,7 @@ internal sealed class HungReplicaMonitor : IScheduledTask
     private const long OverdueMs = 30_000;
     private const long StallMs = 60_000;
 
-    // The index of a replica may be written a minute late when nothing else about its worker changes.
+    // A replica's applied index may be recorded a minute late if nothing else about its worker changes.
     private const long IndexStallMs = 150_000;
 
     // Each worker is checked twice a minute, which keeps the cost low even with a million shards.
@@ -30,7 +30,7 @@ internal sealed class HungReplicaMonitor : IScheduledTask
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
     private readonly IReplicationHost replication;
-    private readonly ObservationPeriod observed;
+    private readonly ObservationPeriod observationPeriod;
     private readonly ReportTimes reports = new();
     private readonly Dictionary<(ulong Worker, ulong Shard), (long Mark, long SinceUnixMs)> suspects = [];
     private long startUnixMs;
@@ -39,27 +39,27 @@ internal sealed class HungReplicaMonitor : IScheduledTask
     public HungReplicaMonitor(IReplicationHost replication, TimeProvider time)
     {
         this.replication = replication;
-        observed = new ObservationPeriod(replication, time);
+        observationPeriod = new ObservationPeriod(replication, time);
         replication.ObserveProposals(RecordReports);
     }
 
     /// <inheritdoc/>
     public Command? Next()
     {
-        if (!observed.TryCheck(Period))
+        if (!observationPeriod.TryCheck(Period))
         {
             return null;
         }
 
-        if (startUnixMs != observed.SinceUnixMs)
+        if (startUnixMs != observationPeriod.SinceUnixMs)
         {
-            startUnixMs = observed.SinceUnixMs;
+            startUnixMs = observationPeriod.SinceUnixMs;
             reports.Restart(startUnixMs);
             suspects.Clear();
         }
 
         var state = replication.Current;
-        if (state.FeatureLevel < FeatureLevels.HungReplicas || state.Freeze is not null || observed.NowUnixMs - startUnixMs < StallMs)
+        if (state.FeatureLevel < FeatureLevels.HungReplicas || state.Freeze is not null || observationPeriod.NowUnixMs - startUnixMs < StallMs)
         {
             return null;
         }
@@ -116,10 +116,10 @@ internal sealed class HungReplicaMonitor : IScheduledTask
         {
             // Some worker programs never report members, so check only workers that have sent such a report.
             var last = Math.Max(reports.Find(shardId), worker.RegisteredUnixMs);
-            progressMark = observed.NowUnixMs - last >= OverdueMs && (isAlreadyHung || reports.IsReporter(worker.Id)) ? last : null;
+            progressMark = observationPeriod.NowUnixMs - last >= OverdueMs && (isAlreadyHung || reports.IsReporter(worker.Id)) ? last : null;
         }
 
-        // A replica that an earlier leader marked as hung stays marked until it makes progress.
+        // A replica stays marked as hung until it makes progress, even if an earlier driver leader marked it.
         return IsStalled((worker.Id, shardId), progressMark, stallMs) || (isAlreadyHung && progressMark is not null);
     }
 
@@ -133,11 +133,11 @@ internal sealed class HungReplicaMonitor : IScheduledTask
 
         if (!suspects.TryGetValue(key, out var suspect) || suspect.Mark != last)
         {
-            suspects[key] = (last, observed.NowUnixMs);
+            suspects[key] = (last, observationPeriod.NowUnixMs);
             return false;
         }
 
-        return observed.NowUnixMs - suspect.SinceUnixMs >= stallMs;
+        return observationPeriod.NowUnixMs - suspect.SinceUnixMs >= stallMs;
     }
 
     private void ForgetReplicasThatLeft(PlacementSnapshot state)

@@ -13,11 +13,11 @@ internal sealed class LivenessMonitor(IReplicationHost replication, TimeProvider
 
     private const int CommandKinds = 4;
 
-    private readonly ObservationPeriod observed = new(replication, time);
+    private readonly ObservationPeriod observationPeriod = new(replication, time);
     private int turn;
 
     /// <inheritdoc/>
-    public Command? Next() => observed.TryCheck(Period) ? FindSilent(replication.Current, observed.NowUnixMs, observed.SinceUnixMs) : null;
+    public Command? Next() => observationPeriod.TryCheck(Period) ? FindSilent(replication.Current, observationPeriod.NowUnixMs, observationPeriod.SinceUnixMs) : null;
 
     // Each check yields at most one command. The kinds of command take turns, so that a flapping worker cannot delay
     // the detection of a worker that is down.

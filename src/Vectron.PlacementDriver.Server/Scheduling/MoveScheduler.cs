@@ -67,8 +67,8 @@ internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider t
             return new ReviewReshapes(stuck);
         }
 
-        var lost = ShardBootstrap.FindReplaceableShards(snapshot);
-        return lost.IsEmpty || !snapshot.MaySchedule(SchedulingKind.Repair) ? Plan(snapshot) : new ReplaceUnledShards(lost);
+        var replaceableShards = ShardBootstrap.FindReplaceableShards(snapshot);
+        return replaceableShards.IsEmpty || !snapshot.MaySchedule(SchedulingKind.Repair) ? Plan(snapshot) : new ReplaceUnledShards(replaceableShards);
     }
 
     private Command? Plan(PlacementSnapshot snapshot)

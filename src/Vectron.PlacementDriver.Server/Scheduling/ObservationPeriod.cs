@@ -21,8 +21,8 @@ internal sealed class ObservationPeriod(IReplicationHost replication, TimeProvid
     /// <summary>When the current period began, in Unix milliseconds.</summary>
     public long SinceUnixMs { get; private set; }
 
-    /// <summary>Checks for a gap, at most once per period.</summary>
-    /// <returns>False when this node does not lead, or has checked within the period.</returns>
+    /// <summary>Checks for a pause or a clock jump, at most once per <paramref name="period"/>.</summary>
+    /// <returns>False if this node is not the leader, or if the next check is not due yet.</returns>
     public bool TryCheck(TimeSpan period)
     {
         var status = replication.Status;

@@ -12,7 +12,7 @@ internal sealed partial class ServingMonitor(IReplicationHost replication, TimeP
     private static readonly TimeSpan ReportAfter = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(10);
 
-    // The category name of earlier releases, because operators filter by it.
+    // Keeps the category name from earlier releases, because operators filter by it.
     private readonly ILogger logger = loggers.CreateLogger("Vectron.PlacementDriver.Server.Scheduling.ServingWatch");
 
     private long? outageStartedAt;

@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Server.Security;
 internal sealed class AccessControl(
     Callers callers, RateLimits rates, RefusalLog refusals, AuditLog audit, SecurityMetrics metrics)
 {
-    // This method is not async, which avoids an async state machine. It has nothing to do after the next handler.
+    // No work follows the next handler, so this method skips async and the cost of its state machine.
     /// <summary>Calls the next handler, or refuses the call.</summary>
     public Task InvokeAsync(HttpContext context, RequestDelegate next)
     {

@@ -75,7 +75,7 @@ internal sealed class Credentials
                 : $"{files.Certificate} is for {result.Identity}, must be for {Identity.Scheme}{clusterId}/{expected}");
         }
 
-        if (FindUsageFault(tls, previous) is { } fault)
+        if (ValidateUsage(tls, previous) is { } fault)
         {
             throw new CredentialException($"{files.Certificate} cannot be used: {fault}");
         }
@@ -84,10 +84,10 @@ internal sealed class Credentials
     }
 
     // A single node calls no other nodes, so a server-only certificate is enough. But a renewed certificate must
-    // support every usage of the previous certificate, because nodes may have been added since the start.
-    private string? FindUsageFault(TlsMaterial tls, TlsMaterial? previous)
+    // support every usage of the previous certificate, because nodes may have been added since startup.
+    private string? ValidateUsage(TlsMaterial tls, TlsMaterial? previous)
     {
-        if (FindClientFault(tls) is { } fault && (hasPeers || (previous is not null && FindClientFault(previous) is null)))
+        if (ValidateClientUsage(tls) is { } fault && (hasPeers || (previous is not null && ValidateClientUsage(previous) is null)))
         {
             return $"{fault}; a node also calls other nodes, so its certificate needs both serverAuth and clientAuth";
         }
@@ -100,7 +100,7 @@ internal sealed class Credentials
         return TrialHandshake.FindFault(tls) is { } failure ? $"a TLS handshake with it fails: {failure}" : null;
     }
 
-    private string? FindClientFault(TlsMaterial tls) =>
+    private string? ValidateClientUsage(TlsMaterial tls) =>
         CertificateValidator.Validate(tls.Certificate, presented: null, tls.Authorities, clusterId, CertificateValidator.Client) is { Identity: null } refused
             ? refused.Reason
             : null;

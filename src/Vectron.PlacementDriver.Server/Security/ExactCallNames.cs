@@ -23,7 +23,7 @@ internal static class ExactCallNames
             context, new Status(StatusCode.Unimplemented, $"unknown method: the path must be exactly {call.Method.FullName}"));
     }
 
-    // Compares the raw target, because the path that routing saw is decoded and may lack a query.
+    // Compares the raw target, because Request.Path is decoded and omits the query string.
     private static bool IsExact(HttpContext context, string name) =>
         context.Request.Path.Value == name && context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget == name;
 }

@@ -13,7 +13,7 @@ internal static class GrpcAddressClaim
 {
     /// <summary>Finds another worker that has a better claim to the address; null if there is none.</summary>
     /// <param name="state">The cluster's state.</param>
-    /// <param name="caller">The identity of the worker that registers.</param>
+    /// <param name="caller">The identity of the registering worker.</param>
     /// <param name="address">The gRPC address that the worker registers.</param>
     public static Worker? FindOwner(PlacementSnapshot state, Identity caller, string address)
     {

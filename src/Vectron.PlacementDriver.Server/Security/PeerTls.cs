@@ -14,7 +14,7 @@ internal sealed class PeerTls(Credentials credentials, RefusalLog refusals)
     public DateTimeOffset CertificateEnd => credentials.Current.Tls.CertificateEnd;
 
     /// <summary>Configures a handler to accept only the certificate of one node.</summary>
-    /// <param name="handler">The handler, not used yet.</param>
+    /// <param name="handler">A handler that has not sent a request yet.</param>
     /// <param name="nodeId">The node to connect to.</param>
     public void Secure(SocketsHttpHandler handler, ulong nodeId)
     {

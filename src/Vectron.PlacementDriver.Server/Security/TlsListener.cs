@@ -49,8 +49,8 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
     {
         try
         {
-            var acceptedBy = connection.Features.Get<CallerFeature>()!.Credentials;
-            await acceptedBy.Superseded.WaitAsync(connection.ConnectionClosed);
+            var handshakeCredentials = connection.Features.Get<CallerFeature>()!.Credentials;
+            await handshakeCredentials.Superseded.WaitAsync(connection.ConnectionClosed);
             await Task.Delay(GracePeriod, time, connection.ConnectionClosed);
             connection.Abort(new ConnectionAbortedException("the credentials that it was accepted with were replaced"));
         }

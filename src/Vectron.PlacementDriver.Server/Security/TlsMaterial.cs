@@ -40,7 +40,7 @@ internal sealed class TlsMaterial
         return new TlsMaterial(certificate, chain, TrustedAuthorities.Load(files.Authorities));
     }
 
-    // A renewed authority is listed next to its old certificate, so use the later expiry.
+    // A renewed authority may be listed with both its old and its new certificate, so use the later expiry.
     private static DateTimeOffset FindChainExpiry(X509Certificate2 certificate, X509Certificate2Collection issuers)
     {
         var (expiry, current) = (certificate.NotAfter, certificate);

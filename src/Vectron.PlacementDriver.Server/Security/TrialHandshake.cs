@@ -22,7 +22,7 @@ internal static class TrialHandshake
         var (toServer, toClient) = (new Pipe(inline), new Pipe(inline));
         using var server = new SslStream(new PipeEnd(toServer.Reader, toClient.Writer));
         using var client = new SslStream(new PipeEnd(toClient.Reader, toServer.Writer));
-        var faults = await Task.WhenAll(
+        var errors = await Task.WhenAll(
             RunAsync(toClient, () => server.AuthenticateAsServerAsync(new SslServerAuthenticationOptions
             {
                 ServerCertificateContext = tls.ServerContext,
@@ -40,7 +40,7 @@ internal static class TrialHandshake
                 CertificateChainPolicy = OfflinePolicy(),
                 RemoteCertificateValidationCallback = (_, certificate, _, _) => tls.Certificate.Equals(certificate),
             }))).ConfigureAwait(false);
-        return faults[0] ?? faults[1];
+        return errors[0] ?? errors[1];
     }
 
     private static X509ChainPolicy OfflinePolicy() => new()

@@ -30,8 +30,8 @@ internal static class HelpText
         foreach (var setting in NodeSettings.All)
         {
             var fallback = setting.Default.Length == 0 || setting.IsSwitch ? "" : $" (default {setting.Default})";
-            var go = setting.GoVariable is null ? "" : $"      If none of these is given: {setting.GoVariable}\n";
-            text.Append($"  -{setting.Flag}\n      {setting.Description}{fallback}\n      {setting.Variable}, {setting.Key}\n{go}");
+            var goVariableLine = setting.GoVariable is null ? "" : $"      If none of these is given: {setting.GoVariable}\n";
+            text.Append($"  -{setting.Flag}\n      {setting.Description}{fallback}\n      {setting.Variable}, {setting.Key}\n{goVariableLine}");
         }
 
         text.Append("  -version\n      Print the version and exit.\n  -help\n      Print this and exit.\n\nExit codes:\n");

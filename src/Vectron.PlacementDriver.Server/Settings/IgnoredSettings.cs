@@ -37,7 +37,7 @@ internal static partial class IgnoredSettings
         }
     }
 
-    /// <summary>A warning for everything outside the section of settings, and for settings that hold a list or an object.</summary>
+    /// <summary>A warning for each key outside the settings section, and for each setting that holds a list or an object.</summary>
     public static IEnumerable<string> InFile(IConfiguration file)
     {
         foreach (var part in file.GetChildren().Where(part => part.Key != "$schema"))

@@ -148,6 +148,6 @@ internal static class NodeSettings
     private static readonly ImmutableDictionary<string, Setting> ByFlag =
         All.ToImmutableDictionary(setting => setting.Flag, StringComparer.Ordinal);
 
-    /// <summary>The setting of a flag without dashes, or null.</summary>
+    /// <summary>Finds a setting by its flag name (without leading dashes); null if there is none.</summary>
     public static Setting? Find(string flag) => ByFlag.GetValueOrDefault(flag);
 }

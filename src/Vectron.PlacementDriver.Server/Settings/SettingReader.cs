@@ -5,15 +5,15 @@ using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Settings;
 
-/// <summary>Parses the texts of settings. A text that cannot be parsed is reported as an error and read as a harmless value.</summary>
+/// <summary>Parses setting values. An invalid value is reported as an error and replaced with a harmless placeholder.</summary>
 internal sealed class SettingReader(SettingValues values, SettingErrors errors)
 {
     private const string DurationForm = "a duration such as 500ms, 1.5s, 5m or 1h30m (a bare number means milliseconds)";
 
     // Stands in for an address that could not be read, so that the remaining checks can run.
-    private static readonly HostPort Unreadable = new("localhost", 0);
+    private static readonly HostPort PlaceholderAddress = new("localhost", 0);
 
-    /// <summary>A whole number from 1.</summary>
+    /// <summary>A positive whole number.</summary>
     public ulong Id(Setting setting)
     {
         if (ulong.TryParse(Text(setting), NumberStyles.None, CultureInfo.InvariantCulture, out var id) && id > 0)
@@ -113,7 +113,7 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
         }
 
         errors.Add(values[setting], $"must be {HostPort.Form}");
-        return Unreadable;
+        return PlaceholderAddress;
     }
 
     /// <summary>An address, or null for <c>none</c>.</summary>

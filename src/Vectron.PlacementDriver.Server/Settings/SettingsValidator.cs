@@ -49,7 +49,7 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
 
     private void CheckOrder(Setting before, long beforeMs, Setting after, long afterMs)
     {
-        // A default below the preceding limit has no effect. Report only values that the operator gave.
+        // Report only explicit values: a default that is shorter than the preceding timeout is harmless.
         if (afterMs < beforeMs && values[after].IsExplicit)
         {
             Add(after, $"must be at least -{before.Flag} = {SettingErrors.Show(values[before].Text)}");

@@ -7,7 +7,7 @@ internal static class Spelling
     // at least this many letters.
     private const int MinPrefixLength = 6;
 
-    /// <summary>The setting whose flag is closest to a name without prefix; null if no flag is close.</summary>
+    /// <summary>Finds the setting whose flag is closest to a name; null if none is close. The name must not include the variable prefix.</summary>
     public static Setting? FindSetting(string name)
     {
         var given = Letters(name);

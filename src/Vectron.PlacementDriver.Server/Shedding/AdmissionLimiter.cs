@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Server.Security;
 namespace Vectron.PlacementDriver.Server.Shedding;
 
 /// <summary>
-/// Limits the number of calls of one kind in flight under sustained overload. The expected latency of a new call is the
+/// Under sustained overload, limits how many calls of one kind are in flight. The expected latency of a new call is the
 /// number in flight divided by the number finished per second (Little's law). Short bursts of any size are admitted.
 /// Shedding starts once that latency has been too high for half a second, and stops after half a second without a
 /// refusal. This follows CoDel (RFC 8289).

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Server.Shedding;
 
 /// <summary>
 /// Assigns each call of the placement service to a limiter. Reads and writes have separate limiters, because they
-/// compete only for the processor. Operators' calls have no limiter: they are few, and needed most under overload.
+/// share only the CPU. Operators' calls have no limiter: they are few, and needed most under overload.
 /// </summary>
 internal sealed class AdmissionLimiters
 {

@@ -52,7 +52,7 @@ internal sealed class AssignmentSession(
             }
             else
             {
-                await Task.WhenAny(lookup.Moved, confirmation).WaitAsync(cancellationToken);
+                await Task.WhenAny(lookup.NextStep, confirmation).WaitAsync(cancellationToken);
             }
         }
     }

@@ -7,8 +7,8 @@ namespace Vectron.PlacementDriver.Server.Watching;
 
 /// <summary>
 /// The latest changes of the state, in order, shared by all watchers. The number of changes is bounded: a watcher that
-/// falls behind the oldest change must receive a full snapshot. Revisions without changes that watchers can see are not
-/// kept.
+/// falls behind the oldest change must receive a full snapshot. A revision is kept only if it has changes that watchers
+/// can see.
 /// </summary>
 internal sealed class WatchFeed
 {
@@ -25,14 +25,14 @@ internal sealed class WatchFeed
     private long oldestRevision;
     private int changeCount;
 
-    /// <summary>Follows a replica, keeping <see cref="MaxChanges"/>.</summary>
+    /// <summary>Follows this node's state, keeping up to <see cref="MaxChanges"/> changes.</summary>
     public WatchFeed(IReplicationHost replication)
         : this(replication, MaxChanges)
     {
     }
 
-    /// <summary>Follows a replica.</summary>
-    /// <param name="replication">The replica to follow.</param>
+    /// <summary>Follows this node's state.</summary>
+    /// <param name="replication">The source of the state changes.</param>
     /// <param name="maxChanges">Maximum number of changes kept; the newest step is always kept.</param>
     public WatchFeed(IReplicationHost replication, int maxChanges)
     {
@@ -40,7 +40,7 @@ internal sealed class WatchFeed
         replication.Observe(Record);
     }
 
-    /// <summary>The newest state, never older than what the replica returns for reads.</summary>
+    /// <summary>The newest state, never older than the state that this node uses for reads.</summary>
     public PlacementSnapshot Position
     {
         get

@@ -31,7 +31,7 @@ internal sealed class WatchSession(
             var lookup = feed.Find(revision);
             if (lookup.IsGone)
             {
-                revision = await SendPictureAsync(lookup.Position, cancellationToken);
+                revision = await SendSnapshotAsync(lookup.Position, cancellationToken);
             }
             else if (!lookup.Steps.IsEmpty)
             {
@@ -48,12 +48,12 @@ internal sealed class WatchSession(
             }
             else
             {
-                await Task.WhenAny(lookup.Moved, confirmation).WaitAsync(cancellationToken);
+                await Task.WhenAny(lookup.NextStep, confirmation).WaitAsync(cancellationToken);
             }
         }
     }
 
-    private async Task<long> SendPictureAsync(PlacementSnapshot snapshot, CancellationToken cancellationToken)
+    private async Task<long> SendSnapshotAsync(PlacementSnapshot snapshot, CancellationToken cancellationToken)
     {
         WatchResponse? part = null;
         foreach (var state in view.Picture(snapshot))

@@ -17,7 +17,7 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
     private const int ObjectsPerPart = 2_000;
 
     /// <summary>Whether the view is limited to a collection or a worker.</summary>
-    public bool Filters => Collection.Length > 0 || WorkerId != 0;
+    public bool IsFiltered => Collection.Length > 0 || WorkerId != 0;
 
     /// <summary>
     /// The source of the shards' health in full snapshots; null if the watcher did not ask for health.
@@ -96,12 +96,12 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
         foreach (var (before, after) in changes)
         {
             var old = before is null ? null : describe(before);
-            var now = after is null ? null : describe(after);
-            if (now is not null && !now.Equals(old))
+            var current = after is null ? null : describe(after);
+            if (current is not null && !current.Equals(old))
             {
-                view.Add(now);
+                view.Add(current);
             }
-            else if (now is null && old is not null)
+            else if (current is null && old is not null)
             {
                 onRemoved(before!);
             }

@@ -34,7 +34,7 @@ internal sealed class WatchedStep
     /// <summary>What a view shows of the changes; null for nothing.</summary>
     public StateView? For(WatchView view) => view switch
     {
-        { Filters: true } => view.ChangesOf(this),
+        { IsFiltered: true } => view.ChangesOf(this),
         { Kind: WatchKind.Routes } => routes.Value,
         _ => everything.Value,
     };

@@ -61,7 +61,7 @@ internal sealed class SimulatedCluster
     /// <summary>The collections that exist, by their full names.</summary>
     public IReadOnlyList<string> Collections => collections;
 
-    /// <summary>Operator requests that the driver refused as impossible.</summary>
+    /// <summary>The number of operator requests that the driver refused as impossible.</summary>
     public int Refusals { get; set; }
 
     /// <summary>Invalid instructions from the driver, with timestamps.</summary>
@@ -80,7 +80,7 @@ internal sealed class SimulatedCluster
     public void Created(string name) => collections.Add(name);
 
     /// <summary>Records that a collection is about to be deleted.</summary>
-    public void Deleting(string name)
+    public void RecordDeleting(string name)
     {
         collections.Remove(name);
         Gateway.Forget(name);
@@ -90,7 +90,7 @@ internal sealed class SimulatedCluster
     public void Log(string message) => eventLog.Add(WithTimestamp(message));
 
     private SimulatedWorker? FindWorkerAt(string grpcAddress) =>
-        Processes.FirstOrDefault(process => process.Worker.Profile.GrpcAddress == grpcAddress)?.Worker is { Listens: true } worker ? worker : null;
+        Processes.FirstOrDefault(process => process.Worker.Profile.GrpcAddress == grpcAddress)?.Worker is { IsListening: true } worker ? worker : null;
 
     private void CollectProblems(WorkerProcess process)
     {

@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Simulator.Cluster;
 internal sealed class SimulatedGateway(
     Timeline timeline, Network network, IReadOnlyList<string> collections, Func<string, SimulatedWorker?> findWorker, Random random)
 {
-    private const int MaxRereads = 30;
+    private const int MaxReadRetries = 30;
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
@@ -73,9 +73,9 @@ internal sealed class SimulatedGateway(
     /// after the gateway, so reads that are refused as stale are retried for a while.
     /// </summary>
     /// <param name="done">Receives the number of unreadable vectors and the total number of remembered vectors.</param>
-    public void ReadAll(Action<int, int> done) => ReadAll([.. collections], 0, (0, 0), MaxRereads, done);
+    public void ReadAll(Action<int, int> done) => ReadAll([.. collections], 0, (0, 0), MaxReadRetries, done);
 
-    private void ReadAll(string[] names, int next, (int Missing, int All) sum, int rereads, Action<int, int> done)
+    private void ReadAll(string[] names, int next, (int Missing, int All) sum, int retriesLeft, Action<int, int> done)
     {
         if (next == names.Length)
         {
@@ -88,19 +88,19 @@ internal sealed class SimulatedGateway(
             if (status is null)
             {
                 // A message was lost, or the collection has just been deleted.
-                timeline.After(Pause, () => ReadAll([.. collections], 0, (0, 0), rereads, done));
+                timeline.After(Pause, () => ReadAll([.. collections], 0, (0, 0), retriesLeft, done));
                 return;
             }
 
             var keys = written.All(names[next]);
             var outcomes = keys.Select(key => CallWorker(status, key, isWrite: false)).Where(outcome => outcome != RequestOutcome.Served).ToArray();
-            if (rereads > 0 && outcomes.Contains(RequestOutcome.StaleEpoch))
+            if (retriesLeft > 0 && outcomes.Contains(RequestOutcome.StaleEpoch))
             {
-                timeline.After(Pause, () => ReadAll([.. collections], 0, (0, 0), rereads - 1, done));
+                timeline.After(Pause, () => ReadAll([.. collections], 0, (0, 0), retriesLeft - 1, done));
                 return;
             }
 
-            ReadAll(names, next + 1, (sum.Missing + outcomes.Length, sum.All + keys.Count), rereads, done);
+            ReadAll(names, next + 1, (sum.Missing + outcomes.Length, sum.All + keys.Count), retriesLeft, done);
         });
     }
 

@@ -20,7 +20,7 @@ internal sealed class ReplayCommand
 
     private readonly Option<double> speed = new("--speed")
     {
-        Description = "How many times faster than recorded",
+        Description = "Playback speed, as a multiple of the recorded speed",
         DefaultValueFactory = _ => 1,
     };
 

@@ -37,7 +37,7 @@ internal static class ReplaySummary
         }
 
         Terminal.Results.Write(table);
-        foreach (var node in report.SilentNodes)
+        foreach (var node in report.UnavailableNodes)
         {
             Terminal.Results.MarkupLineInterpolated($"[yellow]{node} was unavailable at the end[/]");
         }

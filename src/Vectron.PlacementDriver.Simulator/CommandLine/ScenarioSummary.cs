@@ -32,7 +32,7 @@ internal static class ScenarioSummary
     private static (string Name, double? Value)[] Figures(ScenarioReport report) =>
     [
         ("seconds", report.Duration.TotalSeconds),
-        ("healed_after_s", report.Healed?.TotalSeconds),
+        ("healed_after_s", report.TimeToHeal?.TotalSeconds),
         ("shards", report.Shards),
         ("replicas_made_anew", report.Moves),
         ("least_possible", report.LeastMoves),

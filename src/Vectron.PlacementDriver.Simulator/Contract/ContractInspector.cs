@@ -120,11 +120,11 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
     /// Records that a collection exists. Does nothing if newer information about the collection arrived during the
     /// call.
     /// </summary>
-    /// <param name="version">The collection's <see cref="VersionOf"/> before the driver was asked.</param>
+    /// <param name="version">The collection's <see cref="VersionOf"/> at the time the call was sent.</param>
     /// <param name="status">What the driver answered.</param>
     /// <param name="onRetired">Called under the lock with the shards that are now known to be deleted.</param>
     /// <returns>Whether it was recorded.</returns>
-    public bool Found(int version, GetCollectionStatusResponse status, Action<ImmutableArray<ulong>> onRetired)
+    public bool RecordExists(int version, GetCollectionStatusResponse status, Action<ImmutableArray<ulong>> onRetired)
     {
         lock (gate)
         {
@@ -133,7 +133,7 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
                 return false;
             }
 
-            onRetired(Cluster.Found(status));
+            onRetired(Cluster.RecordExists(status));
             return true;
         }
     }
@@ -142,12 +142,12 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
     /// Records that a collection does not exist. Does nothing if newer information about the collection arrived during
     /// the call.
     /// </summary>
-    /// <param name="version">The collection's <see cref="VersionOf"/> before the driver was asked.</param>
+    /// <param name="version">The collection's <see cref="VersionOf"/> at the time the call was sent.</param>
     /// <param name="collection">Its name.</param>
-    /// <param name="seen">A heartbeat response that arrived before the driver was asked; null for none.</param>
+    /// <param name="seen">A heartbeat response that arrived before the call was sent; null for none.</param>
     /// <param name="onRetired">Called under the lock with the shards that are now known to be deleted.</param>
     /// <returns>Whether it was recorded.</returns>
-    public bool Gone(int version, string collection, HeartbeatResponse? seen, Action<ImmutableArray<ulong>> onRetired)
+    public bool RecordDeleted(int version, string collection, HeartbeatResponse? seen, Action<ImmutableArray<ulong>> onRetired)
     {
         lock (gate)
         {
@@ -157,7 +157,7 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
             }
 
             var listed = (Assignments(seen)?.Items ?? []).Where(item => item.Collection == collection).Select(item => item.ShardId);
-            onRetired(Cluster.Gone(collection, listed));
+            onRetired(Cluster.RecordDeleted(collection, listed));
             return true;
         }
     }

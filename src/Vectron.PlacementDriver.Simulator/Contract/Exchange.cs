@@ -27,7 +27,7 @@ internal sealed record Exchange
     /// <summary>The driver's error message if the status is not OK.</summary>
     public string Detail { get; init; } = "";
 
-    /// <summary>How often the call was sent.</summary>
+    /// <summary>How many times the call was sent.</summary>
     public int Attempts { get; init; } = 1;
 
     /// <summary>When the answer arrived, measured from the start of the run.</summary>
@@ -39,14 +39,14 @@ internal sealed record Exchange
     /// </summary>
     public int Retirements { get; init; } = int.MaxValue;
 
-    /// <summary>The recorded driver's answer, if there is a recording.</summary>
+    /// <summary>The answer in the recording, if a recording is being replayed.</summary>
     public IMessage? Recorded { get; init; }
 
     /// <summary>The assignment list of a heartbeat response; null for all other calls and for refused heartbeats.</summary>
     public ReceivedAssignments? Assignments { get; init; }
 
     /// <summary>Whether an earlier attempt may have been applied without an answer.</summary>
-    public bool MayRepeat => Attempts > 1;
+    public bool WasRetried => Attempts > 1;
 
     /// <summary>A short description of the call, for reports.</summary>
     public string Where => $"{Source}: {Method} at {Node}";

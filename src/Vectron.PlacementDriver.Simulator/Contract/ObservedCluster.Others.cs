@@ -50,7 +50,7 @@ internal sealed partial class ObservedCluster
 
     /// <summary>Records the driver's answer that a collection exists.</summary>
     /// <returns>The shards of an earlier collection with the same name, which must have been deleted.</returns>
-    public ImmutableArray<ulong> Found(GetCollectionStatusResponse status)
+    public ImmutableArray<ulong> RecordExists(GetCollectionStatusResponse status)
     {
         versions[status.Name] = VersionOf(status.Name) + 1;
         var known = Collections.GetValueOrDefault(status.Name);
@@ -71,9 +71,9 @@ internal sealed partial class ObservedCluster
 
     /// <summary>Records the driver's answer that a collection does not exist.</summary>
     /// <param name="name">Its name.</param>
-    /// <param name="listed">The collection's shards in an assignment list from before the driver was asked.</param>
+    /// <param name="listed">The collection's shards, taken from an assignment list that arrived before this call was sent.</param>
     /// <returns>The collection's shards that were not yet known to be deleted.</returns>
-    public ImmutableArray<ulong> Gone(string name, IEnumerable<ulong> listed)
+    public ImmutableArray<ulong> RecordDeleted(string name, IEnumerable<ulong> listed)
     {
         versions[name] = VersionOf(name) + 1;
         var known = Collections.GetValueOrDefault(name);

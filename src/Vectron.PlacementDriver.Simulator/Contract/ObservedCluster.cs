@@ -114,7 +114,7 @@ internal sealed partial class ObservedCluster
     private void LearnCreation(CreateCollectionRequest request, Exchange exchange)
     {
         var exists = exchange.Status == StatusCode.OK
-            || (exchange.Status == StatusCode.AlreadyExists && exchange.MayRepeat);
+            || (exchange.Status == StatusCode.AlreadyExists && exchange.WasRetried);
         if ((exists || IsUnanswered(exchange)) && Existing(request.Name) is null)
         {
             Collections[request.Name] = new ObservedCollection(request.Name, request.Dimension, request.Distance)

@@ -42,8 +42,8 @@ internal sealed class ObservedWorker(ulong id, string grpcAddress, string raftAd
     public bool Foreign { get; set; }
 
     /// <summary>
-    /// Whether a heartbeat reports a running shard that was never assigned to the worker. A basic worker sends no
-    /// running shards, so its leader reports are used instead.
+    /// Whether a heartbeat reports a running shard that was never assigned to the worker. A basic worker does not
+    /// report its running shards, so its leader reports are used instead.
     /// </summary>
     public bool ReportsUnassigned(HeartbeatRequest heartbeat) =>
         !EverAssigned.IsSupersetOf(heartbeat.RunningShards.Count > 0 ? heartbeat.RunningShards : heartbeat.ShardLeaderInfo.Select(view => view.ShardId));

@@ -14,7 +14,7 @@ internal sealed class GroupFloor
 
     private DateTimeOffset lastChange;
 
-    /// <summary>The minimum number of complete replicas that a removal may leave.</summary>
+    /// <summary>The minimum number of complete replicas that must remain after a removal.</summary>
     public int Whole { get; private set; }
 
     /// <summary>Records a membership change.</summary>

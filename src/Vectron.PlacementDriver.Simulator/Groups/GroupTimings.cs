@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// <param name="CatchUp">Time from a new member's start until it has all data of the group.</param>
 internal sealed record GroupTimings(TimeSpan Election, TimeSpan CatchUp)
 {
-    /// <summary>Everything happens at once.</summary>
+    /// <summary>Elections and catching up take no time.</summary>
     public static GroupTimings Instant { get; } = new(TimeSpan.Zero, TimeSpan.Zero);
 
     /// <summary>The timings of real groups with little data.</summary>

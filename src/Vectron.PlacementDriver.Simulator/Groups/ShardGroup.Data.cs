@@ -117,7 +117,7 @@ internal sealed partial class ShardGroup
         if (replica == leader)
         {
             // The elected leader has the most entries, so no other member can supply the leader's missing entries.
-            Skip(replica, log.Count);
+            AddGapUpTo(replica, log.Count);
         }
         else if (replica.Applied < Math.Max(leader.LogStart, snapshot - CompactionOverhead))
         {
@@ -127,7 +127,7 @@ internal sealed partial class ShardGroup
             }
             else
             {
-                Skip(replica, snapshot);
+                AddGapUpTo(replica, snapshot);
             }
 
             replica.LogStart = snapshot;
@@ -136,7 +136,7 @@ internal sealed partial class ShardGroup
         replica.IsInSync = true;
     }
 
-    private static void Skip(GroupReplica replica, int to)
+    private static void AddGapUpTo(GroupReplica replica, int to)
     {
         if (replica.Applied < to)
         {

@@ -75,7 +75,7 @@ internal sealed partial class ShardGroup
     /// <summary>Copies new entries and returns whether the group has everything that an origin holds in its key range.</summary>
     public bool Follows(ShardGroup origin, DateTimeOffset now)
     {
-        Follow(now);
+        CopyFromOrigins(now);
         return HasAllOf(origin);
     }
 
@@ -97,7 +97,7 @@ internal sealed partial class ShardGroup
 
     private bool HasAllOf(ShardGroup origin) => copiedEntries.TryGetValue(origin, out var entries) && entries == origin.log.Count && copiedAt is not null;
 
-    private void Follow(DateTimeOffset now)
+    private void CopyFromOrigins(DateTimeOffset now)
     {
         if (origins.IsEmpty || !CanCommit)
         {

@@ -9,7 +9,7 @@ internal sealed partial class ShardGroup
     /// <summary>The vectors in a replica's store.</summary>
     public StoredVector[] StoreOf(ulong id) => VectorsWithout([.. MissingOn(id)]);
 
-    /// <summary>The vectors of a copy that has only the log entries from a given position on.</summary>
+    /// <summary>The vectors in a copy that is missing all log entries before the given position.</summary>
     public StoredVector[] StoreFrom(int position) => VectorsWithout([new LogGap(0, position)]);
 
     /// <summary>Finds a vector in a replica's store; null if it is not there.</summary>

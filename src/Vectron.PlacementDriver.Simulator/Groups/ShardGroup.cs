@@ -72,7 +72,7 @@ internal sealed partial class ShardGroup(
     /// A second bootstrap is an error only after a leader was reported. Before that, the driver cannot tell a lost disk
     /// from a restart.
     /// </remarks>
-    public StartOutcome Found(ulong id, DateTimeOffset now)
+    public StartOutcome Bootstrap(ulong id, DateTimeOffset now)
     {
         var replica = ReplicaOf(id);
         if (LeaderReported && replica.WasComplete)
@@ -132,7 +132,7 @@ internal sealed partial class ShardGroup(
     /// <summary>The leader as known to a replica, or 0.</summary>
     public ulong LeaderSeenBy(ulong id) => replicas.GetValueOrDefault(id)?.LeaderSeen ?? 0;
 
-    /// <summary>Records when a worker first read an assignment list with an epoch.</summary>
+    /// <summary>Records when any worker first saw the given epoch in an assignment list.</summary>
     public void RecordEpochSeen(ulong epoch, DateTimeOffset now) => epochFirstSeenAt.TryAdd(epoch, now);
 
     /// <summary>
@@ -143,8 +143,8 @@ internal sealed partial class ShardGroup(
     /// <param name="address">The worker's Raft address.</param>
     /// <param name="epoch">
     /// The epoch of the assignment list that requests the change, or 0 for a request made now. The request is checked
-    /// against the group's state when a worker first read that epoch, because the driver could not know about later
-    /// events.
+    /// against the state that the group had when a worker first saw that epoch, because the driver could not know
+    /// about later events.
     /// </param>
     /// <param name="now">The current time.</param>
     public GroupChange TryAdd(ulong id, string address, ulong epoch, DateTimeOffset now)

@@ -56,7 +56,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
             }
 
             return group.Initial.SequenceEqual(initialMembers)
-                ? group.Found(id, time.GetUtcNow())
+                ? group.Bootstrap(id, time.GetUtcNow())
                 : StartOutcome.DifferentInitialMembers;
         }
     }
@@ -85,7 +85,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     public ulong LeaderSeenBy(ulong shardId, ulong id) => With(shardId, (group, _) => group.LeaderSeenBy(id));
 
     /// <summary>Records that a driver acknowledged a heartbeat that reported the leaders of these shards.</summary>
-    public void LeadersReported(IEnumerable<ulong> shardIds)
+    public void RecordLeadersReported(IEnumerable<ulong> shardIds)
     {
         foreach (var id in shardIds)
         {
@@ -108,7 +108,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     /// Records that a collection is being deleted, so its data is no longer needed. This applies to the given shards
     /// and to all existing groups of the collection.
     /// </summary>
-    public void ShardsDeleted(string collection, IEnumerable<ulong> shards)
+    public void RecordShardsDeleted(string collection, IEnumerable<ulong> shards)
     {
         lock (gate)
         {
@@ -121,7 +121,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     /// <summary>
     /// Announces that a collection is about to be created. The data of its new groups must not be lost.
     /// </summary>
-    public void Creating(string collection)
+    public void AnnounceCreation(string collection)
     {
         lock (gate)
         {
@@ -146,15 +146,15 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     /// Marks a worker as cut off from the driver, or clears the mark. The driver is not blamed for removing such a
     /// worker's replicas, because the driver cannot know that those replicas are alive.
     /// </summary>
-    public void Hide(ulong id, bool isHidden)
+    public void SetCutOff(ulong id, bool isCutOff)
     {
         lock (gate)
         {
-            _ = isHidden ? cutOffWorkers.Add(id) : cutOffWorkers.Remove(id);
+            _ = isCutOff ? cutOffWorkers.Add(id) : cutOffWorkers.Remove(id);
         }
     }
 
-    /// <summary>Records when a worker first read an assignment list with a shard at an epoch.</summary>
+    /// <summary>Records when any worker first saw the given shard epoch in an assignment list.</summary>
     public void RecordEpochSeen(ulong shardId, ulong epoch) => With(shardId, (group, now) => group.RecordEpochSeen(epoch, now));
 
     /// <summary>
@@ -179,7 +179,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     public GroupChange TryTransfer(ulong shardId, ulong leader, ulong to) =>
         AsLeader(shardId, leader, (group, now) => group.TryTransfer(to, now));
 
-    /// <summary>Hangs all replicas that a worker leads, or resumes all its replicas.</summary>
+    /// <summary>Makes a worker's leader replicas hang, or resumes all its replicas.</summary>
     public void Hang(ulong id, bool hangs)
     {
         ulong[] all;
@@ -229,7 +229,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
         return (follows, follows ? origin.SealedEpoch : 0);
     });
 
-    /// <summary>Records that a worker deleted its replica because it was missing from the assignment list.</summary>
+    /// <summary>Records that a worker deleted its replica because the shard was no longer assigned to it.</summary>
     public void Dropped(ulong shardId, ulong id) => With(shardId, (group, _) => group.Dropped(id));
 
     private GroupChange AsLeader(ulong shardId, ulong leader, Func<ShardGroup, DateTimeOffset, GroupChange> change) =>

@@ -17,26 +17,26 @@ internal sealed class FinalProbe(ReplayOptions options, ReplayCaller caller, Con
     /// <returns>The nodes that were unavailable.</returns>
     public async Task<ImmutableArray<string>> RunAsync(CancellationToken cancellationToken)
     {
-        var silent = ImmutableArray.CreateBuilder<string>();
+        var unavailableNodes = ImmutableArray.CreateBuilder<string>();
         foreach (var endpoint in caller.Endpoints)
         {
             var first = await AskAsync(endpoint, "ListCollections", new ListCollectionsRequest(), cancellationToken);
             if (ReplayCaller.IsRetryable(first.Status))
             {
-                silent.Add(endpoint.Address);
+                unavailableNodes.Add(endpoint.Address);
                 continue;
             }
 
             await ProbeAsync(endpoint, cancellationToken);
         }
 
-        if (silent.Count == caller.Endpoints.Length)
+        if (unavailableNodes.Count == caller.Endpoints.Length)
         {
             inspector.Report(new ContractBreach(
                 "available", "At least one node serves.", "no node answered", Source));
         }
 
-        return silent.ToImmutable();
+        return unavailableNodes.ToImmutable();
     }
 
     private async Task ProbeAsync(DriverEndpoint endpoint, CancellationToken cancellationToken)

@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Simulator.Replay;
 
 /// <summary>The state of a node's state machine, as the node reports it.</summary>
-/// <param name="HttpAddress">The address that was asked.</param>
-/// <param name="Index">The log index that it has applied.</param>
+/// <param name="HttpAddress">The address that was queried.</param>
+/// <param name="Index">The last log index that the node has applied.</param>
 /// <param name="StateHash">SHA-256 of the canonical snapshot, hexadecimal.</param>
 /// <param name="Problem">Why the state could not be read; empty on success.</param>
 internal sealed record NodeState(string HttpAddress, long Index, string StateHash, string Problem = "");

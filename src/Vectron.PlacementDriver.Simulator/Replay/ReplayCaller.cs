@@ -11,7 +11,7 @@ internal sealed class ReplayCaller(ReplayOptions options, TimeProvider time) : I
     private static readonly TimeSpan PauseBetweenRounds = TimeSpan.FromMilliseconds(100);
 
     private readonly long start = time.GetTimestamp();
-    private int next;
+    private int nodeIndex;
 
     /// <summary>The nodes, in the order of the options.</summary>
     public ImmutableArray<DriverEndpoint> Endpoints { get; } =
@@ -35,13 +35,13 @@ internal sealed class ReplayCaller(ReplayOptions options, TimeProvider time) : I
     {
         if (options.Route != ReplayRoute.First)
         {
-            next = (next + 1) % Endpoints.Length;
+            nodeIndex = (nodeIndex + 1) % Endpoints.Length;
         }
 
         var deadline = Elapsed + options.RetryTimeout;
         for (var attempt = 1; ; attempt++)
         {
-            var answer = await CallOnceAsync(Endpoints[next], source, method, request, cancellationToken);
+            var answer = await CallOnceAsync(Endpoints[nodeIndex], source, method, request, cancellationToken);
             var exchange = answer with { Attempts = attempt, Recorded = recorded };
             if (!IsRetryable(exchange.Status) || Elapsed > deadline)
             {
@@ -49,7 +49,7 @@ internal sealed class ReplayCaller(ReplayOptions options, TimeProvider time) : I
             }
 
             Counts.AddRetry();
-            next = (next + 1) % Endpoints.Length;
+            nodeIndex = (nodeIndex + 1) % Endpoints.Length;
             if (attempt % Endpoints.Length == 0)
             {
                 await Task.Delay(PauseBetweenRounds, time, cancellationToken);

@@ -20,7 +20,7 @@ internal sealed record ReplayOptions
     /// <summary>How long a call is retried while no node is available.</summary>
     public TimeSpan RetryTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>How long one node may take before the next is asked.</summary>
+    /// <summary>How long to wait for one node before trying the next.</summary>
     public TimeSpan AttemptTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
     /// <summary>The number of lookups per collection and node in the final probe.</summary>

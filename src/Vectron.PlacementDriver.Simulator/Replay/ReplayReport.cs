@@ -20,7 +20,7 @@ internal sealed record ReplayReport
     public required ImmutableArray<(string Method, StatusCode Status, int Count)> Calls { get; init; }
 
     /// <summary>The nodes that were unavailable at the end.</summary>
-    public required ImmutableArray<string> SilentNodes { get; init; }
+    public required ImmutableArray<string> UnavailableNodes { get; init; }
 
     /// <summary>Every breach, in order.</summary>
     public required ImmutableArray<ContractBreach> Breaches { get; init; }

@@ -30,14 +30,14 @@ internal sealed class ReplayRun(ReplayOptions options, TimeProvider time)
             progress?.Report(i + 1);
         }
 
-        var silent = await new FinalProbe(options, caller, inspector).RunAsync(cancellationToken);
+        var unavailableNodes = await new FinalProbe(options, caller, inspector).RunAsync(cancellationToken);
         return new ReplayReport
         {
             Played = calls.Length,
             Repetitions = caller.Counts.Repetitions,
             Duration = caller.Elapsed,
             Calls = [.. caller.Counts.All],
-            SilentNodes = silent,
+            UnavailableNodes = unavailableNodes,
             Breaches = inspector.Breaches,
             States = [],
         };

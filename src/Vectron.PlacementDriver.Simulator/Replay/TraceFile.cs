@@ -43,8 +43,8 @@ internal static class TraceFile
         }
     }
 
-    private static TraceCall RequireInOrder(TraceCall call, ImmutableArray<TraceCall>.Builder before, string path) =>
-        before.Count == 0 || before[^1].At <= call.At
+    private static TraceCall RequireInOrder(TraceCall call, ImmutableArray<TraceCall>.Builder earlierCalls, string path) =>
+        earlierCalls.Count == 0 || earlierCalls[^1].At <= call.At
             ? call
             : throw new TraceFormatException(
                 $"{path}, line {call.Line}: ms {call.At.TotalMilliseconds} is earlier than on the previous line");
@@ -68,10 +68,10 @@ internal static class TraceFile
                     ? method.ParseResponse(response.GetRawText())
                     : null);
         }
-        catch (Exception wrong) when (wrong is JsonException or KeyNotFoundException or InvalidOperationException
+        catch (Exception parseError) when (parseError is JsonException or KeyNotFoundException or InvalidOperationException
             or FormatException or InvalidProtocolBufferException or InvalidJsonException or OverflowException)
         {
-            throw new TraceFormatException($"{path}, line {line}: {wrong.Message}", wrong);
+            throw new TraceFormatException($"{path}, line {line}: {parseError.Message}", parseError);
         }
     }
 }

@@ -75,9 +75,9 @@ internal static class LiveScenario
             }
 
             timeline.RunUntil(time.GetElapsedTime(start));
-            while (driver.Inbox.TryRead(out var answered))
+            while (driver.Inbox.TryRead(out var handleAnswer))
             {
-                answered();
+                handleAnswer();
             }
 
             for (; logged < run.Cluster.Narration.Count; logged++)

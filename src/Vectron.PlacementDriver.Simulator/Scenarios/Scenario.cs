@@ -68,7 +68,7 @@ internal sealed record Scenario
     public ScenarioEnd End { get; init; } = new();
 
     /// <summary>When the last step ends, on the same time scale as <see cref="ScenarioStep.At"/>.</summary>
-    public TimeSpan LastStep => Steps.Select(step => step.At + (step.Every * (step.Times - 1)) + step.For)
+    public TimeSpan LastStepEnd => Steps.Select(step => step.At + (step.Every * (step.Times - 1)) + step.For)
         .DefaultIfEmpty().Max();
 
     /// <summary>The prefix of all names in a run, so that runs against the same driver do not collide.</summary>
@@ -76,14 +76,14 @@ internal sealed record Scenario
 
     /// <summary>The collections that are created at the beginning.</summary>
     [JsonIgnore]
-    public IEnumerable<string> FirstCollections => Enumerable.Range(1, Collections)
+    public IEnumerable<string> InitialCollections => Enumerable.Range(1, Collections)
         .Select(number => string.Create(CultureInfo.InvariantCulture, $"docs-{number}"));
 
     /// <summary>Returns the profile of one of the scenario's workers.</summary>
     /// <param name="number">The worker's 1-based number.</param>
-    /// <param name="move">How often its gRPC address has changed.</param>
-    public WorkerProfile ProfileOf(int number, int move = 0) => new(
-        string.Create(CultureInfo.InvariantCulture, $"{Prefix}-worker-{number}.simulated:{6201 + move}"),
+    /// <param name="addressChanges">The number of times its gRPC address has changed.</param>
+    public WorkerProfile ProfileOf(int number, int addressChanges = 0) => new(
+        string.Create(CultureInfo.InvariantCulture, $"{Prefix}-worker-{number}.simulated:{6201 + addressChanges}"),
         string.Create(CultureInfo.InvariantCulture, $"{Prefix}-worker-{number}.simulated:7201"))
     {
         Kind = number > Workers + Spare ? WorkerKind.Today : Kind,

@@ -17,10 +17,10 @@ internal sealed record ScenarioEnd
     /// <summary>The maximum difference in replica count between any two usable workers.</summary>
     public int Spread { get; init; } = 1;
 
-    /// <summary>Minimum number of shards of all collections together; null for any number.</summary>
+    /// <summary>The minimum total number of shards across all collections; null for no limit.</summary>
     public int? LeastShards { get; init; }
 
-    /// <summary>Maximum number of shards of all collections together; null for any number.</summary>
+    /// <summary>The maximum total number of shards across all collections; null for no limit.</summary>
     public int? MostShards { get; init; }
 
     /// <summary>Number of operator requests that the driver must refuse as impossible; null for any number.</summary>

@@ -24,7 +24,7 @@ internal sealed record ScenarioReport
     public required TimeSpan ReadyAt { get; init; }
 
     /// <summary>Simulated time from the last step until the cluster reached its required final state; null if it never did.</summary>
-    public required TimeSpan? Healed { get; init; }
+    public required TimeSpan? TimeToHeal { get; init; }
 
     /// <summary>The number of shards at the end.</summary>
     public required int Shards { get; init; }

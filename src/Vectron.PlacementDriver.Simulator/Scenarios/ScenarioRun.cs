@@ -22,7 +22,7 @@ internal sealed class ScenarioRun
     private ImmutableSortedDictionary<int, int> initialReplicas = ImmutableSortedDictionary<int, int>.Empty;
     private TimeSpan? readyAt;
     private TimeSpan? healedAt;
-    private int addedBefore;
+    private int addedBeforeSteps;
     private int addedWhenHealed;
 
     /// <summary>Creates a run and schedules its start on the timeline.</summary>
@@ -49,7 +49,7 @@ internal sealed class ScenarioRun
     private IEnumerable<WorkerProcess> InitialWorkers =>
         Cluster.Processes.Where(process => process.Number <= scenario.Workers || process.Worker.Profile.IsSearchOnly);
 
-    private TimeSpan StepsEnd => (readyAt ?? TimeSpan.Zero) + scenario.LastStep;
+    private TimeSpan StepsEnd => (readyAt ?? TimeSpan.Zero) + scenario.LastStepEnd;
 
     private void Begin()
     {
@@ -70,7 +70,7 @@ internal sealed class ScenarioRun
             return;
         }
 
-        foreach (var collection in scenario.FirstCollections)
+        foreach (var collection in scenario.InitialCollections)
         {
             player.Create(collection);
         }
@@ -105,7 +105,7 @@ internal sealed class ScenarioRun
     {
         readyAt = timeline.Elapsed;
         initialReplicas = result.Replicas;
-        addedBefore = Cluster.Tally.Added;
+        addedBeforeSteps = Cluster.Tally.Added;
         Cluster.Log(string.Create(CultureInfo.InvariantCulture, $"{result.Shards} shards are ready"));
         foreach (var step in scenario.Steps)
         {
@@ -217,7 +217,7 @@ internal sealed class ScenarioRun
             return;
         }
 
-        var moves = Cluster.Tally.Added - addedBefore;
+        var moves = Cluster.Tally.Added - addedBeforeSteps;
         if (scenario.End.Moves is { } maxMoves && moves > maxMoves)
         {
             missed = missed.Add(string.Create(
@@ -238,7 +238,7 @@ internal sealed class ScenarioRun
             Broke = broke,
             Duration = timeline.Elapsed,
             ReadyAt = readyAt ?? TimeSpan.Zero,
-            Healed = missed.IsEmpty && healedAt is { } since ? TimeSpan.FromTicks(Math.Max(0, (since - StepsEnd).Ticks)) : null,
+            TimeToHeal = missed.IsEmpty && healedAt is { } since ? TimeSpan.FromTicks(Math.Max(0, (since - StepsEnd).Ticks)) : null,
             Shards = result?.Shards ?? 0,
             Moves = moves,
             LeastMoves = LeastMoves.Between(

@@ -31,7 +31,7 @@ internal sealed record ScenarioStep
     public long Value { get; init; }
 
     /// <summary>
-    /// How long the step lasts. Zero means forever or, for restarts and outages, as short as possible.
+    /// How long the step lasts. Zero makes a restart or outage as short as possible, and any other step permanent.
     /// </summary>
     public TimeSpan For { get; init; }
 

@@ -20,7 +20,7 @@ internal enum StepKind
     /// <summary>Kills workers, erases their disks, and starts them again after the duration <c>for</c>.</summary>
     Wipe,
 
-    /// <summary>Cuts workers off from the driver only, forever or for the duration <c>for</c>.</summary>
+    /// <summary>Cuts workers off from the driver but not from each other, forever or for the duration <c>for</c>.</summary>
     Cut,
 
     /// <summary>Makes workers send false reports, forever or for the duration <c>for</c>.</summary>

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Simulator.Scenarios;
 /// <summary>Applies a scenario's steps to a simulated cluster.</summary>
 internal sealed class StepPlayer(SimulatedCluster cluster)
 {
-    private static readonly TimeSpan StartTime = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MinStartDelay = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(2);
 
     private readonly Dictionary<int, int> addressChanges = [];
@@ -63,7 +63,7 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
             Distance = "cosine",
         };
         cluster.Inspector.Announce(request);
-        cluster.Groups.Creating(request.Name);
+        cluster.Groups.AnnounceCreation(request.Name);
         SendWithRetries(request, answer =>
         {
             if (answer.Status is StatusCode.OK or StatusCode.AlreadyExists)
@@ -81,7 +81,7 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
     private void Delete(string collection)
     {
         var name = cluster.FullName(collection);
-        cluster.Deleting(name);
+        cluster.RecordDeleting(name);
         SendWithRetries(new GetCollectionStatusRequest { Name = name }, answer =>
         {
             if (answer.Response is not GetCollectionStatusResponse status)
@@ -90,12 +90,12 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
             }
 
             var request = new DeleteCollectionRequest { Name = name };
-            cluster.Groups.ShardsDeleted(name, status.Shards.Select(shard => (ulong)shard.ShardId));
+            cluster.Groups.RecordShardsDeleted(name, status.Shards.Select(shard => (ulong)shard.ShardId));
             cluster.Inspector.Announce(request);
             SendWithRetries(request, deleted =>
             {
                 // A split may have created more shards in the meantime.
-                cluster.Groups.ShardsDeleted(name, []);
+                cluster.Groups.RecordShardsDeleted(name, []);
                 return deleted.Status is StatusCode.OK or StatusCode.NotFound;
             });
             return true;
@@ -162,7 +162,7 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
     private void CutOff(WorkerProcess process, bool isCutOff)
     {
         process.IsCutOff = isCutOff;
-        cluster.Groups.Hide(process.Id, isCutOff);
+        cluster.Groups.SetCutOff(process.Id, isCutOff);
     }
 
     private void ApplyForDuration(ScenarioStep step, Action<bool> set)
@@ -201,7 +201,7 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
     }
 
     // Staggers starts, so that processes started together do not send heartbeats in sync.
-    private static TimeSpan StartDelay(WorkerProcess process) => StartTime + TimeSpan.FromMilliseconds(37 * process.Number % 5000);
+    private static TimeSpan StartDelay(WorkerProcess process) => MinStartDelay + TimeSpan.FromMilliseconds(37 * process.Number % 5000);
 
     private static string IdOf(WorkerProcess process) => process.Id.ToString(CultureInfo.InvariantCulture);
 

@@ -32,7 +32,7 @@ public sealed class LiveWorker : IAsyncDisposable
     /// <summary>Its gRPC address, which stays the same when it restarts.</summary>
     public string Address => worker.Profile.GrpcAddress;
 
-    /// <summary>Whether it runs.</summary>
+    /// <summary>Whether the worker is running.</summary>
     public bool IsRunning => heartbeats is not null;
 
     /// <summary>The number of gRPC calls received.</summary>
@@ -82,7 +82,7 @@ public sealed class LiveWorker : IAsyncDisposable
         await heartbeatLock.WaitAsync(cancellationToken);
         try
         {
-            if (Locked(() => worker.Listens ? worker.NextHeartbeat(time.GetUtcNow()) : null) is not { } heartbeat)
+            if (WithLock(() => worker.IsListening ? worker.NextHeartbeat(time.GetUtcNow()) : null) is not { } heartbeat)
             {
                 return;
             }
@@ -93,7 +93,7 @@ public sealed class LiveWorker : IAsyncDisposable
                 worker.Obey(answer.Value);
             }
 
-            while (Locked(() => worker.Work(time.GetUtcNow())) is { } busyTime)
+            while (WithLock(() => worker.Work(time.GetUtcNow())) is { } busyTime)
             {
                 await Task.Delay(busyTime, cancellationToken);
             }
@@ -130,7 +130,7 @@ public sealed class LiveWorker : IAsyncDisposable
     }
 
     /// <summary>Returns the ids of a collection's vectors in this worker's running replicas.</summary>
-    public string[] IdsOf(string collection) => Locked(() => worker.RunningShards
+    public string[] IdsOf(string collection) => WithLock(() => worker.RunningShards
         .Where(shardId => worker.AssignmentOf(shardId)!.Collection == collection)
         .SelectMany(shardId => worker.IndexOf(shardId) ?? [])
         .Select(vector => vector.Id)
@@ -162,7 +162,7 @@ public sealed class LiveWorker : IAsyncDisposable
         }
     }
 
-    private T Locked<T>(Func<T> read)
+    private T WithLock<T>(Func<T> read)
     {
         lock (gate)
         {

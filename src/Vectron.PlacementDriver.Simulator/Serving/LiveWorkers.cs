@@ -35,7 +35,7 @@ public sealed class LiveWorkers : IAsyncDisposable
     /// <summary>The workers in the order in which they were added.</summary>
     public IReadOnlyList<LiveWorker> All => workers;
 
-    /// <summary>Returns a worker by its 0-based position in the order of addition.</summary>
+    /// <summary>Returns the worker at an index of <see cref="All"/>.</summary>
     public LiveWorker this[int index] => workers[index];
 
     /// <summary>Starts workers that host replicas.</summary>

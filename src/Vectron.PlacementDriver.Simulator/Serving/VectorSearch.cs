@@ -18,7 +18,7 @@ internal static class VectorSearch
     /// <summary>Finds the nearest vectors. The same query on the same worker always misses the same vectors.</summary>
     /// <param name="index">The vectors to search.</param>
     /// <param name="query">A vector of the same dimension.</param>
-    /// <param name="distance">The collection's distance.</param>
+    /// <param name="distance">The collection's distance metric.</param>
     /// <param name="workerId">
     /// The worker's id. Each worker builds its own index, so each misses different vectors.
     /// </param>

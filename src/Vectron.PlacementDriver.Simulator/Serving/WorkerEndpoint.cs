@@ -66,7 +66,7 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
     private void Accept()
     {
         Calls++;
-        Require(worker.Listens, StatusCode.Unavailable, "the worker is not running");
+        Require(worker.IsListening, StatusCode.Unavailable, "the worker is not running");
     }
 
     private void RequireEpoch(ulong shardId, ulong epoch) =>

@@ -50,7 +50,7 @@ internal sealed class CollectionInquiry(DriverCalls calls, ContractInspector ins
                 allowedStatus: StatusCode.NotFound);
             if (status is not null)
             {
-                if (inspector.Found(version, status, retired => groups.CollectionExists(name, retired)))
+                if (inspector.RecordExists(version, status, retired => groups.CollectionExists(name, retired)))
                 {
                     return (true, status);
                 }
@@ -59,7 +59,7 @@ internal sealed class CollectionInquiry(DriverCalls calls, ContractInspector ins
             {
                 return (null, null);
             }
-            else if (inspector.Gone(version, name, seen, retired => groups.ShardsDeleted(name, retired)))
+            else if (inspector.RecordDeleted(version, name, seen, retired => groups.RecordShardsDeleted(name, retired)))
             {
                 return (false, null);
             }

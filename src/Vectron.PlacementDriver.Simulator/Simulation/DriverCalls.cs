@@ -11,7 +11,7 @@ internal sealed class DriverCalls(
 {
     private readonly long start = time.GetTimestamp();
 
-    /// <summary>The client that provides the calls.</summary>
+    /// <summary>The client used to make the calls.</summary>
     public PlacementDriverClient Client => client;
 
     /// <summary>Makes a call.</summary>

@@ -47,9 +47,9 @@ internal sealed class GatewayLoop(
     {
         while (true)
         {
-            var listed = await calls.CallAsync(
+            var listResult = await calls.CallAsync(
                 "ListCollections", new ListCollectionsRequest(), calls.Client.ListCollectionsAsync, cancellationToken);
-            foreach (var name in known.All.Select(routes => routes.Collection).Union(listed?.Response.Collections ?? []))
+            foreach (var name in known.All.Select(routes => routes.Collection).Union(listResult?.Response.Collections ?? []))
             {
                 await FetchAsync(name, cancellationToken);
             }

@@ -13,10 +13,10 @@ internal sealed class KnownRoutes
         [.. byCollection.OrderBy(route => route.Key, StringComparer.Ordinal).Select(route => route.Value)];
 
     /// <summary>The number of shards that have a leader.</summary>
-    public int ShardsWithLeader => All.Sum(Led);
+    public int ShardsWithLeader => All.Sum(CountShardsWithLeader);
 
     /// <summary>The number of a collection's shards that have a leader.</summary>
-    public static int Led(CollectionRoutes routes) => routes.Shards.Count(shard => shard.LeaderAddress.Length > 0);
+    public static int CountShardsWithLeader(CollectionRoutes routes) => routes.Shards.Count(shard => shard.LeaderAddress.Length > 0);
 
     /// <summary>Stores the routes of a collection.</summary>
     public void Keep(CollectionRoutes routes) => byCollection[routes.Collection] = routes;

@@ -33,7 +33,7 @@ internal sealed record SimulationOptions
     /// <summary>Gateways that look up vectors.</summary>
     public int Gateways { get; init; } = 1;
 
-    /// <summary>Lookups per second of all gateways together.</summary>
+    /// <summary>The total lookups per second across all gateways.</summary>
     public int LookupsPerSecond { get; init; } = 50;
 
     /// <summary>When one worker is killed permanently; null for never.</summary>

@@ -19,7 +19,7 @@ internal sealed record SimulationReport
     /// <summary>The number of those shards that have a leader.</summary>
     public required int ShardsWithLeader { get; init; }
 
-    /// <summary>When every shard was first seen with a leader; null if never.</summary>
+    /// <summary>The time until all shards had a leader; null if that never happened.</summary>
     public required TimeSpan? TimeToAllLeaders { get; init; }
 
     /// <summary>How evenly replicas are spread.</summary>

@@ -88,7 +88,7 @@ internal sealed class SimulationRun : IAsyncDisposable
             Options = options,
             CollectionsDeleted = OwnCollections.Count(name => inspector.Cluster.Collections.GetValueOrDefault(name) is { Deleted: true }),
             Shards = OwnRoutes.Sum(collection => collection.Shards.Length),
-            ShardsWithLeader = OwnRoutes.Sum(KnownRoutes.Led),
+            ShardsWithLeader = OwnRoutes.Sum(KnownRoutes.CountShardsWithLeader),
             TimeToAllLeaders = timeToAllLeaders,
             Spread = PlacementSpread.Of(workers.Select(worker => worker.Profile.GrpcAddress), routes.All),
             Counters = Counters,

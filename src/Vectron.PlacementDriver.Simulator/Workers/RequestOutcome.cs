@@ -14,7 +14,7 @@ internal enum RequestOutcome
     /// </summary>
     WrongAnswer,
 
-    /// <summary>The request had a different epoch than the worker.</summary>
+    /// <summary>The request's shard epoch differs from the one that the worker knows.</summary>
     StaleEpoch,
 
     /// <summary>The worker cannot commit: the shard has no leader, the worker is not a member, or its replica hangs.</summary>
@@ -24,8 +24,8 @@ internal enum RequestOutcome
     Incomplete,
 
     /// <summary>
-    /// A search was answered by an initial member that is still catching up. The driver cannot see this in its
-    /// heartbeats.
+    /// A search was answered by an initial member that is still catching up. The driver cannot tell this from
+    /// the member's heartbeats.
     /// </summary>
     Behind,
 }

@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Simulator.Workers;
 /// <summary>What a worker's process knows about a replica that it runs.</summary>
 internal sealed class RunningReplica(Assignment assignment, ulong indexAtStart)
 {
-    /// <summary>The last assignment from the driver; reads and writes need its epoch.</summary>
+    /// <summary>The latest assignment from the driver. Reads and writes must carry its epoch.</summary>
     public Assignment Assignment { get; set; } = assignment;
 
     /// <summary>
@@ -18,5 +18,5 @@ internal sealed class RunningReplica(Assignment assignment, ulong indexAtStart)
     /// The position of the first log entry that a search-only worker received. Null before it connects, and for all
     /// other workers.
     /// </summary>
-    public int? CopiesFrom { get; set; }
+    public int? FirstCopiedPosition { get; set; }
 }

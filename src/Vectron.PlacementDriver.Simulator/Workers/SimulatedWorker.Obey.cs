@@ -23,7 +23,7 @@ internal sealed partial class SimulatedWorker
             return;
         }
 
-        groups.LeadersReported(shardsWithReportedLeader);
+        groups.RecordLeadersReported(shardsWithReportedLeader);
         if (Profile.KnowsNewerFields && response.AssignmentsEpoch < highestEpoch)
         {
             tally.CountDroppedAnswer();
@@ -104,7 +104,7 @@ internal sealed partial class SimulatedWorker
     {
         if (Profile.IsSearchOnly && item.LeaderId != 0)
         {
-            running[item.ShardId].CopiesFrom ??= groups.Entries(item.ShardId);
+            running[item.ShardId].FirstCopiedPosition ??= groups.Entries(item.ShardId);
         }
     }
 

@@ -13,7 +13,7 @@ internal sealed partial class SimulatedWorker
 {
     // How long the worker waits for a group to commit a change.
     private static readonly TimeSpan ChangeTimeout = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan ChangeTime = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan ChangeDuration = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
 
     private readonly Queue<Assignment> toReconcile = [];
@@ -37,7 +37,7 @@ internal sealed partial class SimulatedWorker
             if (TryChange(item, change))
             {
                 change = null;
-                return ChangeTime;
+                return ChangeDuration;
             }
 
             if (now < change.Deadline)
@@ -96,13 +96,13 @@ internal sealed partial class SimulatedWorker
         RecordProblem(outcome);
         if (outcome.Done)
         {
-            Count(item, pending);
+            RecordCompleted(item, pending);
         }
 
         return outcome.Done;
     }
 
-    private void Count(Assignment item, PendingChange completed)
+    private void RecordCompleted(Assignment item, PendingChange completed)
     {
         switch (completed.Kind)
         {

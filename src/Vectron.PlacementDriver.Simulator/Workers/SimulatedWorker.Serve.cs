@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Simulator.Workers;
 internal sealed partial class SimulatedWorker
 {
     /// <summary>Whether the worker accepts calls. It opens its gRPC port only after registering.</summary>
-    public bool Listens => Id != 0;
+    public bool IsListening => Id != 0;
 
     /// <summary>Whether a request has exactly the epoch that this worker knows for a shard.</summary>
     public bool Accepts(ulong shardId, ulong epoch) => !Profile.KnowsNewerFields || (epoch != 0 && epochs.GetValueOrDefault(shardId) == epoch);
@@ -38,7 +38,7 @@ internal sealed partial class SimulatedWorker
 
     /// <summary>Whether a search of this worker's copy finds everything that any running replica would find.</summary>
     public bool HasCompleteCopyOf(ulong shardId) =>
-        running.TryGetValue(shardId, out var replica) ? replica.CopiesFrom == 0 || !groups.HasWorseCopy(shardId, Id) : groups.Entries(shardId) == 0;
+        running.TryGetValue(shardId, out var replica) ? replica.FirstCopiedPosition == 0 || !groups.HasWorseCopy(shardId, Id) : groups.Entries(shardId) == 0;
 
     /// <summary>
     /// The searchable vectors of a shard. Null if the worker does not run the shard, or is search-only and not yet
@@ -46,7 +46,7 @@ internal sealed partial class SimulatedWorker
     /// </summary>
     public StoredVector[]? IndexOf(ulong shardId) => running.GetValueOrDefault(shardId) switch
     {
-        { CopiesFrom: { } position } => groups.StoreFrom(shardId, position),
+        { FirstCopiedPosition: { } position } => groups.StoreFrom(shardId, position),
         not null when !Profile.IsSearchOnly => groups.StoreOf(shardId, Id),
         _ => null,
     };

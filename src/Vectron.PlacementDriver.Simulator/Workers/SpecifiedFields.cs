@@ -14,8 +14,8 @@ internal static class SpecifiedFields
     };
 
     /// <summary>
-    /// A basic worker can report a running shard only through a leader entry, whose leader id is 0 if no leader is
-    /// known.
+    /// A basic worker can report a running shard only through a leader entry. If it knows no leader, it reports
+    /// leader id 0.
     /// </summary>
     public static HeartbeatRequest Of(HeartbeatRequest heartbeat) => new()
     {

@@ -14,7 +14,7 @@ internal sealed class WorkerDisk
     /// <summary>The id of the worker that wrote to this disk; 0 while the disk is empty.</summary>
     public ulong OwnerId { get; set; }
 
-    /// <summary>How often the disk was lost and replaced.</summary>
+    /// <summary>The number of times the disk was lost and replaced.</summary>
     public int Replaced { get; private set; }
 
     /// <summary>The disk's id, which changes each time the disk is replaced.</summary>

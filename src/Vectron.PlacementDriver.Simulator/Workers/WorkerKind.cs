@@ -3,7 +3,7 @@ namespace Vectron.PlacementDriver.Simulator.Workers;
 /// <summary>The worker programs that are simulated.</summary>
 public enum WorkerKind
 {
-    /// <summary>Today's worker with snapshots that carry vectors. It announces the capability <c>full_snapshots</c>.</summary>
+    /// <summary>Like today's worker, but its snapshots carry vectors. It announces the capability <c>full_snapshots</c>.</summary>
     FullSnapshots,
 
     /// <summary>

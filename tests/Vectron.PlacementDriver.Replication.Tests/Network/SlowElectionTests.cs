@@ -39,6 +39,6 @@ public sealed class SlowElectionTests
         }
 
         node.Log.Lines.Should().ContainSingle(line => line.StartsWith("Warning 2111 A write to the log took", StringComparison.Ordinal));
-        node.Raft.Disk.Slowness.Should().Contain("should take less than 200 ms");
+        node.Raft.Disk.SlowWritesMessage.Should().Contain("should take less than 200 ms");
     }
 }

@@ -110,7 +110,7 @@ internal sealed class TestNode : IAsyncDisposable
         new(PeerConnection.Open(Options.NodeId, Options.Address, Options.Timings, Options.SecureConnection));
 
     /// <summary>The metadata of a call from another node to this one.</summary>
-    public Metadata From(TestNode other) => PeerMetadata.Write(other.Raft.Local.CallTo(Raft.Local.Identity));
+    public Metadata From(TestNode other) => PeerMetadata.Write(other.Raft.Local.CreateCallerFor(Raft.Local.Identity));
 
     public async ValueTask DisposeAsync()
     {

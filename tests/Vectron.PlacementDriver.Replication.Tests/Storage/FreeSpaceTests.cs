@@ -28,7 +28,7 @@ public sealed class FreeSpaceTests
     [Fact]
     public void Require_WithPlentyOfSpace_ChecksAgainOnlyAfterTheInterval()
     {
-        var (time, free) = (new FakeTimeProvider(), FreeSpace.Plenty);
+        var (time, free) = (new FakeTimeProvider(), FreeSpace.AmpleFreeBytes);
         var require = new FreeSpace(Path.GetTempPath(), () => free, time).Require;
         require();
         free = 0;
@@ -41,7 +41,7 @@ public sealed class FreeSpaceTests
     [Fact]
     public void Require_WithLittleSpace_ChecksEveryTime()
     {
-        var free = FreeSpace.Plenty - 1;
+        var free = FreeSpace.AmpleFreeBytes - 1;
         var require = new FreeSpace(Path.GetTempPath(), () => free, new FakeTimeProvider()).Require;
         require();
         free = 0;

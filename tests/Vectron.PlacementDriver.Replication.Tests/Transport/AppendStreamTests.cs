@@ -183,7 +183,7 @@ public sealed class AppendStreamTests
             Entries = { Entry(1, "c") },
         };
 
-        AppendIntake.TryJoin(request, next).Should().Be(joins);
+        AppendIntake.TryMerge(request, next).Should().Be(joins);
 
         request.Entries.Should().HaveCount(joins ? 3 : 2);
         request.CommitIndex.Should().Be(5);

@@ -65,7 +65,7 @@ public sealed class IdentityTests
     {
         await using var cluster = await TestCluster.StartAsync(3);
         var (to, from) = (cluster.Nodes[0], cluster.Nodes[1]);
-        var wrongIncarnation = from.Raft.Local.CallTo(to.Raft.Local.Identity) with { FromIncarnation = Guid.NewGuid() };
+        var wrongIncarnation = from.Raft.Local.CreateCallerFor(to.Raft.Local.Identity) with { FromIncarnation = Guid.NewGuid() };
 
         var vote = () => to.Connect().VoteAsync(new VoteRequest { Term = 99 }, PeerMetadata.Write(wrongIncarnation)).ResponseAsync;
         var append = () => to.Connect().AppendEntriesAsync(new AppendEntriesRequest { Term = 99, Sequence = 1 }, PeerMetadata.Write(wrongIncarnation)).ResponseAsync;

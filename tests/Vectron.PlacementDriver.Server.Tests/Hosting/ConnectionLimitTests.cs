@@ -19,7 +19,7 @@ public sealed class ConnectionLimitTests
     [InlineData(100, 1_024L, 100)]
     [InlineData(20_000, 100L, 16)]
     public void MaxOf_ReservesFileDescriptorsForTheNode(int configured, long? fileLimit, int most) =>
-        ConnectionLimit.MaxOf(configured, fileLimit).Should().Be(most);
+        ConnectionLimit.ComputeTotalLimit(configured, fileLimit).Should().Be(most);
 
     [Fact]
     public void Find_ReadsTheSoftLimit()

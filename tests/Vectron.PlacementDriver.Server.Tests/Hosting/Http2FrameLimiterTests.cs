@@ -69,7 +69,7 @@ public sealed class Http2FrameLimiterTests
         await SendAsync(Preface());
         for (var i = 0; i < 5_000; i++)
         {
-            budget.Earn();
+            budget.RecordAnsweredCall();
             await SendAsync([.. Frames(FrameType.WindowUpdate, 2, payload: 4), .. Frames(FrameType.Ping, 1, payload: 8)]);
         }
 
@@ -83,7 +83,7 @@ public sealed class Http2FrameLimiterTests
         await SendAsync(Preface());
         for (var i = 0; i < 1_000; i++)
         {
-            budget.Earn();
+            budget.RecordAnsweredCall();
         }
 
         // Everything that the client sent while this node was stalled arrives at once.

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Server.Tests.Hosting;
 
 public sealed class ShutdownTests : ServiceFixture
 {
-    // The tests count calls at the gate instead of commands at the replica, because background tasks also send
+    // The tests count calls at the gate instead of commands at the replication host, because background tasks also send
     // commands.
     private CallGate Gate => Server.Services.GetRequiredService<CallGate>();
 
@@ -66,7 +66,7 @@ public sealed class ShutdownTests : ServiceFixture
             }
             catch (RpcException waiting) when (waiting.StatusCode == StatusCode.DeadlineExceeded)
             {
-                // The gate was still open, and the paused replica held the call.
+                // The gate was still open, and the paused replication host held the call.
             }
         }
     }

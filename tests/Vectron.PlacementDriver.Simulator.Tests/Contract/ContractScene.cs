@@ -156,10 +156,10 @@ internal sealed class ContractScene
     public int Retirements => inspector.Retirements;
 
     /// <summary>Simulates asking the driver about "docs" and learning that it exists.</summary>
-    public bool Found() => inspector.Found(inspector.VersionOf("docs"), Status(), _ => { });
+    public bool RecordExists() => inspector.RecordExists(inspector.VersionOf("docs"), Status(), _ => { });
 
     /// <summary>Simulates asking the driver about "docs" and learning that it does not exist.</summary>
-    public bool Gone(int? version = null) => inspector.Gone(version ?? inspector.VersionOf("docs"), "docs", null, _ => { });
+    public bool RecordDeleted(int? version = null) => inspector.RecordDeleted(version ?? inspector.VersionOf("docs"), "docs", null, _ => { });
 
     /// <summary>Returns the collections that the driver must be asked about before this list is checked.</summary>
     public IEnumerable<string> CollectionsToVerify(int worker, JsonArray list) => inspector.CollectionsToVerify(

@@ -12,7 +12,7 @@ public sealed class OthersTests
         var scene = ContractScene.WithWorkers();
 
         scene.CollectionsToVerify(1, ContractScene.Docs()).Should().Equal("docs");
-        scene.Found().Should().BeTrue();
+        scene.RecordExists().Should().BeTrue();
 
         scene.CollectionsToVerify(1, ContractScene.Docs()).Should().BeEmpty();
         scene.Beat(1, ContractScene.Docs());
@@ -41,7 +41,7 @@ public sealed class OthersTests
         shortenedList.RemoveAt(1);
 
         scene.CollectionsToVerify(1, shortenedList).Should().Equal("docs");
-        scene.Gone();
+        scene.RecordDeleted();
 
         scene.CollectionsToVerify(1, shortenedList).Should().BeEmpty();
     }
@@ -52,7 +52,7 @@ public sealed class OthersTests
         var scene = ContractScene.WithDocsAndLeaders();
         var shortenedList = ContractScene.Docs(bootstrap: false, leader: 1);
         shortenedList.RemoveAt(1);
-        scene.Found();
+        scene.RecordExists();
 
         scene.Beat(1, shortenedList);
 
@@ -64,7 +64,7 @@ public sealed class OthersTests
     {
         var scene = ContractScene.WithDocsAndLeaders();
         var before = scene.Retirements;
-        scene.Gone();
+        scene.RecordDeleted();
 
         scene.HeartbeatSentAt(before, 1, ContractScene.Docs(bootstrap: false));
         scene.HeartbeatSentAt(scene.Retirements, 1, ContractScene.Docs(bootstrap: false, epoch: 2));
@@ -78,9 +78,9 @@ public sealed class OthersTests
     public void OutdatedAnswerAboutACollection_IsIgnored()
     {
         var scene = ContractScene.WithWorkers();
-        scene.Found();
+        scene.RecordExists();
 
-        scene.Gone(version: 0).Should().BeFalse();
+        scene.RecordDeleted(version: 0).Should().BeFalse();
 
         scene.CollectionsToVerify(1, ContractScene.Docs()).Should().BeEmpty();
     }

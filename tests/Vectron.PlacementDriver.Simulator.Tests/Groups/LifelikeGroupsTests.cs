@@ -176,7 +176,7 @@ public sealed class LifelikeGroupsTests
         groups.Lose(1, 2);
         groups.Bootstrap(1, "docs", 2, groups.View(1)!.Members).Should().Be(StartOutcome.Running, "the worker may only have restarted");
         groups.Stop(1, 2);
-        groups.LeadersReported([1]);
+        groups.RecordLeadersReported([1]);
 
         groups.Bootstrap(1, "docs", 2, groups.View(1)!.Members).Should().Be(StartOutcome.AlreadyBootstrapped);
     }
@@ -192,7 +192,7 @@ public sealed class LifelikeGroupsTests
         }
 
         groups.Lost.Should().Equal(1ul);
-        groups.ShardsDeleted("none", [1]);
+        groups.RecordShardsDeleted("none", [1]);
         groups.Lost.Should().BeEmpty("the shard was deleted");
     }
 

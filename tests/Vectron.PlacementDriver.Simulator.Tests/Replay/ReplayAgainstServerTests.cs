@@ -22,6 +22,6 @@ public sealed class ReplayAgainstServerTests
 
         report.Breaches.Should().BeEmpty();
         report.Played.Should().Be(calls.Length);
-        report.SilentNodes.Should().BeEmpty();
+        report.UnavailableNodes.Should().BeEmpty();
     }
 }

@@ -44,7 +44,7 @@ public sealed class ReplayRunTests
         report.Repetitions.Should().BeGreaterThan(0);
         report.Calls.Should().Contain(call => call.Status == StatusCode.Unavailable);
         served.Should().BeGreaterThan(calls.Length);
-        report.SilentNodes.Should().Equal(failing.Address);
+        report.UnavailableNodes.Should().Equal(failing.Address);
     }
 
     [Fact]

@@ -64,7 +64,7 @@ public sealed class ScenarioFileTests
                 Moves = 9,
             },
         });
-        scenario.LastStep.Should().Be(TimeSpan.FromSeconds(144));
+        scenario.LastStepEnd.Should().Be(TimeSpan.FromSeconds(144));
     }
 
     [Fact]

@@ -10,7 +10,7 @@ internal static class ScenarioText
     public static void Write(ScenarioReport report, Action<string> writeLine)
     {
         writeLine($"{report.Scenario.About} Seed {report.Scenario.Seed}, {report.Shards} shards.");
-        writeLine($"simulated {report.Duration:hh\\:mm\\:ss}, healed {report.Healed?.ToString("hh\\:mm\\:ss") ?? "never"} after the last step");
+        writeLine($"simulated {report.Duration:hh\\:mm\\:ss}, healed {report.TimeToHeal?.ToString("hh\\:mm\\:ss") ?? "never"} after the last step");
         writeLine($"new replicas {report.Moves}, least possible {report.LeastMoves}; "
             + $"failed changes {report.Tally.FailedChanges}, heartbeats refused {report.Tally.RefusedHeartbeats}");
         writeLine($"requests {report.Requests.Of(RequestOutcome.Served)}, refused for a stale epoch "

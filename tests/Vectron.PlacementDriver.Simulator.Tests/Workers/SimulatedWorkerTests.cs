@@ -57,7 +57,7 @@ public sealed partial class SimulatedWorkerTests
     public void Obey_DeletesAShardOfADeletedCollection_IsNoProblem()
     {
         Bootstrap(1, 2, 3);
-        groups.ShardsDeleted("none", [1]);
+        groups.RecordShardsDeleted("none", [1]);
 
         var problems = Obey(1, List(Item(2, bootstrap: true, 1, 2, 3)));
 

@@ -17,7 +17,7 @@ internal sealed partial class CallWarnings(TimeProvider time, ILogger logger)
     private readonly Lock sync = new();
     private long? creationCheckedAt;
 
-    /// <summary>The warnings about the change that a call made or tried.</summary>
+    /// <summary>The warnings about the change that a call made, or would make in a dry run.</summary>
     public static ImmutableArray<string> Of(ServerCallContext call) =>
         call.UserState.TryGetValue(typeof(CallWarnings), out var warnings) ? (ImmutableArray<string>)warnings : [];
 

@@ -25,7 +25,7 @@ internal sealed class ReplicationCalls(IReplicationHost replication, TimeProvide
     public async ValueTask<PlacementSnapshot> ReadAsync(ServerCallContext call)
     {
         var snapshot = RpcMetadata.WantsLocal(call)
-            ? Local()
+            ? ReadLocalState()
             : await replication.ReadAsync(call.Deadline, DeadlineOf(call));
         AppliedIndexTrailer.Set(call, snapshot);
         return snapshot;
@@ -72,7 +72,7 @@ internal sealed class ReplicationCalls(IReplicationHost replication, TimeProvide
     }
 
     // A stopped node must not answer: it has left the cluster, or its state cannot be trusted.
-    private PlacementSnapshot Local() => replication.Status is { Role: RaftRole.Stopped } stopped
+    private PlacementSnapshot ReadLocalState() => replication.Status is { Role: RaftRole.Stopped } stopped
         ? throw new ReplicationException(ReplicationFailure.Unavailable, stopped.WaitingFor)
         : replication.Current;
 
@@ -97,7 +97,7 @@ internal sealed class ReplicationCalls(IReplicationHost replication, TimeProvide
     /// </exception>
     public CancellationToken DeadlineOf(ServerCallContext call) =>
         call.Deadline != DateTime.MaxValue ? call.CancellationToken
-        : GrpcTimeout.Parse(call.GetHttpContext().Request.Headers[GrpcTimeout.Header]) == TimeSpan.Zero ? throw RpcStatus.TooLate()
+        : GrpcTimeout.Parse(call.GetHttpContext().Request.Headers[GrpcTimeout.Header]) == TimeSpan.Zero ? throw RpcStatus.DeadlineAlreadyPassed()
         : sharedDeadline.Token;
 
     /// <summary>Runs an operation with the token from <see cref="DeadlineOf"/>.</summary>

@@ -33,10 +33,10 @@ internal sealed class RequestCheck
         return command;
     }
 
-    /// <summary>Parses a worker id: a decimal number from 1, without a sign or leading zeros.</summary>
+    /// <summary>Parses a worker id: a positive decimal number without a sign or leading zeros.</summary>
     public ulong WorkerId(string text) => Id("worker_id", text);
 
-    /// <summary>Parses an id: a decimal number from 1, without a sign or leading zeros.</summary>
+    /// <summary>Parses an id: a positive decimal number without a sign or leading zeros.</summary>
     public ulong Id(string field, string text)
     {
         Add(WorkerRule.ValidateId(text, out var id, field));
@@ -44,7 +44,7 @@ internal sealed class RequestCheck
     }
 
     /// <summary>Rejects a wildcard address. The command validates the address format.</summary>
-    public string Dialable(string field, string address)
+    public string RequireDialable(string field, string address)
     {
         if (HostPort.TryParse(address, out var parsed) && parsed is { Host.Length: > 0, IsWildcard: true })
         {

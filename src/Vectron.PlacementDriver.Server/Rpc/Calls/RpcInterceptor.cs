@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 internal sealed partial class RpcInterceptor(
     CallGate gate, AdmissionLimiters limiters, IReplicationHost replication, ServerMetrics metrics, TimeProvider time, ILoggerFactory loggers) : Interceptor
 {
-    // The category name of the first release, because operators filter by it.
+    // Keep the category name of the first release: operators filter by it.
     private readonly ILogger logger = loggers.CreateLogger("Vectron.PlacementDriver.Server.Rpc.CallEdge");
 
     private static readonly TimeSpan SlowCallThreshold = TimeSpan.FromSeconds(1);
@@ -98,7 +98,7 @@ internal sealed partial class RpcInterceptor(
         metrics.CallEnded(method, status, elapsed);
         if (status != StatusCode.Cancelled)
         {
-            context.GetHttpContext().Features.Get<FrameBudget>()?.Earn();
+            context.GetHttpContext().Features.Get<FrameBudget>()?.RecordAnsweredCall();
         }
 
         if (status == StatusCode.OK && elapsed > SlowCallThreshold)
@@ -134,7 +134,7 @@ internal sealed partial class RpcInterceptor(
         [LoggerMessage(3100, LogLevel.Information, "{Method} from {Peer} took {ElapsedMs} ms")]
         public static partial void SlowCall(ILogger logger, string method, string peer, long elapsedMs);
 
-        [LoggerMessage(3101, LogLevel.Debug, "{Method} from {Peer} failed as {Status}: {Detail}")]
+        [LoggerMessage(3101, LogLevel.Debug, "{Method} from {Peer} failed with {Status}: {Detail}")]
         public static partial void FailedCall(ILogger logger, string method, string peer, StatusCode status, string detail);
 
         [LoggerMessage(3102, LogLevel.Error, "{Method} from {Peer} failed unexpectedly")]

@@ -35,8 +35,8 @@ internal static class RpcMetadata
     /// <summary>The write may or may not have happened.</summary>
     public const string UnknownOutcome = "unknown";
 
-    /// <summary>Whether the caller accepts this node's own state.</summary>
-    public static bool WantsLocal(ServerCallContext call) => Single(call, Consistency) switch
+    /// <summary>Whether the caller asked for a local read, which may be stale.</summary>
+    public static bool WantsLocal(ServerCallContext call) => GetSingleHeader(call, Consistency) switch
     {
         null or Linearizable => false,
         Local => true,
@@ -45,11 +45,11 @@ internal static class RpcMetadata
     };
 
     /// <summary>The caller's idempotency key, or null.</summary>
-    public static string? Key(ServerCallContext call) => Single(call, IdempotencyKey);
+    public static string? Key(ServerCallContext call) => GetSingleHeader(call, IdempotencyKey);
 
     // Avoid ServerCallContext.RequestHeaders: it copies all headers of the call, and the header needed here is rarely
     // present.
-    private static string? Single(ServerCallContext call, string name) =>
+    private static string? GetSingleHeader(ServerCallContext call, string name) =>
         !call.GetHttpContext().Request.Headers.TryGetValue(name, out var values) ? null
         : values.Count == 1 ? values[0]
         : throw RpcStatus.InvalidArgument($"metadata {name} is given more than once");

@@ -18,7 +18,7 @@ internal static class RpcStatus
     public static RpcException Unavailable(string message) => new(new Status(StatusCode.Unavailable, message));
 
     /// <summary>The deadline had passed before anything was done.</summary>
-    public static RpcException TooLate() =>
+    public static RpcException DeadlineAlreadyPassed() =>
         new(new Status(StatusCode.DeadlineExceeded, "the deadline had passed before the call arrived; nothing was done"));
 
     /// <summary>The state machine rejected the command.</summary>

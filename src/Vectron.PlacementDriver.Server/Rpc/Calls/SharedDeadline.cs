@@ -4,9 +4,9 @@ namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 /// Provides a deadline for calls that arrive without a deadline. All calls that begin within the same second share one
 /// timer.
 /// </summary>
-/// <param name="after">How long calls may take. The deadline may fire up to a second early.</param>
+/// <param name="timeout">How long calls may take. The deadline may fire up to a second early.</param>
 /// <param name="time">The clock.</param>
-internal sealed class SharedDeadline(TimeSpan after, TimeProvider time)
+internal sealed class SharedDeadline(TimeSpan timeout, TimeProvider time)
 {
     private static readonly TimeSpan SharingWindow = TimeSpan.FromSeconds(1);
 
@@ -20,7 +20,7 @@ internal sealed class SharedDeadline(TimeSpan after, TimeProvider time)
             var current = Volatile.Read(ref newest);
             if (current is null || time.GetElapsedTime(current.Began) >= SharingWindow)
             {
-                Volatile.Write(ref newest, current = new Shared(time.GetTimestamp(), new CancellationTokenSource(after, time).Token));
+                Volatile.Write(ref newest, current = new Shared(time.GetTimestamp(), new CancellationTokenSource(timeout, time).Token));
             }
 
             return current.Token;

@@ -49,11 +49,11 @@ internal sealed class DryRunService(
         DryRunRequest.ChangeOneofCase.ResumeScheduling => operations.ResumeScheduling(request.ResumeScheduling, context),
         DryRunRequest.ChangeOneofCase.DeclareRestore => operations.DeclareRestore(request.DeclareRestore, context),
         DryRunRequest.ChangeOneofCase.LeaveFreeze => operations.LeaveFreeze(request.LeaveFreeze, context),
-        DryRunRequest.ChangeOneofCase.ReadmitMember => Members().ReadmitMember(request.ReadmitMember, context),
-        DryRunRequest.ChangeOneofCase.AddMember => Members().AddMember(request.AddMember, context),
-        DryRunRequest.ChangeOneofCase.RemoveMember => Members().RemoveMember(request.RemoveMember, context),
+        DryRunRequest.ChangeOneofCase.ReadmitMember => CreateMemberService().ReadmitMember(request.ReadmitMember, context),
+        DryRunRequest.ChangeOneofCase.AddMember => CreateMemberService().AddMember(request.AddMember, context),
+        DryRunRequest.ChangeOneofCase.RemoveMember => CreateMemberService().RemoveMember(request.RemoveMember, context),
         DryRunRequest.ChangeOneofCase.TransferLeadership =>
-            Members().TransferLeadership(request.TransferLeadership, context),
+            CreateMemberService().TransferLeadership(request.TransferLeadership, context),
         _ => throw RpcStatus.InvalidArgument("change is required"),
     };
 
@@ -67,5 +67,5 @@ internal sealed class DryRunService(
 
     // Create MemberService per call, as the framework does. Unlike the other services, MemberService requires a real
     // replication host.
-    private MemberService Members() => ActivatorUtilities.CreateInstance<MemberService>(services);
+    private MemberService CreateMemberService() => ActivatorUtilities.CreateInstance<MemberService>(services);
 }

@@ -37,12 +37,12 @@ internal sealed class ImportService(ReplicationCalls calls) : Protocol.Admin.V1.
             request.Parts,
             [.. request.Workers.Select(worker => new Model.ImportedWorker(
                 worker.WorkerId,
-                check.Dialable("worker grpc_address", worker.GrpcAddress),
-                check.Dialable("worker raft_address", worker.RaftAddress),
+                check.RequireDialable("worker grpc_address", worker.GrpcAddress),
+                check.RequireDialable("worker raft_address", worker.RaftAddress),
                 worker.SearchOnly,
                 worker.Healthy))],
             [.. request.Rerankers.Select(reranker => new Model.ImportedReranker(
-                reranker.RerankerId, check.Dialable("reranker grpc_address", reranker.GrpcAddress)))],
+                reranker.RerankerId, check.RequireDialable("reranker grpc_address", reranker.GrpcAddress)))],
             [.. request.Collections.Select(collection => new Model.ImportedCollection(
                 collection.Name,
                 collection.Dimension,

@@ -48,11 +48,11 @@ internal sealed class MemberService(ReplicationHost replication, ReplicationCall
         TransferLeadershipRequest request, ServerCallContext context)
     {
         RequireLeader();
-        if (DryRunContext.Of(context) is { } trial)
+        if (DryRunContext.Of(context) is { } dryRunContext)
         {
             var successor = await calls.WithDeadlineAsync(
                 context, cancellationToken => new ValueTask<ulong>(replication.FindSuccessorAsync(cancellationToken)));
-            trial.AddSentence(successor == 0 ? throw NoSuccessor() : $"node {successor} is up to date and can lead");
+            dryRunContext.AddSentence(successor == 0 ? throw NoSuccessor() : $"node {successor} is up to date and can lead");
             return new TransferLeadershipResponse { LeaderNodeId = successor };
         }
 
@@ -70,10 +70,10 @@ internal sealed class MemberService(ReplicationHost replication, ReplicationCall
         ServerCallContext context, Func<bool, CancellationToken, Task<MemberChangeResult>> change)
     {
         RequireLeader();
-        var trial = DryRunContext.Of(context);
+        var dryRunContext = DryRunContext.Of(context);
         var result = await calls.WithDeadlineAsync(
-            context, cancellationToken => new ValueTask<MemberChangeResult>(change(trial is not null, cancellationToken)));
-        trial?.AddSentence(result.Message);
+            context, cancellationToken => new ValueTask<MemberChangeResult>(change(dryRunContext is not null, cancellationToken)));
+        dryRunContext?.AddSentence(result.Message);
         return result.Outcome switch
         {
             MemberChangeOutcome.Done => result.Message,

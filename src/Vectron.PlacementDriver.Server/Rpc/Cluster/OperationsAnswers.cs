@@ -14,7 +14,7 @@ using SchedulingPause = Vectron.PlacementDriver.Protocol.Admin.V1.SchedulingPaus
 
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
-/// <summary>Maps answers for operators to messages.</summary>
+/// <summary>Builds the responses of <see cref="OperationsService"/>.</summary>
 internal static class OperationsAnswers
 {
     // More items than anyone would read, and few enough to keep a message far below 4 MiB.

@@ -13,7 +13,7 @@ internal static class RerankerRequests
     {
         var check = new RequestCheck();
         return check.Pass(new RegisterReranker(
-            check.Dialable("reranker grpc_address", request.GrpcAddress),
+            check.RequireDialable("reranker grpc_address", request.GrpcAddress),
             [.. request.Capabilities],
             new WorkerResources(request.CpuCores, request.MemoryBytes, request.DiskBytes),
             new WorkerLocation(request.Rack, request.Zone, request.Region)));

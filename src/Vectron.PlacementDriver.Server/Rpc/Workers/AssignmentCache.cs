@@ -18,8 +18,8 @@ internal sealed class AssignmentCache
     private readonly ConcurrentDictionary<ulong, Entry> entries = new();
     private long cachedCharacters;
 
-    /// <summary>The JSON list of a worker.</summary>
-    /// <param name="snapshot">The state that the answer shows.</param>
+    /// <summary>Returns a worker's assignment list as JSON.</summary>
+    /// <param name="snapshot">The state that the list is built from.</param>
     /// <param name="worker">The worker as it is in <paramref name="snapshot"/>.</param>
     public string ListOf(PlacementSnapshot snapshot, Worker worker)
     {

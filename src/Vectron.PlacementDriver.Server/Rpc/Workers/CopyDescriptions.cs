@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Server.Rpc.Workers;
 /// <summary>The answer to DescribeCopies.</summary>
 internal static class CopyDescriptions
 {
-    // A page ends after the shard that brings it to this many copies. Such a page fits easily into a 4 MiB message.
+    // Shards are added to a page until it has at least this many copies. Such a page fits easily into 4 MiB.
     private const int CopiesPerPage = 3_000;
 
     /// <summary>Builds one page of the response.</summary>

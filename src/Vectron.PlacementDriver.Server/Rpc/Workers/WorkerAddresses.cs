@@ -18,7 +18,7 @@ internal sealed partial class WorkerAddresses(AddressSpellings spellings, Operat
     // A worker that really moved does not return to its old address this soon.
     private static readonly TimeSpan FlappingWindow = TimeSpan.FromMinutes(30);
 
-    // The category name of earlier releases, because operators filter by it.
+    // Keep the category name of earlier releases: operators filter by it.
     private readonly ILogger logger = loggers.CreateLogger("Vectron.PlacementDriver.Server.Rpc.WorkerAddresses");
 
     private readonly Lock sync = new();

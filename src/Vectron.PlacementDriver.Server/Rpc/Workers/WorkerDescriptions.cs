@@ -17,7 +17,7 @@ internal static class WorkerDescriptions
     /// <param name="after">Only workers with an id above this value are returned.</param>
     /// <param name="limit">The most workers to return; 0 means <see cref="MaxPerPage"/>.</param>
     /// <param name="absent">
-    /// Whether to return the workers that are no longer listed instead of the listed workers.
+    /// True to return absent (forgotten, removed or retired) workers instead of current ones.
     /// </param>
     public static DescribeWorkersResponse Page(PlacementSnapshot snapshot, ulong after, int limit, bool absent)
     {

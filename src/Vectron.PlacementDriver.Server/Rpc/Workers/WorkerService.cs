@@ -42,9 +42,9 @@ internal sealed class WorkerService(ReplicationCalls calls) : Protocol.Admin.V1.
         DescribeWorkersRequest request, ServerCallContext context)
     {
         var after = 0UL;
-        if (request.AfterWorkerId.Length > 0 && WorkerRule.ValidateId(request.AfterWorkerId, out after, "after_worker_id") is { } fault)
+        if (request.AfterWorkerId.Length > 0 && WorkerRule.ValidateId(request.AfterWorkerId, out after, "after_worker_id") is { } error)
         {
-            throw RpcStatus.InvalidArgument(fault);
+            throw RpcStatus.InvalidArgument(error);
         }
 
         if (request.Limit is < 0 or > WorkerDescriptions.MaxPerPage)

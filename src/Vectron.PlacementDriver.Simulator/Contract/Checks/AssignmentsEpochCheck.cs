@@ -18,17 +18,17 @@ internal sealed class AssignmentsEpochCheck : IContractCheck
             yield break;
         }
 
-        var seen = highestEpochs.GetValueOrDefault(request.WorkerId);
+        var highestEpoch = highestEpochs.GetValueOrDefault(request.WorkerId);
         if (response.AssignmentsEpoch == 0)
         {
             yield return "assignments_epoch is missing";
         }
-        else if (response.AssignmentsEpoch < seen && !IsAllowedAfterRestore(exchange, cluster))
+        else if (response.AssignmentsEpoch < highestEpoch && !IsAllowedAfterRestore(exchange, cluster))
         {
-            yield return $"worker {request.WorkerId} got epoch {response.AssignmentsEpoch} after {seen}";
+            yield return $"worker {request.WorkerId} got epoch {response.AssignmentsEpoch} after epoch {highestEpoch}";
         }
 
-        highestEpochs[request.WorkerId] = Math.Max(seen, response.AssignmentsEpoch);
+        highestEpochs[request.WorkerId] = Math.Max(highestEpoch, response.AssignmentsEpoch);
     }
 
     // After a silent restore, the driver's epoch may be lower than an epoch that it sent earlier. That is allowed as

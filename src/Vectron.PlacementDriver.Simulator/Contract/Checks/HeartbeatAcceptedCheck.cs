@@ -25,11 +25,11 @@ internal sealed class HeartbeatAcceptedCheck : IContractCheck
 
         if (response.Ok && sender is null)
         {
-            yield return $"worker '{request.WorkerId}' never registered and got ok = true";
+            yield return $"worker '{request.WorkerId}' never registered but got ok = true";
         }
         else if (!response.Ok && sender is not null && !ReportsForeignShard(request, sender))
         {
-            yield return $"worker {sender.Id} is registered and got ok = false: {response.Message}";
+            yield return $"worker {sender.Id} is registered but got ok = false: {response.Message}";
         }
     }
 

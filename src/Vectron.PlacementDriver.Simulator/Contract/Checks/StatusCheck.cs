@@ -61,13 +61,13 @@ internal sealed class StatusCheck(ImmutableArray<string> unimplementedAllowed) :
             return [StatusCode.FailedPrecondition];
         }
 
-        return exchange.MayRepeat ? [StatusCode.OK, StatusCode.AlreadyExists] : [StatusCode.OK];
+        return exchange.WasRetried ? [StatusCode.OK, StatusCode.AlreadyExists] : [StatusCode.OK];
     }
 
     private static StatusCode[] ExpectedForDelete(
         DeleteCollectionRequest request, Exchange exchange, ObservedCluster cluster)
     {
-        if (cluster.IsUncertain(request.Name) || exchange.MayRepeat)
+        if (cluster.IsUncertain(request.Name) || exchange.WasRetried)
         {
             return [StatusCode.OK, StatusCode.NotFound];
         }
