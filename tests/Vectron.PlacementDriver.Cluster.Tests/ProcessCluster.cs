@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Cluster.Tests;
@@ -22,14 +23,26 @@ internal sealed class ProcessCluster : IAsyncDisposable
     /// <summary>Creates a cluster and assigns its addresses, without starting any node.</summary>
     public static ProcessCluster Plan(int size, params string[] extraArguments) => new(size, extraArguments);
 
-    /// <summary>Starts a cluster and waits until every node serves.</summary>
-    public static async Task<ProcessCluster> StartAsync(int size, params string[] extraArguments)
+    /// <summary>
+    /// Starts a cluster and waits until every node serves, has announced its address, and the feature level is raised. Native nodes
+    /// serve so early that a test would otherwise race with the last two.
+    /// </summary>
+    public static Task<ProcessCluster> StartAsync(int size, params string[] extraArguments) => StartAsync(Plan(size, extraArguments), settles: true);
+
+    /// <summary>Starts a cluster and waits only until every node serves.</summary>
+    public static Task<ProcessCluster> StartUntilReadyAsync(int size) => StartAsync(Plan(size), settles: false);
+
+    private static async Task<ProcessCluster> StartAsync(ProcessCluster cluster, bool settles)
     {
-        var cluster = Plan(size, extraArguments);
         try
         {
             cluster.StartAll();
             await cluster.WaitUntilReadyAsync();
+            if (settles)
+            {
+                await Eventually.TrueAsync(cluster.HasSettledAsync, () => cluster.Nodes[0].Output);
+            }
+
             return cluster;
         }
         catch
@@ -180,4 +193,11 @@ internal sealed class ProcessCluster : IAsyncDisposable
 
     private static NodeAddresses NewAddresses() =>
         new($"127.0.0.1:{FreePorts.Take()}", $"127.0.0.1:{FreePorts.Take()}", $"127.0.0.1:{FreePorts.Take()}");
+
+    private async Task<bool> HasSettledAsync()
+    {
+        var status = await Nodes[0].Operator.GetClusterStatusAsync(new GetClusterStatusRequest());
+        return status.Nodes.All(node => node is { GrpcAddress.Length: > 0, Problem.Length: 0 })
+            && status.FeatureLevel >= status.Nodes.Min(node => node.MaxFeatureLevel);
+    }
 }

@@ -17,7 +17,7 @@ internal sealed class Start() : Scenario("start", "the first start of three node
         List<double> driver = [], etcd = [];
         while (driver.Count < run.Rounds * StartsPerRound)
         {
-            driver.Add(await TimeAsync(() => ProcessCluster.StartAsync(3)));
+            driver.Add(await TimeAsync(() => ProcessCluster.StartUntilReadyAsync(3)));
             etcd.Add(await TimeAsync(EtcdCluster.StartAsync));
             run.Say(FormattableString.Invariant($"{driver[^1]:F2} s, etcd {etcd[^1]:F2} s"));
         }

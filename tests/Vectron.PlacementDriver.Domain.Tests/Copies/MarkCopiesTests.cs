@@ -130,7 +130,7 @@ public sealed class MarkCopiesTests
         OneMove.Beat(cluster, 2, epoch: 2, index: 10);
 
         cluster.Shard(1).Replicas.Should().Equal(1, 2, 3, 4);
-        MoveProgress.WaitsFor(cluster.Current, cluster.Shard(1)).Should().Contain("worker 4 lacks vectors");
+        MoveProgress.WaitsFor(cluster.Current, cluster.Shard(1)).Should().Contain("worker 4 is missing vectors");
     }
 
     [Fact]

@@ -54,7 +54,7 @@ internal static class VerifyCommand
                 var pictures = results.Where(item => item.Picture is not null).Select(item => (item.Node, item.Picture!)).ToList();
                 if (attempt == Attempts || HaveSameRevision(pictures))
                 {
-                    return (pictures, [.. results.Where(item => item.Problem is not null).Select(item => item.Problem!)]);
+                    return (pictures, [.. results.Where(item => item.Problem is not null).Select(item => item.Problem!), .. FindUnannounced(status)]);
                 }
             }
         }
@@ -89,6 +89,15 @@ internal static class VerifyCommand
                     : "run verify from a host that can reach the nodes' advertised addresses, for example from a container; see also: vectron-pd doctor"));
         }
     }
+
+    // A node that has never served has no address in the state. It cannot be compared, but must not go unmentioned.
+    private static IEnumerable<DoctorFinding> FindUnannounced(GetClusterStatusResponse status) => status.Nodes
+        .Where(node => node is { Member: true, GrpcAddress.Length: 0 } && node.Problem.Length + node.WaitingFor.Length > 0)
+        .Select(node => new DoctorFinding(
+            node.Problem.Length == 0 ? DoctorSeverity.Error : DoctorSeverity.Warning,
+            "node-silent",
+            $"node {node.NodeId} at {node.RaftAddress} was not compared: {(node.Problem.Length > 0 ? node.Problem : node.WaitingFor)}",
+            "see its log, and vectron-pd doctor"));
 
     private static bool HaveSameRevision(List<(NodeStatus Node, ClusterPicture Picture)> pictures) =>
         pictures.Select(item => item.Picture.Revision).Distinct().Count() <= 1;
