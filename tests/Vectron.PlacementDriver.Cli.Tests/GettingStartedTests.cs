@@ -25,7 +25,7 @@ public sealed partial class GettingStartedTests : IDisposable
           "$HOST" "$PROGRAMS/$program.dll" "${@:2}"
         }
         await() { until "$@" >/dev/null 2>&1; do sleep 0.2; done; }
-        has_workers() { dotnet PlacementDriver.Cli -- status | grep '5, 5 healthy'; }
+        has_workers() { dotnet PlacementDriver.Cli -- status | grep -F '(5 up)'; }
         """;
 
     private readonly DirectoryInfo directory = Directory.CreateTempSubdirectory("getting-started-");

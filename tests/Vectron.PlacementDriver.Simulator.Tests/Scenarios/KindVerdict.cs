@@ -36,7 +36,7 @@ internal sealed record KindVerdict(ScenarioReport Report, string[] Failures, Pla
             var underReplicated = State.Shards.Values.Where(shard => !shard.Retiring && shard.Replicas.Count(usable.Contains) < shard.ReplicationFactor).ToArray();
             return underReplicated.Length > 0
                 && underReplicated.All(shard => usable.All(id => shard.Replicas.Contains(id) || shard.FormerHosts.Any(former => former.WasMember && former.WorkerId == id)))
-                && MovePlan.Next(State).Describe(State)[0].StartsWith("Nothing can move", StringComparison.Ordinal);
+                && MovePlan.Next(State).Describe(State)[0].StartsWith("No move can start now", StringComparison.Ordinal);
         }
     }
 

@@ -88,7 +88,7 @@ public sealed class WorkerKindsTests(ITestOutputHelper output)
 
         report.Missed.Should().BeEmpty("{0}", ScenarioText.Explain(report));
         (report.Tally.Added, report.Tally.Removed).Should().Be((0, 0));
-        MovePlan.Next(whileDown).Describe(whileDown).Should().ContainMatch("Nothing can move*").And.ContainMatch("*cannot be verified*");
+        MovePlan.Next(whileDown).Describe(whileDown).Should().ContainMatch("No move can start now.").And.ContainMatch("*cannot be verified*");
     }
 
     [Fact]
