@@ -25,7 +25,9 @@ public sealed class InitialMembersTests
         foreach (var node in new[] { cluster.Nodes[0], cluster.Nodes[1], misconfigured })
         {
             await AssertRefusesCallsAsync(node);
-            (await node.StateAsync()).GetProperty("waitingFor").GetString().Should().Contain("-initial-members");
+            await Eventually.ResultAsync(
+                async () => (await node.StateAsync()).GetProperty("waitingFor").GetString()!,
+                waitingFor => waitingFor.Contains("-initial-members", StringComparison.Ordinal));
         }
 
         await misconfigured.KillAsync();

@@ -24,6 +24,7 @@ public sealed class InMemoryReplicationHost : IReplicationHost
     private volatile PlacementSnapshot current;
     private TaskCompletionSource? pause;
     private int waitingReads;
+    private int completedReads;
 
     /// <summary>Creates an empty cluster.</summary>
     /// <param name="time">The clock.</param>
@@ -69,6 +70,9 @@ public sealed class InMemoryReplicationHost : IReplicationHost
 
     /// <summary>The number of pending reads. Proposals are not counted, because the node also makes its own.</summary>
     public int WaitingReads => Volatile.Read(ref waitingReads);
+
+    /// <summary>The number of reads that have succeeded.</summary>
+    public int CompletedReads => Volatile.Read(ref completedReads);
 
     /// <summary>Changes the node's reported status.</summary>
     public void Become(Func<RaftNodeStatus, RaftNodeStatus> change)
@@ -117,6 +121,7 @@ public sealed class InMemoryReplicationHost : IReplicationHost
             Interlocked.Decrement(ref waitingReads);
         }
 
+        Interlocked.Increment(ref completedReads);
         return current;
     }
 

@@ -26,6 +26,9 @@ public abstract class ServiceFixture : IAsyncLifetime
         Server = await RunningServer.StartAsync(
             Replication, Time, mapPeers: null, options => options, services => services.PostConfigure<HealthCheckPublisherOptions>(DisablePeriodicChecks));
         await Eventually.TrueAsync(() => Replication.Current.Peers.Count == 1);
+
+        // The worker health monitor reads once at startup. Wait for that read, so that tests count only their own reads.
+        await Eventually.TrueAsync(() => Replication.CompletedReads > 0);
     }
 
     public async Task DisposeAsync()
