@@ -59,7 +59,7 @@ internal static class ChangeLines
         }
 
         var differences = new List<string>();
-        Add(differences, "leader ", before.LeaderId == 0 ? "-" : $"{before.LeaderId}", $"{after.LeaderId}");
+        Add(differences, "leader ", FormatLeader(before), FormatLeader(after));
         Add(differences, "replicas ", string.Join(',', before.Replicas), replicas);
         Add(differences, "workers missing vectors ", MarkedWorkers(before), MarkedWorkers(after));
         Add(differences, "epoch ", $"{before.Epoch}", $"{after.Epoch}");
@@ -70,6 +70,8 @@ internal static class ChangeLines
 
     // An older node reports no health.
     private static string StatusOf(WorkerView worker) => worker.Health.Length > 0 ? worker.Health : $"{worker.State}{(worker.Healthy ? "" : " without heartbeats")}";
+
+    private static string FormatLeader(ShardView shard) => shard.LeaderId == 0 ? "-" : $"{shard.LeaderId}";
 
     private static string MarkedWorkers(ShardView shard) => shard.MarkedWorkerIds.Count == 0 ? "-" : string.Join(',', shard.MarkedWorkerIds);
 
