@@ -31,5 +31,21 @@ public sealed class ConnectionFaultTests
         ConnectionFault.IsPermanent(failure).Should().BeFalse("the call must be retried, because the node may come back");
     }
 
+    [Fact]
+    public async Task Call_FirstNodeIsDownAndSecondHangs_NamesTheNodeThatIsDown()
+    {
+        await using var hanging = await FakeDriverNode.StartAsync(async (request, context) =>
+        {
+            await Task.Delay(Timeout.InfiniteTimeSpan, context.CancellationToken);
+            return request;
+        });
+        var closed = FakeDriverNode.ClosedAddress();
+        await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [closed, hanging.Address] });
+
+        var call = () => client.ListWorkersAsync(new(), new PlacementCallOptions { Timeout = TimeSpan.FromSeconds(3) });
+
+        (await call.Should().ThrowAsync<PlacementDriverException>()).Which.Detail.Should().StartWith($"{closed}: nothing listens there");
+    }
+
     private static RpcException Failure(Exception cause) => new(new Status(StatusCode.Unavailable, "detail", cause));
 }

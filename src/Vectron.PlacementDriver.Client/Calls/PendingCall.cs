@@ -8,6 +8,7 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
     private readonly HashSet<string> unusableAddresses = [];
     private DriverNode? lastNode;
     private RpcException? lastFailure;
+    private DriverNode? lastFailureNode;
     private bool mayBeWritten;
 
     public int Attempts { get; private set; }
@@ -34,7 +35,11 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
             || (failure.StatusCode == StatusCode.DeadlineExceeded && lastFailure is not null)
             || (NeverArrived(failure) && lastFailure is { Status.Detail.Length: > 0 } earlier && !NeverArrived(earlier))
             || Leader is not null;
-        lastFailure = keepEarlier ? lastFailure : failure;
+        if (!keepEarlier)
+        {
+            (lastFailure, lastFailureNode) = (failure, lastNode);
+        }
+
         if (!IsNodeFailure(failure))
         {
             return false;
@@ -94,7 +99,7 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
             : ConnectionFault.IsPermanent(lastFailure) ? StatusCode.Unavailable
             : lastFailure.StatusCode;
         var detail = lastFailure is null ? "" : ConnectionFault.Describe(lastFailure) is { } fault
-            ? $"{lastNode?.Address}: {fault}"
+            ? $"{lastFailureNode?.Address}: {fault}"
             : lastFailure.Status.Detail;
         return new PlacementDriverException(PlacementDriverException.Format(summary, status, detail), status, detail, lastFailure)
         {

@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Client.Routes;
@@ -14,6 +15,7 @@ public sealed class RouteCache : IAsyncDisposable
     private readonly TaskCompletionSource ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Task watchTask;
     private volatile RoutingTable? current;
+    private volatile ExceptionDispatchInfo? watchFailure;
     private long confirmedAt;
 
     /// <summary>Starts watching.</summary>
@@ -66,10 +68,13 @@ public sealed class RouteCache : IAsyncDisposable
     /// </summary>
     /// <param name="revision">A revision of the cluster.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="PlacementDriverException">The driver refused the watch.</exception>
+    /// <exception cref="OperationCanceledException">The caller cancelled, or the cache was disposed.</exception>
     public async Task WaitForRevisionAsync(long revision, CancellationToken cancellationToken = default)
     {
         while (current is not { } table || table.Revision < revision)
         {
+            watchFailure?.Throw();
             await Task.Delay(TimeSpan.FromMilliseconds(5), client.Time, cancellationToken).ConfigureAwait(false);
         }
     }
@@ -106,14 +111,16 @@ public sealed class RouteCache : IAsyncDisposable
                 ready.TrySetResult();
             }
         }
-        catch (OperationCanceledException)
+        catch (OperationCanceledException exception)
         {
+            watchFailure = ExceptionDispatchInfo.Capture(exception);
             ready.TrySetCanceled();
         }
 #pragma warning disable CA1031 // The watch has failed. Waiting callers get the exception, and the routes go stale.
         catch (Exception exception)
 #pragma warning restore CA1031
         {
+            watchFailure = ExceptionDispatchInfo.Capture(exception);
             ready.TrySetException(exception);
         }
     }

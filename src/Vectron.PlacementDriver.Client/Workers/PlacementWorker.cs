@@ -107,19 +107,21 @@ public sealed class PlacementWorker
         }
 
         newestEpoch = answer.AssignmentsEpoch;
-        if (answer.Message != appliedList && AssignmentsReader.Read(answer.Message) is { IsEmpty: false } list)
+        if (answer.Message != appliedList)
         {
-            await ApplyAsync(list, answer.Message, cancellationToken).ConfigureAwait(false);
+            await ApplyAsync(answer.Message, cancellationToken).ConfigureAwait(false);
         }
     }
 
-    private async Task ApplyAsync(
-        System.Collections.Immutable.ImmutableArray<ShardAssignment> list, string text, CancellationToken cancellationToken)
+    private async Task ApplyAsync(string text, CancellationToken cancellationToken)
     {
         try
         {
-            await callbacks.Apply(list, cancellationToken).ConfigureAwait(false);
-            appliedList = text;
+            if (AssignmentsReader.Read(text) is { IsEmpty: false } list)
+            {
+                await callbacks.Apply(list, cancellationToken).ConfigureAwait(false);
+                appliedList = text;
+            }
         }
 #pragma warning disable CA1031 // Heartbeats must continue, or the worker would be considered dead. The list is retried.
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)

@@ -28,6 +28,7 @@ public sealed class PlacementWorkerTests
             new() { Ok = true, AssignmentsEpoch = 6, Message = OneShard },
             new() { Ok = true, AssignmentsEpoch = 4, Message = OneShard.Replace("\"epoch\":4", "\"epoch\":3", StringComparison.Ordinal) },
             new() { Message = "worker '7' is unknown" },
+            new() { Ok = true, AssignmentsEpoch = 7, Message = "not a list" },
             new() { Ok = true, AssignmentsEpoch = 7, Message = OneShard.Replace("\"epoch\":4", "\"epoch\":5", StringComparison.Ordinal) },
         ]);
         await using var node = await FakeDriverNode.StartAsync(request => Answer(request, answers));
@@ -63,7 +64,9 @@ public sealed class PlacementWorkerTests
             3,
             ImmutableSortedDictionary<ulong, string>.Empty.Add(2, "a:1").Add(3, "b:1"),
             Bootstrap: true));
-        refusals.Should().Equal("worker '7' is unknown");
+        refusals.Should().SatisfyRespectively(
+            first => first.Should().Be("worker '7' is unknown"),
+            second => second.Should().Contain("the list of assignments cannot be read"));
         heartbeatWorkerIds.Should().OnlyContain(workerId => workerId == "7");
     }
 
