@@ -20,8 +20,8 @@ public sealed class InitialMembersTests
         cluster.Nodes[1].Start();
         misconfigured.Start();
 
-        await WaitForOutputAsync(cluster.Nodes[0], $"node 3 at {cluster.Nodes[2].Addresses.Raft} was started with -initial-members {string.Join(',', wrongMembers)}, but this node was started with {string.Join(',', members)}");
-        await WaitForOutputAsync(misconfigured, $"node 1 at {cluster.Nodes[0].Addresses.Raft} was started with -initial-members {string.Join(',', members)}, but this node was started with {string.Join(',', wrongMembers)}");
+        await WaitForOutputAsync(cluster.Nodes[0], $"node 3 at {cluster.Nodes[2].Addresses.Raft}, which was started with -initial-members {string.Join(',', wrongMembers)}, but this node was started with {string.Join(',', members)}");
+        await WaitForOutputAsync(misconfigured, $"node 1 at {cluster.Nodes[0].Addresses.Raft}, which was started with -initial-members {string.Join(',', members)}, but this node was started with {string.Join(',', wrongMembers)}");
         foreach (var node in new[] { cluster.Nodes[0], cluster.Nodes[1], misconfigured })
         {
             await AssertRefusesCallsAsync(node);
@@ -51,7 +51,7 @@ public sealed class InitialMembersTests
 
         foreach (var node in cluster.Nodes.Skip(1))
         {
-            await WaitForOutputAsync(node, $"node 1 at {cluster.Nodes[0].Addresses.Raft} belongs to a cluster that does not include this node (members: 1)");
+            await WaitForOutputAsync(node, $"node 1 at {cluster.Nodes[0].Addresses.Raft}, which belongs to a cluster that does not include this node (members: 1)");
             await AssertRefusesCallsAsync(node);
         }
 

@@ -73,7 +73,9 @@ internal sealed class FirstStart(
     internal static string? FindProblem(InitialMember member, HelloResponse answer, LocalPeer local)
     {
         var other = answer.Receiver;
-        var name = $"node {member.NodeId} at {member.Address}";
+
+        // Each problem is shown after the words "waiting for".
+        var name = $"node {member.NodeId} at {member.Address}, which";
         if (other is null || !Guid.TryParseExact(other.Incarnation, "N", out _))
         {
             return $"{name} does not identify itself";
