@@ -127,6 +127,7 @@ internal sealed partial class SimulatedWorker(
         epochs.Clear();
         unsentAcks.Clear();
         toReconcile.Clear();
+        failedTargets.Clear();
         change = null;
         delayedMemberships = [];
         highestEpoch = 0;

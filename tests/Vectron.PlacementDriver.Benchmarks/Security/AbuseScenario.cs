@@ -31,7 +31,6 @@ internal static class AbuseScenario
         var (worstGrowth, worstRatio) = (0L, 0.0);
         foreach (var attack in Attack.All)
         {
-            var start = ResidentKilobytes(node.ProcessId);
             using var stop = new CancellationTokenSource(duration);
             var attacks = Task.WhenAll(Enumerable.Range(0, Attackers).Select(_ =>
                 RepeatAsync(attack, attack.ListenerKind == "http" ? http : grpc, stop.Token)));
