@@ -1,4 +1,4 @@
-// Everything that the page uses of others, as one module. Licences: vendor.licenses.txt.
+// Bundles the third-party libraries that the page uses into one module. Their licences are in vendor.licenses.txt.
 export { render, Component } from "preact";
 export { useState, useEffect, useRef, useMemo, useCallback, useLayoutEffect } from "preact/hooks";
 export { memo } from "preact/compat";

@@ -1,6 +1,6 @@
 import { html, render, useEffect, useState } from "./vendor.js";
 import { store, connect, subscribe } from "./store.js";
-import { model, count } from "./model.js";
+import { model, formatCount } from "./model.js";
 import { Overview } from "./overview.js";
 import { ShardMap } from "./map.js";
 import { Moves } from "./moves.js";
@@ -11,7 +11,7 @@ import { Activity } from "./activity.js";
 import { Drawer } from "./drawer.js";
 import { ThemeButton } from "./theme.js";
 
-const QUIET_SECONDS = 8;
+const STALE_AFTER_SECONDS = 8;
 
 const VIEWS = {
   overview: ["Overview", Overview],
@@ -23,19 +23,19 @@ const VIEWS = {
   activity: ["Activity", Activity],
 };
 
-function route() {
+function parseRoute() {
   const [view = "", id = ""] = location.hash.replace(/^#\//, "").split("/");
   return { view: VIEWS[view] ? view : "overview", id: decodeURIComponent(id) };
 }
 
 function App() {
-  const [{ view, id }, setRoute] = useState(route());
+  const [{ view, id }, setRoute] = useState(parseRoute());
   const [, redraw] = useState(0);
   useEffect(() => subscribe(() => redraw(n => n + 1)), []);
   useEffect(() => {
-    const go = () => setRoute(route());
-    addEventListener("hashchange", go);
-    return () => removeEventListener("hashchange", go);
+    const onHashChange = () => setRoute(parseRoute());
+    addEventListener("hashchange", onHashChange);
+    return () => removeEventListener("hashchange", onHashChange);
   }, []);
   const [title, View] = VIEWS[view];
   useEffect(() => { document.title = `${title} · Vectron placement driver`; }, [title]);
@@ -48,41 +48,41 @@ function App() {
     </nav>
     <main id="main" tabindex="-1">
       <h1 class="hidden">${title}</h1>
-      ${store.loaded ? html`<${View} selected=${id} />` : html`<p class="loading">Waiting for the node's first answer…</p>`}
+      ${store.loaded ? html`<${View} selectedId=${id} />` : html`<p class="loading">Waiting for the node's first answer…</p>`}
     </main>
     ${store.loaded && id && html`<${Drawer} key=${`${view}/${id}`} view=${view} id=${id} />`}`;
 }
 
 function Header() {
   const { problems } = store.loaded ? model() : { problems: [] };
-  const degrading = problems.filter(problem => problem.degrades);
-  const worst = degrading.some(problem => problem.severity === "critical") ? "critical" : degrading.length ? "warning" : "good";
-  const text = degrading.length ? `Degraded: ${count(degrading.length, "problem")}` : problems.length ? `Healthy, ${count(problems.length, "risk")}` : "Healthy";
+  const degradingProblems = problems.filter(problem => problem.degrades);
+  const healthState = degradingProblems.some(problem => problem.severity === "critical") ? "critical" : degradingProblems.length ? "warning" : "good";
+  const healthText = degradingProblems.length ? `Degraded: ${formatCount(degradingProblems.length, "problem")}` : problems.length ? `Healthy, ${formatCount(problems.length, "risk")}` : "Healthy";
   return html`
     <header>
       <a class="brand" href="#/overview"><img src="icon.svg" alt="" width="28" height="28" /><span>Vectron <b>placement driver</b></span></a>
-      <p class="health" role="status" aria-live="polite" data-state=${store.loaded ? worst : "unknown"}>
+      <p class="health" role="status" aria-live="polite" data-state=${store.loaded ? healthState : "unknown"}>
         <span class="dot" aria-hidden="true"></span>
-        ${!store.loaded ? "Connecting" : text}
+        ${!store.loaded ? "Connecting" : healthText}
       </p>
-      <${Connection} />
+      <${ConnectionStatus} />
       <${ThemeButton} />
     </header>`;
 }
 
-// A busy node may send nothing for a while. The connection counts as lost only when the browser reports that.
-function Connection() {
-  const line = (state, text) => html`<p class="live" data-state=${state}>${text}</p>`;
-  if (!store.loaded) return line("lost", "no answer yet");
-  const since = time => Math.round((Date.now() - time) / 1000);
-  const revision = `revision ${store.revision.toLocaleString("en")}`;
-  if (!store.connected) return line("lost", `connection lost ${since(store.lostAt)} s ago: showing ${revision}`);
-  const quiet = since(store.updatedAt);
-  if (quiet >= QUIET_SECONDS) return line("quiet", `no update from node ${store.node.id} for ${quiet} s: showing ${revision}`);
-  return line("live", html`live from node ${store.node.id}<span class="wide">${`, ${store.node.role}, ${revision}`}</span>`);
+// A busy node may send nothing for a while. The connection counts as lost only when the browser reports an error.
+function ConnectionStatus() {
+  const renderStatus = (state, text) => html`<p class="live" data-state=${state}>${text}</p>`;
+  if (!store.loaded) return renderStatus("lost", "no answer yet");
+  const secondsSince = time => Math.round((Date.now() - time) / 1000);
+  const revisionText = `revision ${store.revision.toLocaleString("en")}`;
+  if (!store.connected) return renderStatus("lost", `connection lost ${secondsSince(store.lostAt)} s ago: showing ${revisionText}`);
+  const secondsSinceUpdate = secondsSince(store.updatedAt);
+  if (secondsSinceUpdate >= STALE_AFTER_SECONDS) return renderStatus("quiet", `no update from node ${store.node.id} for ${secondsSinceUpdate} s: showing ${revisionText}`);
+  return renderStatus("live", html`live from node ${store.node.id}<span class="wide">${`, ${store.node.role}, ${revisionText}`}</span>`);
 }
 
-const place = document.getElementById("app");
-place.replaceChildren();
+const rootElement = document.getElementById("app");
+rootElement.replaceChildren();
 connect();
-render(html`<${App} />`, place);
+render(html`<${App} />`, rootElement);

@@ -1,42 +1,43 @@
 import { html, useLayoutEffect, useRef, uPlot } from "./vendor.js";
 
-const HEIGHT = 150;
+const HEIGHT_PX = 150;
 const SECONDS_SHOWN = 180;
 
 // A canvas cannot use CSS variables, so resolve them through a temporary element.
-function color(name) {
+function resolveColor(variableName) {
   const probe = document.createElement("i");
-  probe.style.color = `var(${name})`;
+  probe.style.color = `var(${variableName})`;
   document.body.append(probe);
   const { color: value } = getComputedStyle(probe);
   probe.remove();
   return value;
 }
 
-/** One series over the last minutes, redrawn with each sample. */
-export function LiveChart({ title, unit, samples, pick }) {
-  const place = useRef(null);
+/** A line chart of one value over the last three minutes. It is redrawn for each new sample. */
+export function LiveChart({ title, unit, samples, getValue }) {
+  const container = useRef(null);
   const chart = useRef(null);
-  const latest = samples.length ? pick(samples.at(-1)) : 0;
-  const shown = new Intl.NumberFormat("en", { maximumFractionDigits: 1 }).format(latest);
-  // Preact cleans up a plain effect only after the next paint. By then the observer would have fired for the removed element.
+  const latestValue = samples.length ? getValue(samples.at(-1)) : 0;
+  const latestValueText = new Intl.NumberFormat("en", { maximumFractionDigits: 1 }).format(latestValue);
+  // This must be a layout effect. Preact cleans up after useEffect only after the next paint, and by then the
+  // ResizeObserver would have fired for the removed element.
   useLayoutEffect(() => {
-    const axis = { stroke: () => color("--muted"), grid: { stroke: () => color("--line"), width: 1 }, ticks: { show: false }, font: "11px system-ui" };
+    const axis = { stroke: () => resolveColor("--muted"), grid: { stroke: () => resolveColor("--line"), width: 1 }, ticks: { show: false }, font: "11px system-ui" };
     chart.current = new uPlot({
-      width: place.current.clientWidth || 300, height: HEIGHT,
+      width: container.current.clientWidth || 300, height: HEIGHT_PX,
       legend: { show: false }, cursor: { show: false },
-      scales: { x: { range: (_, __, last) => [last - SECONDS_SHOWN, last] }, y: { range: (_, __, most) => [0, Math.max(1, most * 1.15)] } },
-      axes: [{ ...axis, space: 90, values: (_, ticks) => ticks.map(at => new Date(at * 1000).toLocaleTimeString("en-GB")) }, { ...axis, size: 44 }],
-      series: [{}, { stroke: () => color("--accent"), fill: () => color("--accent-soft"), width: 1.5, points: { show: false } }],
-    }, [[], []], place.current);
-    const size = new ResizeObserver(() => chart.current.setSize({ width: place.current.clientWidth, height: HEIGHT }));
-    size.observe(place.current);
-    return () => { size.disconnect(); chart.current.destroy(); };
+      scales: { x: { range: (_, __, latestTime) => [latestTime - SECONDS_SHOWN, latestTime] }, y: { range: (_, __, maxValue) => [0, Math.max(1, maxValue * 1.15)] } },
+      axes: [{ ...axis, space: 90, values: (_, ticks) => ticks.map(unixSeconds => new Date(unixSeconds * 1000).toLocaleTimeString("en-GB")) }, { ...axis, size: 44 }],
+      series: [{}, { stroke: () => resolveColor("--accent"), fill: () => resolveColor("--accent-soft"), width: 1.5, points: { show: false } }],
+    }, [[], []], container.current);
+    const resizeObserver = new ResizeObserver(() => chart.current.setSize({ width: container.current.clientWidth, height: HEIGHT_PX }));
+    resizeObserver.observe(container.current);
+    return () => { resizeObserver.disconnect(); chart.current.destroy(); };
   }, []);
-  useLayoutEffect(() => { chart.current.setData([samples.map(sample => sample.at), samples.map(pick)]); });
+  useLayoutEffect(() => { chart.current.setData([samples.map(sample => sample.at), samples.map(getValue)]); });
   return html`
     <figure class="card chart">
-      <figcaption>${title}<b>${shown} <small>${unit}</small></b></figcaption>
-      <div ref=${place} role="img" aria-label=${`${title}: now ${shown} ${unit}`}></div>
+      <figcaption>${title}<b>${latestValueText} <small>${unit}</small></b></figcaption>
+      <div ref=${container} role="img" aria-label=${`${title}: now ${latestValueText} ${unit}`}></div>
     </figure>`;
 }

@@ -1,12 +1,12 @@
 import { html, useState } from "./vendor.js";
 import { store } from "./store.js";
-import { LEVELS, ago, model } from "./model.js";
+import { LEVEL_DESCRIPTIONS, formatElapsed, model } from "./model.js";
 import { Grid } from "./virtual.js";
-import { Level } from "./parts.js";
+import { ShardStatusBadge } from "./parts.js";
 
-const WORST_FIRST = ["none", "no_majority", "reduced", "full"];
+const LEVELS_WORST_FIRST = ["none", "no_majority", "reduced", "full"];
 
-/** All collections. */
+/** The Collections view: a searchable table of all collections. */
 export function Collections() {
   const [search, setSearch] = useState("");
   const { byCollection, levels } = model();
@@ -14,18 +14,18 @@ export function Collections() {
     .filter(collection => collection.name.toLowerCase().includes(search.trim().toLowerCase()))
     .map(collection => {
       const shards = byCollection.get(collection.name) ?? [];
-      const seen = new Set(shards.map(shard => levels.get(shard.id)));
-      return { ...collection, shards: shards.length, led: shards.filter(shard => shard.led).length, worst: WORST_FIRST.find(level => seen.has(level)) ?? "full" };
+      const shardLevels = new Set(shards.map(shard => levels.get(shard.id)));
+      return { ...collection, shards: shards.length, shardsWithLeader: shards.filter(shard => shard.led).length, worstLevel: LEVELS_WORST_FIRST.find(level => shardLevels.has(level)) ?? "full" };
     });
   const columns = [
-    { key: "name", title: "Collection", width: "minmax(9rem, 2fr)", phone: true, value: row => row.name, cell: row => html`<b class="clip" title=${row.name}>${row.name}</b>` },
-    { key: "worst", title: "Worst shard", width: "minmax(7rem, 1fr)", phone: true, value: row => WORST_FIRST.indexOf(row.worst), cell: row => html`<${Level} level=${row.worst} />` },
-    { key: "shards", title: "Shards", width: "minmax(4rem, .6fr)", end: true, phone: true, value: row => row.shards, cell: row => row.shards },
-    { key: "led", title: "Led", width: "minmax(4rem, .6fr)", end: true, value: row => row.led, cell: row => row.led },
-    { key: "factor", title: "Replicas", width: "minmax(4rem, .6fr)", end: true, value: row => row.factor, cell: row => row.factor },
-    { key: "dimension", title: "Dimension", width: "minmax(5rem, .6fr)", end: true, value: row => row.dimension, cell: row => row.dimension },
-    { key: "distance", title: "Distance", width: "minmax(5rem, .6fr)", value: row => row.distance, cell: row => row.distance },
-    { key: "created", title: "Age", width: "minmax(4rem, .5fr)", end: true, value: row => -(row.created ?? 0), cell: row => ago(row.created) },
+    { key: "name", title: "Collection", width: "minmax(9rem, 2fr)", showOnNarrowScreen: true, sortValue: row => row.name, cell: row => html`<b class="clip" title=${row.name}>${row.name}</b>` },
+    { key: "worst", title: "Worst shard", width: "minmax(7rem, 1fr)", showOnNarrowScreen: true, sortValue: row => LEVELS_WORST_FIRST.indexOf(row.worstLevel), cell: row => html`<${ShardStatusBadge} level=${row.worstLevel} />` },
+    { key: "shards", title: "Shards", width: "minmax(4rem, .6fr)", alignRight: true, showOnNarrowScreen: true, sortValue: row => row.shards, cell: row => row.shards },
+    { key: "led", title: "Led", width: "minmax(4rem, .6fr)", alignRight: true, sortValue: row => row.shardsWithLeader, cell: row => row.shardsWithLeader },
+    { key: "factor", title: "Replicas", width: "minmax(4rem, .6fr)", alignRight: true, sortValue: row => row.factor, cell: row => row.factor },
+    { key: "dimension", title: "Dimension", width: "minmax(5rem, .6fr)", alignRight: true, sortValue: row => row.dimension, cell: row => row.dimension },
+    { key: "distance", title: "Distance", width: "minmax(5rem, .6fr)", sortValue: row => row.distance, cell: row => row.distance },
+    { key: "created", title: "Age", width: "minmax(4rem, .5fr)", alignRight: true, sortValue: row => -(row.created ?? 0), cell: row => formatElapsed(row.created) },
   ];
   return html`
     <div class="bar-top">
@@ -34,6 +34,6 @@ export function Collections() {
     </div>
     <${Grid} label="Collections" columns=${columns} rows=${rows} rowKey=${row => row.name}
       onOpen=${row => { location.hash = `#/collections/${encodeURIComponent(row.name)}`; }}
-      empty=${store.collections.size ? "No collection matches." : "There is no collection yet."} />
-    <p class="muted">${WORST_FIRST.toReversed().map(level => `${level.replace("_", " ")}: ${LEVELS[level]}`).join(" · ")}</p>`;
+      emptyText=${store.collections.size ? "No collection matches." : "There is no collection yet."} />
+    <p class="muted">${LEVELS_WORST_FIRST.toReversed().map(level => `${level.replace("_", " ")}: ${LEVEL_DESCRIPTIONS[level]}`).join(" · ")}</p>`;
 }

@@ -1,54 +1,55 @@
 import { html, useEffect, useRef, useState } from "./vendor.js";
 import { store } from "./store.js";
-import { ago, model, place, short } from "./model.js";
-import { Level, Meter, WorkerState } from "./parts.js";
+import { formatElapsed, model, formatLocation, formatCompact } from "./model.js";
+import { ShardStatusBadge, Meter, WorkerStatusBadge } from "./parts.js";
 
-const MOST_LISTED = 200;
-const KINDS = { shards: ShardDetails, moves: ShardDetails, workers: WorkerDetails, collections: CollectionDetails };
+const MAX_LISTED_SHARDS = 200;
+const DETAILS_BY_VIEW = { shards: ShardDetails, moves: ShardDetails, workers: WorkerDetails, collections: CollectionDetails };
 
-/** The details of the selection, beside the view. Escape closes them and restores the focus. */
+/** A side panel with the details of the selected item. Escape closes the panel and restores the previous focus. */
 export function Drawer({ view, id }) {
-  const close = useRef(null);
-  const before = useRef(document.activeElement);
-  const shut = () => { location.hash = `#/${view}`; };
+  const closeButton = useRef(null);
+  const previouslyFocused = useRef(document.activeElement);
+  const closeDrawer = () => { location.hash = `#/${view}`; };
   useEffect(() => {
-    close.current?.focus();
-    const onKey = event => { if (event.key === "Escape") shut(); };
-    addEventListener("keydown", onKey);
-    return () => { removeEventListener("keydown", onKey); before.current?.focus?.(); };
+    closeButton.current?.focus();
+    const onKeyDown = event => { if (event.key === "Escape") closeDrawer(); };
+    addEventListener("keydown", onKeyDown);
+    return () => { removeEventListener("keydown", onKeyDown); previouslyFocused.current?.focus?.(); };
   }, []);
-  const Details = KINDS[view];
+  const Details = DETAILS_BY_VIEW[view];
   return Details && html`
     <div class="drawer" role="dialog" aria-labelledby="drawer-title">
-      <button ref=${close} class="close" onClick=${shut} aria-label="Close">✕</button>
+      <button ref=${closeButton} class="close" onClick=${closeDrawer} aria-label="Close">✕</button>
       <${Details} id=${id} />
     </div>`;
 }
 
-function Missing({ title }) {
+function NotFound({ title }) {
   return html`<h2 id="drawer-title">${title}</h2><p class="muted">Not found. It may have been removed.</p>`;
 }
 
+// PageShard in the server documents the short field names of a shard (c, s, e, ep, l, r, m).
 function ShardDetails({ id }) {
-  const [answer, setAnswer] = useState(null);
-  const [there, setThere] = useState("");
+  const [details, setDetails] = useState(null);
+  const [candidateWorkerId, setCandidateWorkerId] = useState("");
   const shard = store.shards.get(Number(id));
   const level = shard && model().levels.get(shard.id);
-  // Reloads when the shard or its health changes.
+  // Reloads the details when the shard, its health or the candidate worker changes.
   useEffect(() => {
-    const asked = new AbortController();
-    fetch(`api/shards/${encodeURIComponent(id)}${there ? `?worker=${encodeURIComponent(there)}` : ""}`, { signal: asked.signal })
+    const abortController = new AbortController();
+    fetch(`api/shards/${encodeURIComponent(id)}${candidateWorkerId ? `?worker=${encodeURIComponent(candidateWorkerId)}` : ""}`, { signal: abortController.signal })
       .then(async response => {
-        const found = response.ok ? await response.json() : { error: await response.text() };
-        // An unknown worker invalidates only the part about that worker.
-        setAnswer(before => (found.error && there && before?.sentences ? { ...before, decisions: [], thereError: found.error } : found));
+        const result = response.ok ? await response.json() : { error: await response.text() };
+        // If the candidate worker is unknown, keep the shard's details and show the error only in the worker's section.
+        setDetails(previous => (result.error && candidateWorkerId && previous?.sentences ? { ...previous, decisions: [], candidateError: result.error } : result));
       })
-      .catch(error => { if (error.name !== "AbortError") setAnswer({ error: `the node does not answer: ${error.message}` }); });
-    return () => asked.abort();
-  }, [id, shard, level, there]);
-  if (!shard) return html`<${Missing} title=${`Shard ${id}`} />`;
+      .catch(error => { if (error.name !== "AbortError") setDetails({ error: `the node does not answer: ${error.message}` }); });
+    return () => abortController.abort();
+  }, [id, shard, level, candidateWorkerId]);
+  if (!shard) return html`<${NotFound} title=${`Shard ${id}`} />`;
   return html`
-    <h2 id="drawer-title">Shard ${id} <${Level} level=${level} /></h2>
+    <h2 id="drawer-title">Shard ${id} <${ShardStatusBadge} level=${level} /></h2>
     <dl class="facts">
       <dt>Collection</dt><dd><a href=${`#/collections/${encodeURIComponent(shard.c)}`}>${shard.c}</a></dd>
       <dt>Hashes</dt><dd><code>${shard.s}</code> to <code>${shard.e}</code></dd>
@@ -56,32 +57,32 @@ function ShardDetails({ id }) {
       <dt>Epoch</dt><dd>${shard.ep}</dd>
     </dl>
     ${shard.m && html`<${MoveDetails} move=${shard.m} />`}
-    ${!answer ? html`<p class="muted">Loading…</p>` : answer.error ? html`<p class="bad">${answer.error}</p>` : html`
-      <h3>Health</h3><p>${answer.summary}</p>
+    ${!details ? html`<p class="muted">Loading…</p>` : details.error ? html`<p class="bad">${details.error}</p>` : html`
+      <h3>Health</h3><p>${details.summary}</p>
       <h3>Placement</h3>
-      <ul class="findings">${answer.sentences.map(sentence => html`<li key=${sentence}>${sentence}</li>`)}</ul>
+      <ul class="findings">${details.sentences.map(message => html`<li key=${message}>${message}</li>`)}</ul>
       <h3>Replicas</h3>
       <table><thead><tr><th>Worker</th><th>Place</th><th>Replica</th><th>Copy</th><th>Sees as leader</th></tr></thead><tbody>
-        ${answer.replicas.map(replica => html`<tr key=${replica.worker}>
+        ${details.replicas.map(replica => html`<tr key=${replica.worker}>
           <td><a href=${`#/workers/${replica.worker}`}>${replica.worker}</a>${replica.leads ? " leads" : ""}</td>
           <td>${replica.place || html`<span class="muted">unknown</span>`}</td>
-          <td>${emphasize(replica.health, "live")}</td>
-          <td>${emphasize(replica.copy, "complete")}</td>
+          <td>${highlightIfUnexpected(replica.health, "live")}</td>
+          <td>${highlightIfUnexpected(replica.copy, "complete")}</td>
           <td>${replica.names || html`<span class="muted">none</span>`}</td></tr>`)}
       </tbody></table>
       <h3>Why not on another worker?</h3>
-      <label>Worker <input type="number" min="1" value=${there} onChange=${event => setThere(event.target.value)} placeholder="id" /></label>
-      ${there && answer.thereError && html`<p class="bad">${answer.thereError}</p>`}
-      ${there && !answer.thereError && (answer.decisions?.length
+      <label>Worker <input type="number" min="1" value=${candidateWorkerId} onChange=${event => setCandidateWorkerId(event.target.value)} placeholder="id" /></label>
+      ${candidateWorkerId && details.candidateError && html`<p class="bad">${details.candidateError}</p>`}
+      ${candidateWorkerId && !details.candidateError && (details.decisions?.length
         ? html`<table><thead><tr><th>Decider</th><th>Verdict</th><th>Reason</th></tr></thead><tbody>
-            ${answer.decisions.map(decision => html`<tr key=${decision.decider}><td>${decision.decider}</td><td>${emphasize(decision.verdict, "yes")}</td><td>${decision.sentence}</td></tr>`)}
+            ${details.decisions.map(decision => html`<tr key=${decision.decider}><td>${decision.decider}</td><td>${highlightIfUnexpected(decision.verdict, "yes")}</td><td>${decision.sentence}</td></tr>`)}
           </tbody></table>`
-        : html`<p class="muted">${answer.sentences.at(-1)}</p>`)}
-      <p class="muted">As of revision ${answer.revision}.</p>`}`;
+        : html`<p class="muted">${details.sentences.at(-1)}</p>`)}
+      <p class="muted">As of revision ${details.revision}.</p>`}`;
 }
 
-function emphasize(word, normal) {
-  return word === normal ? word : html`<b class="bad">${word}</b>`;
+function highlightIfUnexpected(value, expected) {
+  return value === expected ? value : html`<b class="bad">${value}</b>`;
 }
 
 function MoveDetails({ move }) {
@@ -90,7 +91,7 @@ function MoveDetails({ move }) {
     <dl class="facts">
       ${move.from && html`<dt>From</dt><dd><a href=${`#/workers/${move.from}`}>worker ${move.from}</a></dd>`}
       ${move.to && html`<dt>To</dt><dd><a href=${`#/workers/${move.to}`}>worker ${move.to}</a></dd>`}
-      <dt>Phase</dt><dd>${move.phase} for ${ago(move.since)}${move.behind ? `, ${short(move.behind)} entries behind` : ""}${move.attempts ? `, attempt ${move.attempts + 1}` : ""}</dd>
+      <dt>Phase</dt><dd>${move.phase} for ${formatElapsed(move.since)}${move.behind ? `, ${formatCompact(move.behind)} entries behind` : ""}${move.attempts ? `, attempt ${move.attempts + 1}` : ""}</dd>
       <dt>Waits for</dt><dd>${move.waits}</dd>
       <dt>Reason</dt><dd>${move.reason}</dd>
     </dl>`;
@@ -98,16 +99,16 @@ function MoveDetails({ move }) {
 
 function WorkerDetails({ id }) {
   const worker = store.workers.get(Number(id));
-  if (!worker) return html`<${Missing} title=${`Worker ${id}`} />`;
+  if (!worker) return html`<${NotFound} title=${`Worker ${id}`} />`;
   const { levels } = model();
   const shards = [...store.shards.values()].filter(shard => shard.r.includes(worker.id));
-  const leads = shards.filter(shard => shard.l === worker.id).length;
+  const leaderCount = shards.filter(shard => shard.l === worker.id).length;
   return html`
-    <h2 id="drawer-title">Worker ${id} <${WorkerState} worker=${worker} /></h2>
+    <h2 id="drawer-title">Worker ${id} <${WorkerStatusBadge} worker=${worker} /></h2>
     <dl class="facts">
       <dt>gRPC</dt><dd>${worker.grpc}</dd><dt>Raft</dt><dd>${worker.raft}</dd>
-      <dt>Place</dt><dd>${place(worker) || html`<span class="muted">unknown</span>`}</dd>
-      <dt>Last heartbeat</dt><dd>${ago(worker.beat)} ago</dd>
+      <dt>Place</dt><dd>${formatLocation(worker) || html`<span class="muted">unknown</span>`}</dd>
+      <dt>Last heartbeat</dt><dd>${formatElapsed(worker.beat)} ago</dd>
       ${worker.searchOnly && html`<dt>Role</dt><dd>only serves searches</dd>`}
       ${worker.strange && html`<dt>Runs</dt><dd class="bad">shard ${worker.strange}, which was never assigned to it</dd>`}
       ${worker.later && html`<dt>Assignments</dt><dd class="bad">withheld: it reports a newer state than the driver has</dd>`}
@@ -115,32 +116,33 @@ function WorkerDetails({ id }) {
       <dt>CPU</dt><dd><${Meter} label="CPU" value=${worker.cpu} /></dd>
       <dt>Memory</dt><dd><${Meter} label="Memory" value=${worker.memory} /></dd>
       <dt>Disk</dt><dd><${Meter} label="Disk" value=${worker.disk} /></dd>
-      <dt>Vectors</dt><dd>${short(worker.vectors)}</dd><dt>Queries/s</dt><dd>${short(worker.qps)}</dd>
+      <dt>Vectors</dt><dd>${formatCompact(worker.vectors)}</dd><dt>Queries/s</dt><dd>${formatCompact(worker.qps)}</dd>
     </dl>
     <ul class="findings">${store.health.findings.filter(finding => finding.workers?.includes(worker.id)).map(finding => html`
       <li key=${finding.problem}>${finding.problem}</li>`)}</ul>
-    <h3>${shards.length} replicas, leads ${leads}</h3>
-    <${ShardLinks} shards=${shards} levels=${levels} leader=${worker.id} />`;
+    <h3>${shards.length} replicas, leads ${leaderCount}</h3>
+    <${ShardLinks} shards=${shards} levels=${levels} workerId=${worker.id} />`;
 }
 
 function CollectionDetails({ id }) {
   const collection = store.collections.get(id);
-  if (!collection) return html`<${Missing} title=${id} />`;
+  if (!collection) return html`<${NotFound} title=${id} />`;
   const { byCollection, levels } = model();
   const shards = byCollection.get(id) ?? [];
   return html`
     <h2 id="drawer-title" class="clip">${collection.name}</h2>
     <dl class="facts">
       <dt>Dimension</dt><dd>${collection.dimension}</dd><dt>Distance</dt><dd>${collection.distance}</dd>
-      <dt>Replication factor</dt><dd>${collection.factor}</dd><dt>Created</dt><dd>${ago(collection.created)} ago</dd>
+      <dt>Replication factor</dt><dd>${collection.factor}</dd><dt>Created</dt><dd>${formatElapsed(collection.created)} ago</dd>
     </dl>
     <h3>${shards.length} shards</h3>
     <${ShardLinks} shards=${shards} levels=${levels} />`;
 }
 
-function ShardLinks({ shards, levels, leader }) {
+/** Links to the given shards. A star marks each shard that the worker with `workerId` leads. */
+function ShardLinks({ shards, levels, workerId }) {
   return html`
-    <ul class="shards">${shards.slice(0, MOST_LISTED).map(shard => html`
-      <li key=${shard.id}><a href=${`#/shards/${shard.id}`} data-level=${levels.get(shard.id)}>${shard.id}${leader === shard.l ? html`<span class="hidden"> (leads)</span><b aria-hidden="true">★</b>` : ""}</a></li>`)}</ul>
-    ${shards.length > MOST_LISTED && html`<p class="muted">and ${shards.length - MOST_LISTED} more</p>`}`;
+    <ul class="shards">${shards.slice(0, MAX_LISTED_SHARDS).map(shard => html`
+      <li key=${shard.id}><a href=${`#/shards/${shard.id}`} data-level=${levels.get(shard.id)}>${shard.id}${workerId === shard.l ? html`<span class="hidden"> (leads)</span><b aria-hidden="true">★</b>` : ""}</a></li>`)}</ul>
+    ${shards.length > MAX_LISTED_SHARDS && html`<p class="muted">and ${shards.length - MAX_LISTED_SHARDS} more</p>`}`;
 }

@@ -1,8 +1,9 @@
 // Groups and sorts the state for display. The node evaluates the health of workers and shards; this page only shows it.
+// PageShard in the server documents the short field names of a shard (c, s, h, l, m).
 import { store } from "./store.js";
 
-/** The statuses of a shard, best first, by their names in the style sheet. */
-export const LEVELS = {
+/** The description of each level, best first. A level is a shard status as the style sheet names it. */
+export const LEVEL_DESCRIPTIONS = {
   full: "all replicas are live and complete",
   reduced: "serving with reduced redundancy",
   no_majority: "writes fail: no majority is live",
@@ -11,73 +12,73 @@ export const LEVELS = {
   forming: "part of an unfinished split or merge",
 };
 
-/** The colour of each worker status. */
+/** Maps each worker status to the level whose colour and symbol it uses. */
 export const WORKER_LEVELS = { up: "full", joining: "reduced", impaired: "reduced", silent: "no_majority", down: "none", retired: "retiring" };
 
-const MUCH_LAG = 1000;
-const LITTLE_SPACE = 0.1;
+const LAG_WARNING_ENTRIES = 1000;
+const MIN_FREE_DISK_RATIO = 0.1;
 
-let known = { version: -1 };
+let cachedModel = { version: -1 };
 
-/** The grouped state; computed once per change. */
+/** Returns the state grouped for display. The result is cached until the store changes. */
 export function model() {
-  if (known.version !== store.version) known = group();
-  return known;
+  if (cachedModel.version !== store.version) cachedModel = buildModel();
+  return cachedModel;
 }
 
-function group() {
+function buildModel() {
   const levels = new Map();
-  const leads = new Map();
+  const leaderCountByWorker = new Map();
   const byCollection = new Map();
   for (const name of store.collections.keys()) byCollection.set(name, []);
-  const moving = [];
+  const movingShards = [];
   for (const shard of store.shards.values()) {
-    levels.set(shard.id, levelOf(shard.h));
-    if (shard.m) moving.push(shard);
+    levels.set(shard.id, toLevel(shard.h));
+    if (shard.m) movingShards.push(shard);
     if (shard.gone) continue;
-    if (shard.l) leads.set(shard.l, (leads.get(shard.l) ?? 0) + 1);
+    if (shard.l) leaderCountByWorker.set(shard.l, (leaderCountByWorker.get(shard.l) ?? 0) + 1);
     byCollection.get(shard.c)?.push(shard);
   }
   for (const shards of byCollection.values()) shards.sort((a, b) => (a.s < b.s ? -1 : 1));
-  const counts = Object.fromEntries(Object.entries(store.health.shards).map(([status, n]) => [levelOf(status), n]));
+  const counts = Object.fromEntries(Object.entries(store.health.shards).map(([status, n]) => [toLevel(status), n]));
   counts.retiring = store.health.retiring ?? 0;
-  return { version: store.version, counts, levels, leads, byCollection, moving, problems: [...nodeProblems(), ...findings()] };
+  return { version: store.version, counts, levels, leaderCountByWorker, byCollection, movingShards, problems: [...getNodeProblems(), ...getHealthProblems()] };
 }
 
-function levelOf(status) {
+function toLevel(status) {
   return status.replace(" ", "_");
 }
 
-function findings() {
-  const { findings: all, omitted } = store.health;
-  const shown = all.map(finding => ({
+function getHealthProblems() {
+  const { findings, omitted } = store.health;
+  const problems = findings.map(finding => ({
     severity: finding.severity === "error" ? "critical" : "warning",
     degrades: finding.degrades,
     text: capitalize(finding.problem),
     notes: [finding.outlook, finding.advice].filter(Boolean).map(capitalize),
-    link: linkOf(finding),
+    link: getFindingLink(finding),
   }));
-  return omitted ? [...shown, { severity: "warning", text: `${count(omitted, "more finding")}: run vectron-pd doctor`, link: "#/overview" }] : shown;
+  return omitted ? [...problems, { severity: "warning", text: `${formatCount(omitted, "more finding")}: run vectron-pd doctor`, link: "#/overview" }] : problems;
 }
 
-function linkOf({ shards = [], workers = [] }) {
+function getFindingLink({ shards = [], workers = [] }) {
   return shards.length ? `#/shards/${shards[0]}` : workers.length ? `#/workers/${workers[0]}` : "#/activity";
 }
 
 // The driver's own nodes are not part of the replicated state, so the health report does not cover them.
-function nodeProblems() {
-  const found = [];
-  const add = (severity, text, link = "#/nodes") => found.push({ severity, degrades: severity === "critical", text, link });
+function getNodeProblems() {
+  const problems = [];
+  const addProblem = (severity, text, link = "#/nodes") => problems.push({ severity, degrades: severity === "critical", text, link });
   const node = store.node;
-  if (node?.waitingFor) add("critical", `Node ${node.id} does not serve: ${node.waitingFor}`);
+  if (node?.waitingFor) addProblem("critical", `Node ${node.id} does not serve: ${node.waitingFor}`);
   for (const member of store.members) {
-    if (member.problem) add("critical", `Node ${member.id}: ${member.problem}`);
-    else if (member.waitingFor && member.id !== node.id) add("critical", `Node ${member.id} does not serve: ${member.waitingFor}`);
-    else if (lagOf(member) > MUCH_LAG) add("warning", `Node ${member.id} is ${lagOf(member).toLocaleString("en")} entries behind`);
-    for (const notice of member.notices ?? []) add("warning", capitalize(notice), "#/workers");
-    if (member.diskTotal && member.diskFree / member.diskTotal < LITTLE_SPACE) add("warning", `The disk of node ${member.id} is ${Math.round(100 - (100 * member.diskFree) / member.diskTotal)}% full`);
+    if (member.problem) addProblem("critical", `Node ${member.id}: ${member.problem}`);
+    else if (member.waitingFor && member.id !== node.id) addProblem("critical", `Node ${member.id} does not serve: ${member.waitingFor}`);
+    else if (getLogLag(member) > LAG_WARNING_ENTRIES) addProblem("warning", `Node ${member.id} is ${getLogLag(member).toLocaleString("en")} entries behind`);
+    for (const notice of member.notices ?? []) addProblem("warning", capitalize(notice), "#/workers");
+    if (member.diskTotal && member.diskFree / member.diskTotal < MIN_FREE_DISK_RATIO) addProblem("warning", `The disk of node ${member.id} is ${Math.round(100 - (100 * member.diskFree) / member.diskTotal)}% full`);
   }
-  return found;
+  return problems;
 }
 
 function capitalize(text) {
@@ -85,41 +86,41 @@ function capitalize(text) {
   return /^[a-z]+\b(?![-_])/.test(text) ? `${text[0].toUpperCase()}${text.slice(1)}` : text;
 }
 
-/** A worker's status, followed by what an operator has asked of it. */
-export function statusOf(worker) {
+/** Formats a worker's health, followed by "draining" and "in maintenance" where they apply. */
+export function formatWorkerStatus(worker) {
   return [worker.health, worker.draining && "draining", worker.maintenance && "in maintenance"].filter(Boolean).join(", ");
 }
 
-/** Entries of the leader's log that a node does not have. */
-export function lagOf(member) {
+/** Returns the number of entries by which a node's log is behind the leader's log. */
+export function getLogLag(member) {
   const leader = store.members.find(other => other.id === store.node.leader);
   return Math.max(0, (leader?.lastIndex ?? store.node.lastIndex ?? 0) - (member.lastIndex ?? 0));
 }
 
-/** "1 shard", "2 shards". */
-export function count(n, thing, things = `${thing}s`) {
-  return `${n.toLocaleString("en")} ${n === 1 ? thing : things}`;
+/** Formats a number with its noun, such as "1 shard" or "2 shards". */
+export function formatCount(n, singular, plural = `${singular}s`) {
+  return `${n.toLocaleString("en")} ${n === 1 ? singular : plural}`;
 }
 
-/** The time since a moment on the cluster's clock, such as "5 min". */
-export function ago(unixMs) {
+/** Formats the time elapsed since a timestamp, measured by the cluster's clock, such as "5 min". */
+export function formatElapsed(unixMs) {
   if (!unixMs) return "never";
   const seconds = Math.max(0, Math.round((store.clock - unixMs) / 1000));
   return seconds < 60 ? `${seconds} s` : seconds < 3600 ? `${Math.floor(seconds / 60)} min` : seconds < 86400 ? `${Math.floor(seconds / 3600)} h` : `${Math.floor(seconds / 86400)} d`;
 }
 
-/** A number in compact form. */
-export function short(n = 0) {
+/** Formats a number, abbreviated from 10,000 upward, such as "12.3K". */
+export function formatCompact(n = 0) {
   return new Intl.NumberFormat("en", { notation: n >= 10000 ? "compact" : "standard", maximumFractionDigits: 1 }).format(n);
 }
 
-/** A size in the largest fitting unit. */
-export function bytes(n = 0) {
-  const step = Math.min(4, Math.floor(Math.log2(Math.max(1, n)) / 10));
-  return `${new Intl.NumberFormat("en", { maximumSignificantDigits: 3 }).format(n / 1024 ** step)} ${["B", "KiB", "MiB", "GiB", "TiB"][step]}`;
+/** Formats a byte count in the largest unit that fits, such as "1.5 GiB". */
+export function formatBytes(n = 0) {
+  const unitIndex = Math.min(4, Math.floor(Math.log2(Math.max(1, n)) / 10));
+  return `${new Intl.NumberFormat("en", { maximumSignificantDigits: 3 }).format(n / 1024 ** unitIndex)} ${["B", "KiB", "MiB", "GiB", "TiB"][unitIndex]}`;
 }
 
-/** Region, zone and rack, as far as known. */
-export function place(worker) {
+/** Formats a worker's region, zone and rack, omitting any that are unknown. */
+export function formatLocation(worker) {
   return [worker.region, worker.zone, worker.rack].filter(Boolean).join(" / ");
 }

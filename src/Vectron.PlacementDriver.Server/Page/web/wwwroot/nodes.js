@@ -1,8 +1,8 @@
 import { html } from "./vendor.js";
 import { store } from "./store.js";
-import { bytes, count, lagOf } from "./model.js";
+import { formatBytes, formatCount, getLogLag } from "./model.js";
 
-/** The members of the cluster, as each reports itself. */
+/** One card for each driver node, with the status that the node reports. */
 export function NodeCards() {
   const { node } = store;
   if (!store.members.length) return html`<p class="empty card">No node has announced itself yet.</p>`;
@@ -12,8 +12,8 @@ export function NodeCards() {
       ${member.problem ? html`<p class="bad">${member.problem}</p>` : member.waitingFor && html`<p class="bad">${member.waitingFor}</p>`}
       <dl>
         ${!member.problem && html`<dt>Term</dt><dd>${member.term ?? 0}</dd>
-        <dt>Lag</dt><dd>${count(lagOf(member), "entry", "entries")}</dd>
-        <dt>Disk free</dt><dd>${bytes(member.diskFree)} of ${bytes(member.diskTotal)}</dd>`}
+        <dt>Lag</dt><dd>${formatCount(getLogLag(member), "entry", "entries")}</dd>
+        <dt>Disk free</dt><dd>${formatBytes(member.diskFree)} of ${formatBytes(member.diskTotal)}</dd>`}
         <dt>gRPC</dt><dd>${member.grpcAddress || html`<span class="muted">unknown</span>`}</dd>
         <dt>Raft</dt><dd>${member.raftAddress}</dd>
         ${member.version && html`<dt>Version</dt><dd title=${member.version}>${member.version.split("+")[0]}</dd>`}
@@ -22,7 +22,7 @@ export function NodeCards() {
     </article>`)}</div>`;
 }
 
-/** The members, and the log of this node. */
+/** The Nodes view: all driver nodes, and the Raft log status of the node that serves this page. */
 export function Nodes() {
   const { node } = store;
   return html`

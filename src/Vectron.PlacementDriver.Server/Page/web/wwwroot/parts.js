@@ -1,18 +1,18 @@
 // Small components that several views share.
 import { html } from "./vendor.js";
-import { LEVELS, WORKER_LEVELS, statusOf } from "./model.js";
+import { LEVEL_DESCRIPTIONS, WORKER_LEVELS, formatWorkerStatus } from "./model.js";
 
-const MARKS = { full: "●", reduced: "◐", no_majority: "▲", none: "✕", retiring: "◌", forming: "◌" };
+const SYMBOL_BY_LEVEL = { full: "●", reduced: "◐", no_majority: "▲", none: "✕", retiring: "◌", forming: "◌" };
 
 /** A shard's status as a badge. */
-export function Level({ level }) {
-  return html`<span class="badge" data-level=${level} title=${LEVELS[level]}><span aria-hidden="true">${MARKS[level]}</span> ${level.replace("_", " ")}</span>`;
+export function ShardStatusBadge({ level }) {
+  return html`<span class="badge" data-level=${level} title=${LEVEL_DESCRIPTIONS[level]}><span aria-hidden="true">${SYMBOL_BY_LEVEL[level]}</span> ${level.replace("_", " ")}</span>`;
 }
 
 /** A worker's status as a badge. */
-export function WorkerState({ worker }) {
+export function WorkerStatusBadge({ worker }) {
   const level = WORKER_LEVELS[worker.health];
-  return html`<span class="badge" data-level=${level}><span aria-hidden="true">${MARKS[level]}</span> ${statusOf(worker)}</span>`;
+  return html`<span class="badge" data-level=${level}><span aria-hidden="true">${SYMBOL_BY_LEVEL[level]}</span> ${formatWorkerStatus(worker)}</span>`;
 }
 
 /** A percentage as a small bar. */
@@ -25,11 +25,11 @@ export function Meter({ value = 0, label }) {
 /** A stacked bar of the shards by status. */
 export function LevelBar({ counts }) {
   const total = Object.values(counts).reduce((sum, n) => sum + n, 0);
-  const parts = Object.entries(counts).filter(([, n]) => n);
+  const segments = Object.entries(counts).filter(([, n]) => n);
   return html`
     <div class="levels">
-      <div class="stack" role="img" aria-label=${total ? parts.map(([level, n]) => `${n} ${level.replace("_", " ")}`).join(", ") : "no shards"}>
-        ${parts.map(([level, n]) => html`<span key=${level} data-level=${level} style=${{ flexGrow: n }}></span>`)}
+      <div class="stack" role="img" aria-label=${total ? segments.map(([level, n]) => `${n} ${level.replace("_", " ")}`).join(", ") : "no shards"}>
+        ${segments.map(([level, n]) => html`<span key=${level} data-level=${level} style=${{ flexGrow: n }}></span>`)}
       </div>
       <ul class="legend">${Object.keys(counts).map(level => html`
         <li key=${level} data-none=${!counts[level]}><span class="swatch" data-level=${level} aria-hidden="true"></span>${level.replace("_", " ")} <b>${counts[level].toLocaleString("en")}</b></li>`)}</ul>

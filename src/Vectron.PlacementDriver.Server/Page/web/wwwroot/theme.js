@@ -1,24 +1,24 @@
 import { html, useState } from "./vendor.js";
 
-const KEY = "vectron-theme";
-const NEXT = { auto: "light", light: "dark", dark: "auto" };
-const SIGNS = { auto: "◐", light: "☀", dark: "☾" };
+const STORAGE_KEY = "vectron-theme";
+const NEXT_THEME = { auto: "light", light: "dark", dark: "auto" };
+const SYMBOL_BY_THEME = { auto: "◐", light: "☀", dark: "☾" };
 
-function use(theme) {
+function applyTheme(theme) {
   document.documentElement.dataset.theme = theme;
 }
 
-use(localStorage.getItem(KEY) ?? "auto");
+applyTheme(localStorage.getItem(STORAGE_KEY) ?? "auto");
 
-/** Light, dark, or as the system is. */
+/** A button that cycles through the light, dark and system ("auto") themes. */
 export function ThemeButton() {
   const [theme, setTheme] = useState(document.documentElement.dataset.theme);
-  const turn = () => {
-    const next = NEXT[theme];
-    use(next);
-    localStorage.setItem(KEY, next);
+  const cycleTheme = () => {
+    const next = NEXT_THEME[theme];
+    applyTheme(next);
+    localStorage.setItem(STORAGE_KEY, next);
     setTheme(next);
   };
-  return html`<button class="theme" onClick=${turn} aria-label=${`Colours: ${theme}. Change to ${NEXT[theme]}`} title=${`Colours: ${theme}`}>
-    <span aria-hidden="true">${SIGNS[theme]}</span></button>`;
+  return html`<button class="theme" onClick=${cycleTheme} aria-label=${`Colours: ${theme}. Change to ${NEXT_THEME[theme]}`} title=${`Colours: ${theme}`}>
+    <span aria-hidden="true">${SYMBOL_BY_THEME[theme]}</span></button>`;
 }

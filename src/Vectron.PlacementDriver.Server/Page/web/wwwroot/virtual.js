@@ -1,8 +1,8 @@
-// Lists of any length: only the rows in sight exist.
+// Virtual scrolling for long lists: only the rows in or near the visible area are rendered.
 import { html, useEffect, useLayoutEffect, useRef, useState, Virtualizer, elementScroll, observeElementOffset, observeElementRect } from "./vendor.js";
 
-/** The rows of a scrolled element that are in sight. */
-export function useVirtualRows(count, rowHeight, headHeight = 0) {
+/** Tracks which rows of a scrollable element are visible. Attach the returned `scroller` ref to that element. */
+export function useVirtualRows(count, rowHeight, headerHeight = 0) {
   const scroller = useRef(null);
   const virtualizer = useRef(null);
   const [, redraw] = useState(0);
@@ -11,8 +11,8 @@ export function useVirtualRows(count, rowHeight, headHeight = 0) {
     getScrollElement: () => scroller.current,
     estimateSize: () => rowHeight,
     overscan: 6,
-    scrollMargin: headHeight,
-    scrollPaddingStart: headHeight,
+    scrollMargin: headerHeight,
+    scrollPaddingStart: headerHeight,
     initialRect: { width: 800, height: 600 },
     observeElementRect,
     observeElementOffset,
@@ -27,57 +27,57 @@ export function useVirtualRows(count, rowHeight, headHeight = 0) {
   return { scroller, virtualizer: virtualizer.current };
 }
 
-/** Whether the screen is narrow. */
-export function usePhone() {
+/** Returns whether the screen is narrow, as on a phone. */
+export function useIsNarrowScreen() {
   const query = matchMedia("(max-width: 700px)");
-  const [phone, setPhone] = useState(query.matches);
+  const [isNarrowScreen, setIsNarrowScreen] = useState(query.matches);
   useEffect(() => {
-    const turn = event => setPhone(event.matches);
-    query.addEventListener("change", turn);
-    return () => query.removeEventListener("change", turn);
+    const onChange = event => setIsNarrowScreen(event.matches);
+    query.addEventListener("change", onChange);
+    return () => query.removeEventListener("change", onChange);
   }, []);
-  return phone;
+  return isNarrowScreen;
 }
 
-const HEAD_HEIGHT = 42;
+const HEADER_HEIGHT_PX = 42;
 
 /**
- * A table that is sorted by its headings and walked by the arrow keys.
- * Columns: { key, title, width, end (to the right), phone (kept on narrow screens), value (to sort by), cell }.
+ * A table that the user can sort by clicking a column header and navigate with the arrow keys.
+ * Each column is { key, title, width, alignRight, showOnNarrowScreen, sortValue(row), cell(row) }.
  */
-export function Grid({ label, columns, rows, rowKey, onOpen, initialSort, empty }) {
-  const phone = usePhone();
-  const shown = phone ? columns.filter(column => column.phone) : columns;
-  const [sort, setSort] = useState(initialSort ?? { key: columns[0].key, down: false });
-  const [active, setActive] = useState(null);
-  const sorted = sortRows(rows, columns.find(column => column.key === sort.key), sort.down);
-  const { scroller, virtualizer } = useVirtualRows(sorted.length, phone ? 52 : 40, HEAD_HEIGHT);
-  const template = { gridTemplateColumns: shown.map(column => column.width).join(" ") };
-  const at = sorted.findIndex(row => rowKey(row) === active);
+export function Grid({ label, columns, rows, rowKey, onOpen, initialSort, emptyText }) {
+  const isNarrowScreen = useIsNarrowScreen();
+  const visibleColumns = isNarrowScreen ? columns.filter(column => column.showOnNarrowScreen) : columns;
+  const [sort, setSort] = useState(initialSort ?? { key: columns[0].key, isDescending: false });
+  const [activeKey, setActiveKey] = useState(null);
+  const sorted = sortRows(rows, columns.find(column => column.key === sort.key), sort.isDescending);
+  const { scroller, virtualizer } = useVirtualRows(sorted.length, isNarrowScreen ? 52 : 40, HEADER_HEIGHT_PX);
+  const columnStyle = { gridTemplateColumns: visibleColumns.map(column => column.width).join(" ") };
+  const activeIndex = sorted.findIndex(row => rowKey(row) === activeKey);
   const items = virtualizer.getVirtualItems();
-  const visible = items.some(item => item.index === at);
+  const isActiveRendered = items.some(item => item.index === activeIndex);
   const onKeyDown = event => {
-    const page = Math.max(1, items.length - 12);
-    const to = { ArrowDown: at + 1, ArrowUp: at - 1, PageDown: at + page, PageUp: at - page, Home: 0, End: sorted.length - 1 }[event.key];
-    if (to !== undefined && sorted.length) {
+    const rowsPerPage = Math.max(1, items.length - 12);
+    const targetIndex = { ArrowDown: activeIndex + 1, ArrowUp: activeIndex - 1, PageDown: activeIndex + rowsPerPage, PageUp: activeIndex - rowsPerPage, Home: 0, End: sorted.length - 1 }[event.key];
+    if (targetIndex !== undefined && sorted.length) {
       event.preventDefault();
-      const next = Math.min(sorted.length - 1, Math.max(0, to));
-      setActive(rowKey(sorted[next]));
-      virtualizer.scrollToIndex(next);
-    } else if (event.key === "Enter" && at >= 0 && event.target === event.currentTarget) {
-      onOpen?.(sorted[at]);
+      const clampedIndex = Math.min(sorted.length - 1, Math.max(0, targetIndex));
+      setActiveKey(rowKey(sorted[clampedIndex]));
+      virtualizer.scrollToIndex(clampedIndex);
+    } else if (event.key === "Enter" && activeIndex >= 0 && event.target === event.currentTarget) {
+      onOpen?.(sorted[activeIndex]);
     }
   };
-  if (!rows.length) return html`<p class="empty">${empty}</p>`;
+  if (!rows.length) return html`<p class="empty">${emptyText}</p>`;
   return html`
-    <div class="grid card"><div class="scroll" role="grid" aria-label=${label} aria-rowcount=${sorted.length + 1} aria-colcount=${shown.length}
-      ref=${scroller} tabindex="0" onKeyDown=${onKeyDown} aria-activedescendant=${visible ? `row-${active}` : undefined}>
-      <div role="rowgroup" class="head"><div role="row" aria-rowindex="1" class="cells" style=${template}>
-        ${shown.map(column => html`
-          <div key=${column.key} role="columnheader" class=${column.end ? "end" : ""}
-            aria-sort=${sort.key === column.key ? (sort.down ? "descending" : "ascending") : "none"}>
-            <button onClick=${() => setSort({ key: column.key, down: sort.key === column.key && !sort.down })}>
-              ${column.title}<span aria-hidden="true">${sort.key === column.key ? (sort.down ? " ↓" : " ↑") : ""}</span></button>
+    <div class="grid card"><div class="scroll" role="grid" aria-label=${label} aria-rowcount=${sorted.length + 1} aria-colcount=${visibleColumns.length}
+      ref=${scroller} tabindex="0" onKeyDown=${onKeyDown} aria-activedescendant=${isActiveRendered ? `row-${activeKey}` : undefined}>
+      <div role="rowgroup" class="head"><div role="row" aria-rowindex="1" class="cells" style=${columnStyle}>
+        ${visibleColumns.map(column => html`
+          <div key=${column.key} role="columnheader" class=${column.alignRight ? "end" : ""}
+            aria-sort=${sort.key === column.key ? (sort.isDescending ? "descending" : "ascending") : "none"}>
+            <button onClick=${() => setSort({ key: column.key, isDescending: sort.key === column.key && !sort.isDescending })}>
+              ${column.title}<span aria-hidden="true">${sort.key === column.key ? (sort.isDescending ? " ↓" : " ↑") : ""}</span></button>
           </div>`)}
       </div></div>
       <div role="rowgroup" class="all" style=${{ height: `${virtualizer.getTotalSize()}px` }}>
@@ -86,21 +86,21 @@ export function Grid({ label, columns, rows, rowKey, onOpen, initialSort, empty 
             if (!row) return null;
             const key = rowKey(row);
             return html`
-              <div key=${key} id=${`row-${key}`} role="row" aria-rowindex=${item.index + 2} aria-selected=${key === active}
-                class=${`cells row ${onOpen ? "opens" : ""}`} onClick=${() => { setActive(key); onOpen?.(row); }}
-                style=${{ ...template, height: `${item.size}px`, transform: `translateY(${item.start - HEAD_HEIGHT}px)` }}>
-                ${shown.map(column => html`<div key=${column.key} role="gridcell" class=${column.end ? "end" : ""}>${column.cell(row)}</div>`)}
+              <div key=${key} id=${`row-${key}`} role="row" aria-rowindex=${item.index + 2} aria-selected=${key === activeKey}
+                class=${`cells row ${onOpen ? "opens" : ""}`} onClick=${() => { setActiveKey(key); onOpen?.(row); }}
+                style=${{ ...columnStyle, height: `${item.size}px`, transform: `translateY(${item.start - HEADER_HEIGHT_PX}px)` }}>
+                ${visibleColumns.map(column => html`<div key=${column.key} role="gridcell" class=${column.alignRight ? "end" : ""}>${column.cell(row)}</div>`)}
               </div>`;
           })}
       </div>
     </div></div>`;
 }
 
-function sortRows(rows, column, down) {
-  const value = column.value;
+function sortRows(rows, column, isDescending) {
+  const getSortValue = column.sortValue;
   const sorted = [...rows].sort((a, b) => {
-    const [x, y] = [value(a), value(b)];
+    const [x, y] = [getSortValue(a), getSortValue(b)];
     return typeof x === "string" ? x.localeCompare(y, "en", { numeric: true }) : x - y;
   });
-  return down ? sorted.reverse() : sorted;
+  return isDescending ? sorted.reverse() : sorted;
 }
