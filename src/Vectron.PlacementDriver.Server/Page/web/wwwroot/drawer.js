@@ -143,6 +143,6 @@ function CollectionDetails({ id }) {
 function ShardLinks({ shards, levels, workerId }) {
   return html`
     <ul class="shards">${shards.slice(0, MAX_LISTED_SHARDS).map(shard => html`
-      <li key=${shard.id}><a href=${`#/shards/${shard.id}`} data-level=${levels.get(shard.id)}>${shard.id}${workerId === shard.l ? html`<span class="hidden"> (leads)</span><b aria-hidden="true">★</b>` : ""}</a></li>`)}</ul>
+      <li key=${shard.id}><a href=${`#/shards/${shard.id}`} data-level=${levels.get(shard.id)}>${shard.id}${workerId && workerId === shard.l ? html`<span class="hidden"> (leads)</span><b aria-hidden="true">★</b>` : ""}</a></li>`)}</ul>
     ${shards.length > MAX_LISTED_SHARDS && html`<p class="muted">and ${shards.length - MAX_LISTED_SHARDS} more</p>`}`;
 }
