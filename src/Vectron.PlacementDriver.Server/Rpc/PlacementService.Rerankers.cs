@@ -46,6 +46,6 @@ internal sealed partial class PlacementService
             }
             : throw RpcStatus.Unavailable(snapshot.Rerankers.IsEmpty
                 ? "no reranker has registered"
-                : $"none of {snapshot.Rerankers.Count} rerankers is healthy");
+                : $"no reranker is healthy ({snapshot.Rerankers.Count} registered)");
     }
 }

@@ -38,7 +38,7 @@ public sealed class OperationsCallsTests : ServiceFixture
 
         now.Revision.Should().Be(Replication.Current.Revision);
         futureFailure.StatusCode.Should().Be(StatusCode.OutOfRange);
-        futureFailure.Detail.Should().StartWith("this node no longer has revision 1000000: it has revisions from ");
+        futureFailure.Detail.Should().StartWith("this node does not have revision 1000000: it has revisions from ");
     }
 
     [Fact]

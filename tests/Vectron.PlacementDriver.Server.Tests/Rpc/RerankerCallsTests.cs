@@ -36,7 +36,7 @@ public sealed class RerankerCallsTests : ServiceFixture
         var allSilent = await FailureOf(Client.GetRerankerAsync(new GetRerankerRequest()));
 
         noneRegistered.Should().Be(new Status(StatusCode.Unavailable, "no reranker has registered"));
-        allSilent.Should().Be(new Status(StatusCode.Unavailable, "none of 1 rerankers is healthy"));
+        allSilent.Should().Be(new Status(StatusCode.Unavailable, "no reranker is healthy (1 registered)"));
     }
 
     [Fact]

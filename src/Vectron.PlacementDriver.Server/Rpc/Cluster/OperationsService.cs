@@ -29,7 +29,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
         var snapshot = request.Revision == 0 ? current : archive.Find(current, request.Revision)
             ?? throw new RpcException(new Status(
                 StatusCode.OutOfRange,
-                $"this node no longer has revision {request.Revision}: it has revisions from {archive.Oldest(current)} to {current.Revision}"));
+                $"this node does not have revision {request.Revision}: it has revisions from {archive.Oldest(current)} to {current.Revision}"));
         var shard = snapshot.FindShard(request.ShardId) ?? throw RpcStatus.NotFound(
             request.ShardId < snapshot.NextShardId && request.ShardId > 0
                 ? $"shard {request.ShardId} is gone: its collection was deleted, or it was split or merged, and its workers have dropped it"
